@@ -261,6 +261,16 @@ export const configKeys = {
     default: '20000',
     help: 'watches that all users together may have open',
   },
+  'connections-max': {
+    rule: countRule(64, 1_000_000),
+    default: '1024',
+    help: 'connections to rpc-port that clients and other nodes together may have open',
+  },
+  'connections-per-addr-max': {
+    rule: countRule(32, 1_000_000),
+    default: '256',
+    help: 'those of them that may come from one IP address, such as that of a proxy',
+  },
 } as const satisfies Readonly<Record<string, ConfigKey>>;
 
 export type ConfigKeyName = keyof typeof configKeys;

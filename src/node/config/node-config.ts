@@ -70,6 +70,8 @@ export interface NodeConfig {
     readonly listsPerUserMax: number;
     readonly watchesPerUserMax: number;
     readonly watchesMax: number;
+    readonly connectionsMax: number;
+    readonly connectionsPerAddressMax: number;
   };
   /** Undefined if failed nodes are never removed. */
   readonly removeDeadAfterMs: number | undefined;
@@ -117,6 +119,8 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
       listsPerUserMax: values['lists-per-user-max'],
       watchesPerUserMax: values['watches-per-user-max'],
       watchesMax: values['watches-max'],
+      connectionsMax: values['connections-max'],
+      connectionsPerAddressMax: values['connections-per-addr-max'],
     },
     removeDeadAfterMs: values['remove-dead-after'],
   };

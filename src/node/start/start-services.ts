@@ -271,6 +271,7 @@ async function listen(
   const listener = await listenRpc({
     ...config.rpcAddress,
     log,
+    limits: config.limits,
     ...handlers,
     // The transport has its own deadline for the handshake.
     raft: (socket, established) => {

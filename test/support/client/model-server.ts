@@ -135,6 +135,7 @@ export class ModelServer {
     this.#server = server;
     this.#listener = await listenRpc({
       ...{ host: '127.0.0.1', port: this.#port, log },
+      limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
       tls: (socket, established) => {
         this.#sockets.add(socket);
         server.accept(socket, established);

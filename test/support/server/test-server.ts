@@ -247,7 +247,13 @@ export class TestServer {
       },
       log,
     });
-    this.#listener = await listenRpc({ host, port: 0, log, tls: this.#server.accept });
+    this.#listener = await listenRpc({
+      host,
+      port: 0,
+      log,
+      limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
+      tls: this.#server.accept,
+    });
   }
 }
 

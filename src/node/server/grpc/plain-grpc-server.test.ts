@@ -29,7 +29,13 @@ beforeEach(async () => {
       record: (one) => testServer.calls.push(one),
     },
   });
-  listener = await listenRpc({ host: '127.0.0.1', port: 0, log, http2: server.accept });
+  listener = await listenRpc({
+    host: '127.0.0.1',
+    port: 0,
+    log,
+    limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
+    http2: server.accept,
+  });
   client = new Client(`127.0.0.1:${listener.port}`, credentials.createInsecure());
 });
 

@@ -8,6 +8,8 @@ import { call, TestServer } from '../../../../test/support/server/test-server.ts
 import { kvService } from '../../../api/services.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
 
+const limits = { connectionsMax: 40, connectionsPerAddressMax: 32 };
+
 describe('listenRpc', () => {
   const log = new CapturedLog();
   let listener: RpcListener;
@@ -19,6 +21,7 @@ describe('listenRpc', () => {
     listener = await listenRpc({
       host: '127.0.0.1',
       port: 0,
+      limits,
       log,
       tls: (socket) => socket.end('tls'),
       raft: (socket, established) => raft.push({ socket, established }),
@@ -66,17 +69,35 @@ describe('listenRpc', () => {
 
   it('refuses an address that is taken, with its name', async () => {
     await expect(
-      listenRpc({ host: '127.0.0.1', port: listener.port, log, tls: () => {} }),
+      listenRpc({ host: '127.0.0.1', port: listener.port, limits, log, tls: () => {} }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
       message: `cannot listen on 127.0.0.1:${listener.port}: another process listens there`,
     });
     await expect(
-      listenRpc({ host: '192.0.2.1', port: 0, log, tls: () => {} }),
+      listenRpc({ host: '192.0.2.1', port: 0, limits, log, tls: () => {} }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
       message: 'cannot listen on 192.0.2.1:0: this machine has no such address',
     });
+  });
+
+  it.each([
+    ['connections-per-addr-max', 1, limits.connectionsPerAddressMax],
+    ['connections-max', 2, limits.connectionsMax],
+  ])('closes the connection beyond %s, and names the key', async (limit, addresses, max) => {
+    const dial = (index: number) =>
+      connect({
+        port: listener.port,
+        host: '127.0.0.1',
+        localAddress: `127.0.0.${1 + (index % addresses)}`,
+      });
+    const taken = Array.from({ length: max }, (_, index) => dial(index));
+    for (const socket of taken) socket.write(Buffer.from([1]));
+    await until('the connections within the limit', () => raft[max - 1]);
+    await closed(dial(max));
+    expect(log.lines).toMatchObject([{ level: 'warn', facts: { limit } }]);
+    for (const socket of taken) socket.destroy();
   });
 
   it('gives the place of a closed connection to the next one', async () => {
@@ -101,6 +122,7 @@ describe.concurrent('the handshake deadline', () => {
     const listener = await listenRpc({
       host: '127.0.0.1',
       port: 0,
+      limits,
       log: new CapturedLog(),
       tls: () => {},
       raft: (_, established) => raft.push(established),

@@ -6,8 +6,6 @@ import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 const limits = {
   /** The time from accepting a connection to the end of the TLS handshake. */
   handshakeMs: 5000,
-  connectionsMax: 1024,
-  connectionsPerAddressMax: 256,
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
@@ -26,6 +24,7 @@ export interface RpcListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly log: Logger;
+  readonly limits: { readonly connectionsMax: number; readonly connectionsPerAddressMax: number };
   /** Takes connections that begin with a TLS client hello, which is unread: gRPC. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
   /** Takes connections that begin with HTTP/2 in plain text, which is unread: gRPC on a node without TLS. */
@@ -55,17 +54,23 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
     keepAlive: true,
     keepAliveInitialDelay: limits.tcpKeepAliveMs,
   });
-  server.maxConnections = limits.connectionsMax;
+  server.maxConnections = options.limits.connectionsMax;
   server.on('drop', (connection) => {
-    warn({ peer: connection?.remoteAddress }, 'connection refused: too many connections');
+    warn(
+      { peer: connection?.remoteAddress, limit: 'connections-max' },
+      'connection refused: too many connections',
+    );
   });
   server.on('connection', (socket) => {
     const peer = socket.remoteAddress ?? '';
     socket.on('error', (error) =>
       log.debug({ peer, reason: messageOf(error) }, 'connection failed'),
     );
-    if (!connections.take(socket, peer)) {
-      warn({ peer }, 'connection refused: too many connections from one address');
+    if (!connections.take(socket, peer, options.limits.connectionsPerAddressMax)) {
+      warn(
+        { peer, limit: 'connections-per-addr-max' },
+        'connection refused: too many connections from one address',
+      );
       socket.destroy();
       return;
     }
@@ -86,9 +91,9 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
 class ConnectionsPerAddress {
   readonly #taken = new Map<string, number>();
 
-  take(socket: Socket, address: string): boolean {
+  take(socket: Socket, address: string, max: number): boolean {
     const taken = this.#taken.get(address) ?? 0;
-    if (taken >= limits.connectionsPerAddressMax) return false;
+    if (taken >= max) return false;
     this.#taken.set(address, taken + 1);
     socket.once('close', () => this.#release(address));
     return true;
