@@ -1,7 +1,7 @@
-// Turns proto/**/*.proto into src/api/gen/messages.{js,d.ts}. With --check it writes nothing and
+// Turns proto/**/*.proto into src/api/gen/{messages,etcd}.{js,d.ts}. With --check it writes nothing and
 // fails when the committed files are not what the protos say.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -16,25 +16,48 @@ const protos = [
   'proto/grpc/health/v1/health.proto',
   'proto/google/rpc/status.proto',
 ];
-const outputs = ['messages.js', 'messages.d.ts'];
+/** These have a module of their own, which only a node loads. */
+const etcdProtos = readdirSync('proto/etcd')
+  .sort()
+  .map((file) => `proto/etcd/${file}`);
+const outputs = ['messages.js', 'messages.d.ts', 'etcd.js', 'etcd.d.ts'];
 const genDir = 'src/api/gen';
 const notice = '// Generated from proto/ by `npm run gen`. Do not edit.\n';
 
 function generate(dir: string): void {
-  const js = join(dir, 'messages.js');
-  const dts = join(dir, 'messages.d.ts');
+  generateModule(join(dir, 'messages'), protos, (code) => code);
+  generateModule(join(dir, 'etcd'), ['--no-create', ...etcdProtos], withExactIds);
+}
+
+function generateModule(path: string, args: string[], adapt: (code: string) => string): void {
+  const js = `${path}.js`;
+  const dts = `${path}.d.ts`;
   const pbjsFlags =
     '-t static-module -w es6 --es6 --dependency protobufjs/minimal.js --force-number --no-delimited --no-verify --no-convert --no-typeurl --no-service';
-  run('pbjs', [...pbjsFlags.split(' '), '-p', 'proto', '-o', js, ...protos]);
-  run('pbts', ['-o', dts, js]);
+  run('pbjs', [...pbjsFlags.split(' '), '-p', 'proto', '-o', js, ...args]);
   // protobufjs is CommonJS: Node gives its exports as the default import only.
   const code = readFileSync(js, 'utf8')
     .replace('import * as $protobuf', 'import $protobuf')
     // The default of a 64-bit field would be an object, and true, wherever a dependency brings the package `long`.
     .replaceAll(/\$util\.Long \? \$util\.Long\.fromBits\(0, ?0, ?(true|false)\) : 0/g, '0');
-  writeFileSync(js, notice + code);
+  writeFileSync(js, notice + adapt(code));
+  run('pbts', ['-o', dts, js]);
   const types = readFileSync(dts, 'utf8').replace(/^import Long = .*\n/m, '');
   writeFileSync(dts, notice + types);
+}
+
+/** The ids of etcd use all 64 bits, and protobufjs knows no bigint. Its other integers stay numbers. */
+function withExactIds(code: string): string {
+  const id = '(?:ID|lease|watchId|clusterId|memberId|memberID|targetID|leader)\\b';
+  const all = (pattern: string): RegExp => new RegExp(pattern, 'g');
+  const exact = code
+    .replaceAll(all(`\\{number([|\\w]*\\} \\[?${id})`), '{bigint$1')
+    .replaceAll(all(`(\\.prototype\\.${id} = 0);`), '$1n;')
+    .replaceAll(all(`int64\\((message\\.${id})\\)`), 'int64(longOf($1))')
+    .replaceAll(all(`(message\\.${id} = )reader\\.int64\\(\\)`), '$1readInt64(reader)')
+    .replaceAll(all(`(message\\.${id} = )reader\\.uint64\\(\\)`), '$1readUint64(reader)')
+    .replaceAll(/reader\.u?int64\(\)/g, 'Number(readInt64(reader))');
+  return `import { longOf, readInt64, readUint64 } from '../int64.ts';\n${exact}`;
 }
 
 function run(tool: string, args: string[]): void {

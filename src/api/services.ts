@@ -19,7 +19,7 @@ export interface Method<RequestShape, Request, ResponseShape, Response> {
   responseDeserialize(bytes: Buffer): Response;
 }
 
-interface MessageType<Shape, Message> {
+export interface MessageType<Shape, Message> {
   encode(message: Shape): Writer;
   decode(reader: StrictReader): Message;
 }
@@ -177,7 +177,7 @@ export const healthService = {
   ),
 };
 
-function method<RequestShape, Request, ResponseShape, Response>(
+export function method<RequestShape, Request, ResponseShape, Response>(
   path: string,
   request: MessageType<RequestShape, Request>,
   response: MessageType<ResponseShape, Response>,

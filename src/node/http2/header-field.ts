@@ -9,6 +9,7 @@ export type FieldKind =
   | 'timeout'
   | 'encoding'
   | 'clusterId'
+  | 'requiresLeader'
   | 'other'
   | 'malformed';
 
@@ -34,6 +35,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['grpc-timeout', 'timeout'],
   ['grpc-encoding', 'encoding'],
   ['mokv-cluster-id', 'clusterId'],
+  ['hasleader', 'requiresLeader'],
   // Fields of HTTP/1 connections, which HTTP/2 forbids (RFC 9113 §8.2.2).
   ['connection', 'malformed'],
   ['keep-alive', 'malformed'],

@@ -20,6 +20,7 @@ export class RequestFields {
   timeout: string | undefined;
   encoding: string | undefined;
   clusterId: string | undefined;
+  requiresLeader = false;
   #authority: string | undefined;
   #hasPseudo = false;
   #hasRegular = false;
@@ -35,6 +36,7 @@ export class RequestFields {
     this.timeout = undefined;
     this.encoding = undefined;
     this.clusterId = undefined;
+    this.requiresLeader = false;
     this.#authority = undefined;
     this.#hasPseudo = false;
     this.#hasRegular = false;
@@ -78,6 +80,9 @@ export class RequestFields {
         break;
       case 'clusterId':
         this.clusterId ??= field.value;
+        break;
+      case 'requiresLeader':
+        this.requiresLeader = field.value === 'true';
         break;
       case 'other':
         break;

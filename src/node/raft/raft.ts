@@ -242,6 +242,10 @@ export class Raft {
     return knownLeader(this.#state);
   }
 
+  get term(): number {
+    return this.#state.persistence.term;
+  }
+
   /** The newest configuration, committed or not. */
   get configuration(): Configuration {
     return this.#state.membership.configuration;

@@ -97,6 +97,10 @@ export class Replica {
     return this.#raft.leader;
   }
 
+  get term(): number {
+    return this.#raft.term;
+  }
+
   isMember(id: ServerId): boolean {
     return serverOf(this.#raft.configuration, id) !== undefined;
   }

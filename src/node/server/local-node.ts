@@ -14,6 +14,7 @@ export interface LocalNode {
   readonly clusterId: string | undefined;
   /** May be this node. Undefined while none is known. */
   readonly leader: Leader | undefined;
+  readonly term: number;
   /** Where clients reach a server of the Raft configuration. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**

@@ -22,6 +22,9 @@ export function localNodeOf(
     get leader() {
       return replica.leader;
     },
+    get term() {
+      return replica.term;
+    },
     get revision() {
       return replica.store.revision;
     },

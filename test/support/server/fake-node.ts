@@ -14,6 +14,7 @@ import { MokvError } from '../../../src/shared/errors.ts';
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
+  readonly term = 3;
   clusterId: string | undefined;
   /** Where clients reach servers, by name, when not where the configuration has them. */
   readonly clientAddresses = new Map<string, string>();
@@ -143,7 +144,7 @@ export class FakeNode implements LocalNode {
       role: this.hasLeader ? 'leader' : 'candidate',
       isBlank: false,
       isRemoved: false,
-      term: 3,
+      term: this.term,
       leader: this.hasLeader ? server : undefined,
       leaderContactMs: this.leaderContactMs,
       commitIndex: this.#store.appliedIndex,

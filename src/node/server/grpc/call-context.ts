@@ -13,6 +13,7 @@ import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import { checkKeySize } from '../keys/command-of-request.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaderCalls } from './leader-calls.ts';
+import type { UserMemory } from './per-user-limits.ts';
 
 /** The rights that a method demands of its caller. */
 export type Requirement<Request> =
@@ -72,6 +73,9 @@ interface Call {
   readonly cancelled: boolean;
   /** The cluster that the caller expects; only clients of mokv send it. */
   readonly clusterId: string | undefined;
+  readonly requiresLeader?: boolean;
+  /** Undefined for a call that came from another node. */
+  readonly memory?: UserMemory;
   sendClusterId(id: string): void;
   getDeadline(): number;
   getPeer(): string;
@@ -111,6 +115,21 @@ export class CallContext {
   get caller(): AuditedCaller {
     const auth = this.#call.getAuthContext();
     return auth.forwarded ?? { user: this.#user, peer: this.#call.getPeer(), auth };
+  }
+
+  /** Whether the caller has left, or its deadline has passed. */
+  get cancelled(): boolean {
+    return this.#call.cancelled;
+  }
+
+  /** Whether the caller wants no answer from a node that knows no leader. */
+  get requiresLeader(): boolean {
+    return this.#call.requiresLeader === true;
+  }
+
+  /** Whether so many responses wait for this user that no large one should be added. */
+  get hasTooMuchUnread(): boolean {
+    return this.#call.memory?.hasTooMuchUnread === true;
   }
 
   /** Whether the method has begun. */

@@ -39,7 +39,12 @@ export type Handler<Request, Response> =
       readonly type: 'clientStream';
       handle(call: StreamingCall<Request, Response>, answer: Answer<Response>): Promise<void>;
     }
-  | { readonly type: 'bidi'; handle(call: StreamingCall<Request, Response>): Promise<void> };
+  | {
+      readonly type: 'bidi';
+      /** Whether the call goes on after the last request. */
+      readonly isEndless?: boolean;
+      handle(call: StreamingCall<Request, Response>): Promise<void>;
+    };
 
 /** Ends a call with an error before its method sees it: the method does not exist, or the headers are wrong. */
 export type Refuse = (call: TransportCall, method: string, error: MokvError) => void;
@@ -70,7 +75,11 @@ export class CallServer {
     codec: MessageCodec<Request, Response>,
     handler: Handler<Request, Response>,
   ): void {
-    this.#methods.set(path, this.#acceptorOf(codec, handler));
+    const accept = this.#acceptorOf(codec, handler);
+    this.#methods.set(path, (call, connection) => {
+      call.dialect = codec.dialect;
+      accept(call, connection);
+    });
   }
 
   /**
@@ -172,8 +181,10 @@ export class CallServer {
           const call = new StreamingCall(transport, codec);
           const served = handler.handle(call);
           transport.servedUntil(served);
-          // The requests that were read so far are still answered.
-          this.#untilClosed(connection, served, () => transport.endRequests());
+          // A call that ends by itself still answers the requests that were read so far.
+          this.#untilClosed(connection, served, (reason) =>
+            handler.isEndless ? transport.breakOff(reason) : transport.endRequests(),
+          );
         };
     }
   }

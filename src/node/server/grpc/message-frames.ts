@@ -14,9 +14,12 @@ const nothing = Buffer.alloc(0);
 export const acceptedEncodings = 'identity,gzip,deflate';
 
 /** @throws RESOURCE_EXHAUSTED when the message is larger than callers accept. */
-export function answerFrameOf(message: Uint8Array): Buffer {
-  if (message.length <= limits.messageBytesMax) return frameOf(message);
-  throw tooLarge('the answer', limits.messageBytesMax);
+export function answerFrameOf(
+  message: Uint8Array,
+  messageBytesMax: number = limits.messageBytesMax,
+): Buffer {
+  if (message.length <= messageBytesMax) return frameOf(message);
+  throw tooLarge('the answer', messageBytesMax);
 }
 
 /** A message as it arrived. */

@@ -1,11 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
 
 const limits = {
-  /** A request that holds no more than this is not counted. */
+  /** A request or a response that holds no more than this is not counted. */
   freeBytes: 64 * 1024,
   /** Limit for incomplete requests of one user: 512 concurrent writes of the largest value. */
   arrivingBytesMax: 512 * 1024 * 1024,
-  /** Limit for messages that one user's watches have not read yet. */
+  /** Limit for messages that one user's calls have not read yet. */
   unreadBytesMax: 512 * 1024 * 1024,
 } as const;
 
@@ -85,6 +85,15 @@ export class UserMemory {
     }
     this.#arrivingBytes = bytes;
     return due;
+  }
+
+  /** Counts a large response until the returned function is called. */
+  countUnread(bytes: number): (() => void) | undefined {
+    if (bytes <= limits.freeBytes) return undefined;
+    this.unreadBytes += bytes;
+    return () => {
+      this.unreadBytes -= bytes;
+    };
   }
 
   get hasTooMuchUnread(): boolean {

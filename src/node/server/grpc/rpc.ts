@@ -14,6 +14,7 @@ import type { Answer, CallServer, Refuse } from './call-server.ts';
 import { isLeader } from './leader-calls.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
+import type { Dialect } from './transport-call.ts';
 
 /** A method with everything that is needed to serve it. */
 export interface Rpc extends RpcRules {
@@ -27,19 +28,29 @@ interface RpcRules {
   readonly audit?: AuditRule<never, never> | undefined;
 }
 
-/** The parts of a call that a method may use for the audit log. */
-export type AuditedCall = Pick<CallContext, 'caller' | 'auditDetail'>;
+type ServedMethod<Request, Response> = Method<never, Request, Response, unknown> & {
+  readonly dialect?: Dialect;
+};
+
+/** The parts of a call that a method may use. */
+export type ServedCall = Pick<
+  CallContext,
+  'method' | 'user' | 'caller' | 'auditDetail' | 'cancelled' | 'requiresLeader' | 'hasTooMuchUnread'
+>;
 
 interface UnaryRpc<Request, Response> {
-  readonly method: Method<never, Request, Response, unknown>;
+  readonly method: ServedMethod<Request, Response>;
   readonly requires: Requirement<Request>;
   readonly audit?: AuditRule<Request, Response>;
   /**
    * `true`: only the leader can do it. `ifNeeded`: every node can that reaches a leader. On another node, a call of a
    * client that does not look for the leader itself is passed on as it arrived, and the leader decides on the rights.
+   * A function tells the requests that only the leader can do from those that it does if needed.
    */
-  readonly onLeader?: true | 'ifNeeded';
-  handle(request: Request, user: string, call: AuditedCall): Promise<Response> | Response;
+  readonly onLeader?: true | 'ifNeeded' | ((request: Request) => boolean);
+  /** Makes the response of this node from that of the leader. */
+  readonly relay?: (response: Buffer) => Buffer;
+  handle(request: Request, user: string, call: ServedCall): Promise<Response> | Response;
 }
 
 /** A method with one request and one response. */
@@ -58,13 +69,18 @@ export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc 
 }
 
 interface ServerStreamRpc<Request, Response> {
-  readonly method: Method<never, Request, Response, unknown>;
+  readonly method: ServedMethod<Request, Response>;
   readonly requires: Requirement<Request>;
   readonly audit?: AuditRule<Request, undefined>;
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
   /** Resolves when everything has been written. */
-  handle(request: Request, stream: ResponseStream<Response>, user: string): Promise<void>;
+  handle(
+    request: Request,
+    stream: ResponseStream<Response>,
+    user: string,
+    call: ServedCall,
+  ): Promise<void>;
 }
 
 /** A method that answers one request with a stream. */
@@ -84,14 +100,14 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
 }
 
 interface ClientStreamRpc<Request, Response> {
-  readonly method: Method<never, Request, Response, unknown>;
+  readonly method: ServedMethod<Request, Response>;
   readonly requires: UserRequirement;
   readonly audit?: AuditRule<Request, Response>;
   /**
    * Must check the rights for each request. The caller can send requests no faster than they are taken from
    * `requests`.
    */
-  handle(requests: AsyncIterable<Request>, user: string, call: AuditedCall): Promise<Response>;
+  handle(requests: AsyncIterable<Request>, user: string, call: ServedCall): Promise<Response>;
 }
 
 /** A method that takes a stream of requests and answers once. */
@@ -110,15 +126,17 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
 }
 
 interface BidiStreamRpc<Request, Response> {
-  readonly method: Method<never, Request, Response, unknown>;
+  readonly method: ServedMethod<Request, Response>;
   readonly requires: UserRequirement;
   readonly audit?: AuditRule<Request, undefined>;
+  /** The responses go on after the last request, so the server ends the call when the node stops. */
+  readonly isEndless?: true;
   /** Like `handle` of a client stream. Resolves when everything has been written. */
   handle(
     requests: AsyncIterable<Request>,
     stream: ResponseStream<Response>,
     user: string,
-    call: AuditedCall,
+    call: ServedCall,
   ): Promise<void>;
 }
 
@@ -131,6 +149,7 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
       const audit = callAudit(gate.audit, method.path, rule);
       server.register(method.path, codecOf(method), {
         type: 'bidi',
+        isEndless: rpc.isEndless === true,
         handle: (call) => serveBidiStream(gate, rpc, call, audit),
       });
     },
@@ -175,9 +194,13 @@ export function refuseBy(gate: Gate): Refuse {
 }
 
 function codecOf<Request, Response>(
-  method: Method<never, Request, Response, unknown>,
+  method: ServedMethod<Request, Response>,
 ): MessageCodec<Request, Response> {
-  return { serialize: method.responseSerialize, deserialize: method.requestDeserialize };
+  return {
+    serialize: method.responseSerialize,
+    deserialize: method.requestDeserialize,
+    dialect: method.dialect,
+  };
 }
 
 interface UnaryExchange<Request, Response> {
@@ -193,8 +216,9 @@ async function serveUnary<Request, Response>(
 ): Promise<void> {
   const { method } = rpc;
   const context = new CallContext(gate, method.path, call);
-  const exchange = { context, call, message };
-  if (rpc.onLeader === true && !isLeader(gate.node) && (await isForwarded(gate, exchange))) return;
+  const exchange = { context, call, message, relay: rpc.relay };
+  if (!isLeader(gate.node) && needsLeader(rpc, message) && (await isForwarded(gate, exchange)))
+    return;
   const received = Buffer.isBuffer(message) ? method.requestDeserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received);
@@ -210,7 +234,17 @@ async function serveUnary<Request, Response>(
   }
 }
 
+function needsLeader<Request, Response>(
+  { onLeader, method }: UnaryRpc<Request, Response>,
+  message: Buffer | MokvError,
+): boolean {
+  if (typeof onLeader !== 'function') return onLeader === true;
+  const request = Buffer.isBuffer(message) ? method.requestDeserialize(message) : message;
+  return !(request instanceof MokvError) && onLeader(request);
+}
+
 interface ForwardedExchange {
+  readonly relay: ((response: Buffer) => Buffer) | undefined;
   readonly context: CallContext;
   readonly call: UnaryCall;
   readonly message: Buffer | MokvError;
@@ -222,7 +256,7 @@ interface ForwardedExchange {
  */
 async function isForwarded(
   { leaderCalls }: Gate,
-  { context, call, message }: ForwardedExchange,
+  { context, call, message, relay }: ForwardedExchange,
 ): Promise<boolean> {
   if (leaderCalls === undefined || call.clusterId !== undefined) return false;
   try {
@@ -238,7 +272,7 @@ async function isForwarded(
       },
     });
     if (ending.type === 'refused') return false;
-    if (ending.type === 'response') call.sendOnly(ending.response);
+    if (ending.type === 'response') call.sendOnly(relay?.(ending.response) ?? ending.response);
     else call.sendStatus(ending.status);
     context.forwarded(ending.type === 'response' ? statusCodes.OK : ending.status.code);
   } catch (error) {
@@ -263,7 +297,7 @@ async function serveStream<Request, Response>(
     const request = context.admit(rpc.requires, received);
     // An endless stream may last for days, so it is recorded when it begins.
     if (rpc.isEndless) audit?.(context, received, {});
-    await rpc.handle(request, new ResponseStream(call), context.user);
+    await rpc.handle(request, new ResponseStream(call), context.user, context);
     call.end();
     context.succeeded();
     if (!rpc.isEndless) audit?.(context, received, {});

@@ -4,7 +4,7 @@ import type { MokvError } from '../../../shared/errors.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
-import type { TransportCall } from './transport-call.ts';
+import type { Dialect, TransportCall } from './transport-call.ts';
 
 const limits = {
   /** This many requests are read before the handler takes them. */
@@ -14,6 +14,7 @@ const limits = {
 export interface MessageCodec<Request, Response> {
   serialize(response: Response): Buffer;
   deserialize(bytes: Buffer): Request | MokvError;
+  readonly dialect?: Dialect | undefined;
 }
 
 /**
@@ -46,6 +47,10 @@ export class StreamingCall<Request, Response> extends Duplex {
 
   get clusterId(): string | undefined {
     return this.#transport.clusterId;
+  }
+
+  get requiresLeader(): boolean {
+    return this.#transport.requiresLeader;
   }
 
   sendClusterId(id: string): void {
@@ -130,7 +135,9 @@ export class StreamingCall<Request, Response> extends Duplex {
   #send(messages: readonly Response[], done: (error?: Error) => void): void {
     let frames: Buffer[];
     try {
-      frames = messages.map((message) => answerFrameOf(this.#codec.serialize(message)));
+      frames = messages.map((message) =>
+        answerFrameOf(this.#codec.serialize(message), this.#codec.dialect?.responseBytesMax),
+      );
     } catch (error) {
       done(errorOf(error));
       return;

@@ -22,6 +22,12 @@ export interface Connection {
   readonly endless: Set<(reason: string) => void>;
 }
 
+/** How the methods of another program's API answer, where its clients expect something else than those of mokv. */
+export interface Dialect {
+  readonly responseBytesMax: number;
+  translate(failure: CallStatus): CallStatus;
+}
+
 type Field = readonly [name: string, value: string];
 
 const responseFields: readonly Field[] = [
@@ -44,6 +50,9 @@ const timerMsMax = 2 ** 31 - 1;
 export class TransportCall {
   /** The cluster that the caller names in `clusterHeader`. */
   readonly clusterId: string | undefined;
+  /** The caller wants no answer from a node that knows no leader. */
+  readonly requiresLeader: boolean;
+  dialect: Dialect | undefined;
   readonly #stream: ServerStream;
   readonly #connection: Connection;
   readonly #request: RequestReader;
@@ -57,10 +66,15 @@ export class TransportCall {
 
   constructor(
     stream: ServerStream,
-    { encoding, clusterId }: Pick<RequestFields, 'encoding' | 'clusterId'>,
+    {
+      encoding,
+      clusterId,
+      requiresLeader,
+    }: Pick<RequestFields, 'encoding' | 'clusterId' | 'requiresLeader'>,
     connection: Connection,
   ) {
     this.clusterId = clusterId;
+    this.requiresLeader = requiresLeader;
     this.#stream = stream;
     this.#connection = connection;
     this.#request = new RequestReader(stream, encoding, connection.memory, () => this.#cancel());
@@ -137,10 +151,10 @@ export class TransportCall {
 
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
   sendOnly(message: Uint8Array): void {
-    const frame = answerFrameOf(message);
+    const frame = answerFrameOf(message, this.dialect?.responseBytesMax);
     if (this.#isOver) return;
     this.#respond();
-    this.#stream.sendData(frame);
+    this.#stream.sendData(frame, this.memory.countUnread(frame.length));
     this.#end(succeeded);
   }
 
@@ -158,7 +172,7 @@ export class TransportCall {
   sendStatus(answer: CallStatus | undefined): void {
     if (this.#isOver) return;
     if (answer !== undefined) {
-      const trailers = trailersOf(answer);
+      const trailers = trailersOf(this.dialect?.translate(answer) ?? answer);
       this.#end(encodeHeaderBlock(this.#hasHead ? trailers : [...this.#headFields(), ...trailers]));
     } else {
       this.#end(this.#hasHead ? succeeded : succeededAtOnce);

@@ -106,7 +106,9 @@ export function keyNotFound(key: string): MokvError {
 }
 
 export function leaseNotFound(): MokvError {
-  return new MokvError('NOT_FOUND', 'the lease does not exist, or has ended');
+  return new MokvError('NOT_FOUND', 'the lease does not exist, or has ended', {
+    metadata: { reason: 'no-lease' },
+  });
 }
 
 function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined {

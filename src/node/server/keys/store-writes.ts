@@ -100,7 +100,10 @@ export class StoreWrites {
     return new MokvError(
       'RESOURCE_EXHAUSTED',
       `the store holds ${storeBytes} bytes, at most ${storeBytesMax} are allowed`,
-      { hint: 'delete keys or leases, or raise store-bytes-max on every node' },
+      {
+        hint: 'delete keys or leases, or raise store-bytes-max on every node',
+        metadata: { reason: 'store-full' },
+      },
     );
   }
 

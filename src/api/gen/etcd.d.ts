@@ -1,0 +1,1812 @@
+// Generated from proto/ by `npm run gen`. Do not edit.
+import * as $protobuf from "protobufjs";
+/** Namespace etcdserverpb. */
+export namespace etcdserverpb {
+
+    /** Properties of a ResponseHeader. */
+    interface IResponseHeader {
+
+        /** ResponseHeader clusterId */
+        clusterId?: (bigint|null);
+
+        /** ResponseHeader memberId */
+        memberId?: (bigint|null);
+
+        /** ResponseHeader revision */
+        revision?: (number|null);
+
+        /** ResponseHeader raftTerm */
+        raftTerm?: (number|null);
+    }
+
+    /** Represents a ResponseHeader. */
+    class ResponseHeader implements IResponseHeader {
+
+        /**
+         * Constructs a new ResponseHeader.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IResponseHeader);
+
+        /** ResponseHeader clusterId. */
+        public clusterId: bigint;
+
+        /** ResponseHeader memberId. */
+        public memberId: bigint;
+
+        /** ResponseHeader revision. */
+        public revision: number;
+
+        /** ResponseHeader raftTerm. */
+        public raftTerm: number;
+
+        /**
+         * Encodes the specified ResponseHeader message. Does not implicitly {@link etcdserverpb.ResponseHeader.verify|verify} messages.
+         * @param message ResponseHeader message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IResponseHeader, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ResponseHeader message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ResponseHeader
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseHeader;
+    }
+
+    /** Properties of a RangeRequest. */
+    interface IRangeRequest {
+
+        /** RangeRequest key */
+        key?: (Uint8Array|null);
+
+        /** RangeRequest rangeEnd */
+        rangeEnd?: (Uint8Array|null);
+
+        /** RangeRequest limit */
+        limit?: (number|null);
+
+        /** RangeRequest revision */
+        revision?: (number|null);
+
+        /** RangeRequest sortOrder */
+        sortOrder?: (etcdserverpb.RangeRequest.SortOrder|null);
+
+        /** RangeRequest sortTarget */
+        sortTarget?: (etcdserverpb.RangeRequest.SortTarget|null);
+
+        /** RangeRequest serializable */
+        serializable?: (boolean|null);
+
+        /** RangeRequest keysOnly */
+        keysOnly?: (boolean|null);
+
+        /** RangeRequest countOnly */
+        countOnly?: (boolean|null);
+
+        /** RangeRequest minModRevision */
+        minModRevision?: (number|null);
+
+        /** RangeRequest maxModRevision */
+        maxModRevision?: (number|null);
+
+        /** RangeRequest minCreateRevision */
+        minCreateRevision?: (number|null);
+
+        /** RangeRequest maxCreateRevision */
+        maxCreateRevision?: (number|null);
+    }
+
+    /** Represents a RangeRequest. */
+    class RangeRequest implements IRangeRequest {
+
+        /**
+         * Constructs a new RangeRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IRangeRequest);
+
+        /** RangeRequest key. */
+        public key: Uint8Array;
+
+        /** RangeRequest rangeEnd. */
+        public rangeEnd: Uint8Array;
+
+        /** RangeRequest limit. */
+        public limit: number;
+
+        /** RangeRequest revision. */
+        public revision: number;
+
+        /** RangeRequest sortOrder. */
+        public sortOrder: etcdserverpb.RangeRequest.SortOrder;
+
+        /** RangeRequest sortTarget. */
+        public sortTarget: etcdserverpb.RangeRequest.SortTarget;
+
+        /** RangeRequest serializable. */
+        public serializable: boolean;
+
+        /** RangeRequest keysOnly. */
+        public keysOnly: boolean;
+
+        /** RangeRequest countOnly. */
+        public countOnly: boolean;
+
+        /** RangeRequest minModRevision. */
+        public minModRevision: number;
+
+        /** RangeRequest maxModRevision. */
+        public maxModRevision: number;
+
+        /** RangeRequest minCreateRevision. */
+        public minCreateRevision: number;
+
+        /** RangeRequest maxCreateRevision. */
+        public maxCreateRevision: number;
+
+        /**
+         * Encodes the specified RangeRequest message. Does not implicitly {@link etcdserverpb.RangeRequest.verify|verify} messages.
+         * @param message RangeRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RangeRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RangeRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeRequest;
+    }
+
+    namespace RangeRequest {
+
+        /** SortOrder enum. */
+        enum SortOrder {
+            NONE = 0,
+            ASCEND = 1,
+            DESCEND = 2
+        }
+
+        /** SortTarget enum. */
+        enum SortTarget {
+            KEY = 0,
+            VERSION = 1,
+            CREATE = 2,
+            MOD = 3,
+            VALUE = 4
+        }
+    }
+
+    /** Properties of a RangeResponse. */
+    interface IRangeResponse {
+
+        /** RangeResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** RangeResponse kvs */
+        kvs?: (mvccpb.IKeyValue[]|null);
+
+        /** RangeResponse more */
+        more?: (boolean|null);
+
+        /** RangeResponse count */
+        count?: (number|null);
+    }
+
+    /** Represents a RangeResponse. */
+    class RangeResponse implements IRangeResponse {
+
+        /**
+         * Constructs a new RangeResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IRangeResponse);
+
+        /** RangeResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** RangeResponse kvs. */
+        public kvs: mvccpb.IKeyValue[];
+
+        /** RangeResponse more. */
+        public more: boolean;
+
+        /** RangeResponse count. */
+        public count: number;
+
+        /**
+         * Encodes the specified RangeResponse message. Does not implicitly {@link etcdserverpb.RangeResponse.verify|verify} messages.
+         * @param message RangeResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RangeResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RangeResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeResponse;
+    }
+
+    /** Properties of a RangeStreamResponse. */
+    interface IRangeStreamResponse {
+
+        /** RangeStreamResponse rangeResponse */
+        rangeResponse?: (etcdserverpb.IRangeResponse|null);
+    }
+
+    /** Represents a RangeStreamResponse. */
+    class RangeStreamResponse implements IRangeStreamResponse {
+
+        /**
+         * Constructs a new RangeStreamResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IRangeStreamResponse);
+
+        /** RangeStreamResponse rangeResponse. */
+        public rangeResponse?: (etcdserverpb.IRangeResponse|null);
+
+        /**
+         * Encodes the specified RangeStreamResponse message. Does not implicitly {@link etcdserverpb.RangeStreamResponse.verify|verify} messages.
+         * @param message RangeStreamResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IRangeStreamResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RangeStreamResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RangeStreamResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RangeStreamResponse;
+    }
+
+    /** Properties of a PutRequest. */
+    interface IPutRequest {
+
+        /** PutRequest key */
+        key?: (Uint8Array|null);
+
+        /** PutRequest value */
+        value?: (Uint8Array|null);
+
+        /** PutRequest lease */
+        lease?: (bigint|null);
+
+        /** PutRequest prevKv */
+        prevKv?: (boolean|null);
+
+        /** PutRequest ignoreValue */
+        ignoreValue?: (boolean|null);
+
+        /** PutRequest ignoreLease */
+        ignoreLease?: (boolean|null);
+    }
+
+    /** Represents a PutRequest. */
+    class PutRequest implements IPutRequest {
+
+        /**
+         * Constructs a new PutRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IPutRequest);
+
+        /** PutRequest key. */
+        public key: Uint8Array;
+
+        /** PutRequest value. */
+        public value: Uint8Array;
+
+        /** PutRequest lease. */
+        public lease: bigint;
+
+        /** PutRequest prevKv. */
+        public prevKv: boolean;
+
+        /** PutRequest ignoreValue. */
+        public ignoreValue: boolean;
+
+        /** PutRequest ignoreLease. */
+        public ignoreLease: boolean;
+
+        /**
+         * Encodes the specified PutRequest message. Does not implicitly {@link etcdserverpb.PutRequest.verify|verify} messages.
+         * @param message PutRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IPutRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a PutRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns PutRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutRequest;
+    }
+
+    /** Properties of a PutResponse. */
+    interface IPutResponse {
+
+        /** PutResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** PutResponse prevKv */
+        prevKv?: (mvccpb.IKeyValue|null);
+    }
+
+    /** Represents a PutResponse. */
+    class PutResponse implements IPutResponse {
+
+        /**
+         * Constructs a new PutResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IPutResponse);
+
+        /** PutResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** PutResponse prevKv. */
+        public prevKv?: (mvccpb.IKeyValue|null);
+
+        /**
+         * Encodes the specified PutResponse message. Does not implicitly {@link etcdserverpb.PutResponse.verify|verify} messages.
+         * @param message PutResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IPutResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a PutResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns PutResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.PutResponse;
+    }
+
+    /** Properties of a DeleteRangeRequest. */
+    interface IDeleteRangeRequest {
+
+        /** DeleteRangeRequest key */
+        key?: (Uint8Array|null);
+
+        /** DeleteRangeRequest rangeEnd */
+        rangeEnd?: (Uint8Array|null);
+
+        /** DeleteRangeRequest prevKv */
+        prevKv?: (boolean|null);
+    }
+
+    /** Represents a DeleteRangeRequest. */
+    class DeleteRangeRequest implements IDeleteRangeRequest {
+
+        /**
+         * Constructs a new DeleteRangeRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDeleteRangeRequest);
+
+        /** DeleteRangeRequest key. */
+        public key: Uint8Array;
+
+        /** DeleteRangeRequest rangeEnd. */
+        public rangeEnd: Uint8Array;
+
+        /** DeleteRangeRequest prevKv. */
+        public prevKv: boolean;
+
+        /**
+         * Encodes the specified DeleteRangeRequest message. Does not implicitly {@link etcdserverpb.DeleteRangeRequest.verify|verify} messages.
+         * @param message DeleteRangeRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDeleteRangeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DeleteRangeRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DeleteRangeRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeRequest;
+    }
+
+    /** Properties of a DeleteRangeResponse. */
+    interface IDeleteRangeResponse {
+
+        /** DeleteRangeResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** DeleteRangeResponse deleted */
+        deleted?: (number|null);
+
+        /** DeleteRangeResponse prevKvs */
+        prevKvs?: (mvccpb.IKeyValue[]|null);
+    }
+
+    /** Represents a DeleteRangeResponse. */
+    class DeleteRangeResponse implements IDeleteRangeResponse {
+
+        /**
+         * Constructs a new DeleteRangeResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDeleteRangeResponse);
+
+        /** DeleteRangeResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** DeleteRangeResponse deleted. */
+        public deleted: number;
+
+        /** DeleteRangeResponse prevKvs. */
+        public prevKvs: mvccpb.IKeyValue[];
+
+        /**
+         * Encodes the specified DeleteRangeResponse message. Does not implicitly {@link etcdserverpb.DeleteRangeResponse.verify|verify} messages.
+         * @param message DeleteRangeResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDeleteRangeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DeleteRangeResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DeleteRangeResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DeleteRangeResponse;
+    }
+
+    /** Properties of a RequestOp. */
+    interface IRequestOp {
+
+        /** RequestOp requestRange */
+        requestRange?: (etcdserverpb.IRangeRequest|null);
+
+        /** RequestOp requestPut */
+        requestPut?: (etcdserverpb.IPutRequest|null);
+
+        /** RequestOp requestDeleteRange */
+        requestDeleteRange?: (etcdserverpb.IDeleteRangeRequest|null);
+
+        /** RequestOp requestTxn */
+        requestTxn?: (etcdserverpb.ITxnRequest|null);
+    }
+
+    /** Represents a RequestOp. */
+    class RequestOp implements IRequestOp {
+
+        /**
+         * Constructs a new RequestOp.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IRequestOp);
+
+        /** RequestOp requestRange. */
+        public requestRange?: (etcdserverpb.IRangeRequest|null);
+
+        /** RequestOp requestPut. */
+        public requestPut?: (etcdserverpb.IPutRequest|null);
+
+        /** RequestOp requestDeleteRange. */
+        public requestDeleteRange?: (etcdserverpb.IDeleteRangeRequest|null);
+
+        /** RequestOp requestTxn. */
+        public requestTxn?: (etcdserverpb.ITxnRequest|null);
+
+        /** RequestOp request. */
+        public request?: ("requestRange"|"requestPut"|"requestDeleteRange"|"requestTxn");
+
+        /**
+         * Encodes the specified RequestOp message. Does not implicitly {@link etcdserverpb.RequestOp.verify|verify} messages.
+         * @param message RequestOp message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IRequestOp, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a RequestOp message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns RequestOp
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.RequestOp;
+    }
+
+    /** Properties of a ResponseOp. */
+    interface IResponseOp {
+
+        /** ResponseOp responseRange */
+        responseRange?: (etcdserverpb.IRangeResponse|null);
+
+        /** ResponseOp responsePut */
+        responsePut?: (etcdserverpb.IPutResponse|null);
+
+        /** ResponseOp responseDeleteRange */
+        responseDeleteRange?: (etcdserverpb.IDeleteRangeResponse|null);
+
+        /** ResponseOp responseTxn */
+        responseTxn?: (etcdserverpb.ITxnResponse|null);
+    }
+
+    /** Represents a ResponseOp. */
+    class ResponseOp implements IResponseOp {
+
+        /**
+         * Constructs a new ResponseOp.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IResponseOp);
+
+        /** ResponseOp responseRange. */
+        public responseRange?: (etcdserverpb.IRangeResponse|null);
+
+        /** ResponseOp responsePut. */
+        public responsePut?: (etcdserverpb.IPutResponse|null);
+
+        /** ResponseOp responseDeleteRange. */
+        public responseDeleteRange?: (etcdserverpb.IDeleteRangeResponse|null);
+
+        /** ResponseOp responseTxn. */
+        public responseTxn?: (etcdserverpb.ITxnResponse|null);
+
+        /** ResponseOp response. */
+        public response?: ("responseRange"|"responsePut"|"responseDeleteRange"|"responseTxn");
+
+        /**
+         * Encodes the specified ResponseOp message. Does not implicitly {@link etcdserverpb.ResponseOp.verify|verify} messages.
+         * @param message ResponseOp message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IResponseOp, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ResponseOp message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ResponseOp
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.ResponseOp;
+    }
+
+    /** Properties of a Compare. */
+    interface ICompare {
+
+        /** Compare result */
+        result?: (etcdserverpb.Compare.CompareResult|null);
+
+        /** Compare target */
+        target?: (etcdserverpb.Compare.CompareTarget|null);
+
+        /** Compare key */
+        key?: (Uint8Array|null);
+
+        /** Compare version */
+        version?: (number|null);
+
+        /** Compare createRevision */
+        createRevision?: (number|null);
+
+        /** Compare modRevision */
+        modRevision?: (number|null);
+
+        /** Compare value */
+        value?: (Uint8Array|null);
+
+        /** Compare lease */
+        lease?: (bigint|null);
+
+        /** Compare rangeEnd */
+        rangeEnd?: (Uint8Array|null);
+    }
+
+    /** Represents a Compare. */
+    class Compare implements ICompare {
+
+        /**
+         * Constructs a new Compare.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ICompare);
+
+        /** Compare result. */
+        public result: etcdserverpb.Compare.CompareResult;
+
+        /** Compare target. */
+        public target: etcdserverpb.Compare.CompareTarget;
+
+        /** Compare key. */
+        public key: Uint8Array;
+
+        /** Compare version. */
+        public version?: (number|null);
+
+        /** Compare createRevision. */
+        public createRevision?: (number|null);
+
+        /** Compare modRevision. */
+        public modRevision?: (number|null);
+
+        /** Compare value. */
+        public value?: (Uint8Array|null);
+
+        /** Compare lease. */
+        public lease?: (bigint|null);
+
+        /** Compare rangeEnd. */
+        public rangeEnd: Uint8Array;
+
+        /** Compare targetUnion. */
+        public targetUnion?: ("version"|"createRevision"|"modRevision"|"value"|"lease");
+
+        /**
+         * Encodes the specified Compare message. Does not implicitly {@link etcdserverpb.Compare.verify|verify} messages.
+         * @param message Compare message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ICompare, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Compare message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns Compare
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Compare;
+    }
+
+    namespace Compare {
+
+        /** CompareResult enum. */
+        enum CompareResult {
+            EQUAL = 0,
+            GREATER = 1,
+            LESS = 2,
+            NOT_EQUAL = 3
+        }
+
+        /** CompareTarget enum. */
+        enum CompareTarget {
+            VERSION = 0,
+            CREATE = 1,
+            MOD = 2,
+            VALUE = 3,
+            LEASE = 4
+        }
+    }
+
+    /** Properties of a TxnRequest. */
+    interface ITxnRequest {
+
+        /** TxnRequest compare */
+        compare?: (etcdserverpb.ICompare[]|null);
+
+        /** TxnRequest success */
+        success?: (etcdserverpb.IRequestOp[]|null);
+
+        /** TxnRequest failure */
+        failure?: (etcdserverpb.IRequestOp[]|null);
+    }
+
+    /** Represents a TxnRequest. */
+    class TxnRequest implements ITxnRequest {
+
+        /**
+         * Constructs a new TxnRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ITxnRequest);
+
+        /** TxnRequest compare. */
+        public compare: etcdserverpb.ICompare[];
+
+        /** TxnRequest success. */
+        public success: etcdserverpb.IRequestOp[];
+
+        /** TxnRequest failure. */
+        public failure: etcdserverpb.IRequestOp[];
+
+        /**
+         * Encodes the specified TxnRequest message. Does not implicitly {@link etcdserverpb.TxnRequest.verify|verify} messages.
+         * @param message TxnRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ITxnRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a TxnRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns TxnRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnRequest;
+    }
+
+    /** Properties of a TxnResponse. */
+    interface ITxnResponse {
+
+        /** TxnResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** TxnResponse succeeded */
+        succeeded?: (boolean|null);
+
+        /** TxnResponse responses */
+        responses?: (etcdserverpb.IResponseOp[]|null);
+    }
+
+    /** Represents a TxnResponse. */
+    class TxnResponse implements ITxnResponse {
+
+        /**
+         * Constructs a new TxnResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ITxnResponse);
+
+        /** TxnResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** TxnResponse succeeded. */
+        public succeeded: boolean;
+
+        /** TxnResponse responses. */
+        public responses: etcdserverpb.IResponseOp[];
+
+        /**
+         * Encodes the specified TxnResponse message. Does not implicitly {@link etcdserverpb.TxnResponse.verify|verify} messages.
+         * @param message TxnResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ITxnResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a TxnResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns TxnResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.TxnResponse;
+    }
+
+    /** Properties of a CompactionRequest. */
+    interface ICompactionRequest {
+
+        /** CompactionRequest revision */
+        revision?: (number|null);
+
+        /** CompactionRequest physical */
+        physical?: (boolean|null);
+    }
+
+    /** Represents a CompactionRequest. */
+    class CompactionRequest implements ICompactionRequest {
+
+        /**
+         * Constructs a new CompactionRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ICompactionRequest);
+
+        /** CompactionRequest revision. */
+        public revision: number;
+
+        /** CompactionRequest physical. */
+        public physical: boolean;
+
+        /**
+         * Encodes the specified CompactionRequest message. Does not implicitly {@link etcdserverpb.CompactionRequest.verify|verify} messages.
+         * @param message CompactionRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ICompactionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CompactionRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns CompactionRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionRequest;
+    }
+
+    /** Properties of a CompactionResponse. */
+    interface ICompactionResponse {
+
+        /** CompactionResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a CompactionResponse. */
+    class CompactionResponse implements ICompactionResponse {
+
+        /**
+         * Constructs a new CompactionResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ICompactionResponse);
+
+        /** CompactionResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified CompactionResponse message. Does not implicitly {@link etcdserverpb.CompactionResponse.verify|verify} messages.
+         * @param message CompactionResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ICompactionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CompactionResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns CompactionResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionResponse;
+    }
+
+    /** Properties of a LeaseGrantRequest. */
+    interface ILeaseGrantRequest {
+
+        /** LeaseGrantRequest TTL */
+        TTL?: (number|null);
+
+        /** LeaseGrantRequest ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a LeaseGrantRequest. */
+    class LeaseGrantRequest implements ILeaseGrantRequest {
+
+        /**
+         * Constructs a new LeaseGrantRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseGrantRequest);
+
+        /** LeaseGrantRequest TTL. */
+        public TTL: number;
+
+        /** LeaseGrantRequest ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified LeaseGrantRequest message. Does not implicitly {@link etcdserverpb.LeaseGrantRequest.verify|verify} messages.
+         * @param message LeaseGrantRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseGrantRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseGrantRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseGrantRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantRequest;
+    }
+
+    /** Properties of a LeaseGrantResponse. */
+    interface ILeaseGrantResponse {
+
+        /** LeaseGrantResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseGrantResponse ID */
+        ID?: (bigint|null);
+
+        /** LeaseGrantResponse TTL */
+        TTL?: (number|null);
+
+        /** LeaseGrantResponse error */
+        error?: (string|null);
+    }
+
+    /** Represents a LeaseGrantResponse. */
+    class LeaseGrantResponse implements ILeaseGrantResponse {
+
+        /**
+         * Constructs a new LeaseGrantResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseGrantResponse);
+
+        /** LeaseGrantResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseGrantResponse ID. */
+        public ID: bigint;
+
+        /** LeaseGrantResponse TTL. */
+        public TTL: number;
+
+        /** LeaseGrantResponse error. */
+        public error: string;
+
+        /**
+         * Encodes the specified LeaseGrantResponse message. Does not implicitly {@link etcdserverpb.LeaseGrantResponse.verify|verify} messages.
+         * @param message LeaseGrantResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseGrantResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseGrantResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseGrantResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseGrantResponse;
+    }
+
+    /** Properties of a LeaseRevokeRequest. */
+    interface ILeaseRevokeRequest {
+
+        /** LeaseRevokeRequest ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a LeaseRevokeRequest. */
+    class LeaseRevokeRequest implements ILeaseRevokeRequest {
+
+        /**
+         * Constructs a new LeaseRevokeRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseRevokeRequest);
+
+        /** LeaseRevokeRequest ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified LeaseRevokeRequest message. Does not implicitly {@link etcdserverpb.LeaseRevokeRequest.verify|verify} messages.
+         * @param message LeaseRevokeRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseRevokeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseRevokeRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseRevokeRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeRequest;
+    }
+
+    /** Properties of a LeaseRevokeResponse. */
+    interface ILeaseRevokeResponse {
+
+        /** LeaseRevokeResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a LeaseRevokeResponse. */
+    class LeaseRevokeResponse implements ILeaseRevokeResponse {
+
+        /**
+         * Constructs a new LeaseRevokeResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseRevokeResponse);
+
+        /** LeaseRevokeResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified LeaseRevokeResponse message. Does not implicitly {@link etcdserverpb.LeaseRevokeResponse.verify|verify} messages.
+         * @param message LeaseRevokeResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseRevokeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseRevokeResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseRevokeResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseRevokeResponse;
+    }
+
+    /** Properties of a LeaseKeepAliveRequest. */
+    interface ILeaseKeepAliveRequest {
+
+        /** LeaseKeepAliveRequest ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a LeaseKeepAliveRequest. */
+    class LeaseKeepAliveRequest implements ILeaseKeepAliveRequest {
+
+        /**
+         * Constructs a new LeaseKeepAliveRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseKeepAliveRequest);
+
+        /** LeaseKeepAliveRequest ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified LeaseKeepAliveRequest message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveRequest.verify|verify} messages.
+         * @param message LeaseKeepAliveRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseKeepAliveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseKeepAliveRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseKeepAliveRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveRequest;
+    }
+
+    /** Properties of a LeaseKeepAliveResponse. */
+    interface ILeaseKeepAliveResponse {
+
+        /** LeaseKeepAliveResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseKeepAliveResponse ID */
+        ID?: (bigint|null);
+
+        /** LeaseKeepAliveResponse TTL */
+        TTL?: (number|null);
+    }
+
+    /** Represents a LeaseKeepAliveResponse. */
+    class LeaseKeepAliveResponse implements ILeaseKeepAliveResponse {
+
+        /**
+         * Constructs a new LeaseKeepAliveResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseKeepAliveResponse);
+
+        /** LeaseKeepAliveResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseKeepAliveResponse ID. */
+        public ID: bigint;
+
+        /** LeaseKeepAliveResponse TTL. */
+        public TTL: number;
+
+        /**
+         * Encodes the specified LeaseKeepAliveResponse message. Does not implicitly {@link etcdserverpb.LeaseKeepAliveResponse.verify|verify} messages.
+         * @param message LeaseKeepAliveResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseKeepAliveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseKeepAliveResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseKeepAliveResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseKeepAliveResponse;
+    }
+
+    /** Properties of a LeaseTimeToLiveRequest. */
+    interface ILeaseTimeToLiveRequest {
+
+        /** LeaseTimeToLiveRequest ID */
+        ID?: (bigint|null);
+
+        /** LeaseTimeToLiveRequest keys */
+        keys?: (boolean|null);
+    }
+
+    /** Represents a LeaseTimeToLiveRequest. */
+    class LeaseTimeToLiveRequest implements ILeaseTimeToLiveRequest {
+
+        /**
+         * Constructs a new LeaseTimeToLiveRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseTimeToLiveRequest);
+
+        /** LeaseTimeToLiveRequest ID. */
+        public ID: bigint;
+
+        /** LeaseTimeToLiveRequest keys. */
+        public keys: boolean;
+
+        /**
+         * Encodes the specified LeaseTimeToLiveRequest message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveRequest.verify|verify} messages.
+         * @param message LeaseTimeToLiveRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseTimeToLiveRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseTimeToLiveRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveRequest;
+    }
+
+    /** Properties of a LeaseTimeToLiveResponse. */
+    interface ILeaseTimeToLiveResponse {
+
+        /** LeaseTimeToLiveResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseTimeToLiveResponse ID */
+        ID?: (bigint|null);
+
+        /** LeaseTimeToLiveResponse TTL */
+        TTL?: (number|null);
+
+        /** LeaseTimeToLiveResponse grantedTTL */
+        grantedTTL?: (number|null);
+
+        /** LeaseTimeToLiveResponse keys */
+        keys?: (Uint8Array[]|null);
+    }
+
+    /** Represents a LeaseTimeToLiveResponse. */
+    class LeaseTimeToLiveResponse implements ILeaseTimeToLiveResponse {
+
+        /**
+         * Constructs a new LeaseTimeToLiveResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseTimeToLiveResponse);
+
+        /** LeaseTimeToLiveResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseTimeToLiveResponse ID. */
+        public ID: bigint;
+
+        /** LeaseTimeToLiveResponse TTL. */
+        public TTL: number;
+
+        /** LeaseTimeToLiveResponse grantedTTL. */
+        public grantedTTL: number;
+
+        /** LeaseTimeToLiveResponse keys. */
+        public keys: Uint8Array[];
+
+        /**
+         * Encodes the specified LeaseTimeToLiveResponse message. Does not implicitly {@link etcdserverpb.LeaseTimeToLiveResponse.verify|verify} messages.
+         * @param message LeaseTimeToLiveResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseTimeToLiveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseTimeToLiveResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseTimeToLiveResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseTimeToLiveResponse;
+    }
+
+    /** Properties of a LeaseLeasesRequest. */
+    interface ILeaseLeasesRequest {
+    }
+
+    /** Represents a LeaseLeasesRequest. */
+    class LeaseLeasesRequest implements ILeaseLeasesRequest {
+
+        /**
+         * Constructs a new LeaseLeasesRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseLeasesRequest);
+
+        /**
+         * Encodes the specified LeaseLeasesRequest message. Does not implicitly {@link etcdserverpb.LeaseLeasesRequest.verify|verify} messages.
+         * @param message LeaseLeasesRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseLeasesRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseLeasesRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseLeasesRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesRequest;
+    }
+
+    /** Properties of a LeaseStatus. */
+    interface ILeaseStatus {
+
+        /** LeaseStatus ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a LeaseStatus. */
+    class LeaseStatus implements ILeaseStatus {
+
+        /**
+         * Constructs a new LeaseStatus.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseStatus);
+
+        /** LeaseStatus ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified LeaseStatus message. Does not implicitly {@link etcdserverpb.LeaseStatus.verify|verify} messages.
+         * @param message LeaseStatus message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseStatus message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseStatus
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseStatus;
+    }
+
+    /** Properties of a LeaseLeasesResponse. */
+    interface ILeaseLeasesResponse {
+
+        /** LeaseLeasesResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseLeasesResponse leases */
+        leases?: (etcdserverpb.ILeaseStatus[]|null);
+    }
+
+    /** Represents a LeaseLeasesResponse. */
+    class LeaseLeasesResponse implements ILeaseLeasesResponse {
+
+        /**
+         * Constructs a new LeaseLeasesResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ILeaseLeasesResponse);
+
+        /** LeaseLeasesResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaseLeasesResponse leases. */
+        public leases: etcdserverpb.ILeaseStatus[];
+
+        /**
+         * Encodes the specified LeaseLeasesResponse message. Does not implicitly {@link etcdserverpb.LeaseLeasesResponse.verify|verify} messages.
+         * @param message LeaseLeasesResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ILeaseLeasesResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaseLeasesResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaseLeasesResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesResponse;
+    }
+
+    /** Properties of a WatchRequest. */
+    interface IWatchRequest {
+
+        /** WatchRequest createRequest */
+        createRequest?: (etcdserverpb.IWatchCreateRequest|null);
+
+        /** WatchRequest cancelRequest */
+        cancelRequest?: (etcdserverpb.IWatchCancelRequest|null);
+
+        /** WatchRequest progressRequest */
+        progressRequest?: (etcdserverpb.IWatchProgressRequest|null);
+    }
+
+    /** Represents a WatchRequest. */
+    class WatchRequest implements IWatchRequest {
+
+        /**
+         * Constructs a new WatchRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IWatchRequest);
+
+        /** WatchRequest createRequest. */
+        public createRequest?: (etcdserverpb.IWatchCreateRequest|null);
+
+        /** WatchRequest cancelRequest. */
+        public cancelRequest?: (etcdserverpb.IWatchCancelRequest|null);
+
+        /** WatchRequest progressRequest. */
+        public progressRequest?: (etcdserverpb.IWatchProgressRequest|null);
+
+        /** WatchRequest requestUnion. */
+        public requestUnion?: ("createRequest"|"cancelRequest"|"progressRequest");
+
+        /**
+         * Encodes the specified WatchRequest message. Does not implicitly {@link etcdserverpb.WatchRequest.verify|verify} messages.
+         * @param message WatchRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IWatchRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WatchRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns WatchRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchRequest;
+    }
+
+    /** Properties of a WatchCreateRequest. */
+    interface IWatchCreateRequest {
+
+        /** WatchCreateRequest key */
+        key?: (Uint8Array|null);
+
+        /** WatchCreateRequest rangeEnd */
+        rangeEnd?: (Uint8Array|null);
+
+        /** WatchCreateRequest startRevision */
+        startRevision?: (number|null);
+
+        /** WatchCreateRequest progressNotify */
+        progressNotify?: (boolean|null);
+
+        /** WatchCreateRequest filters */
+        filters?: (etcdserverpb.WatchCreateRequest.FilterType[]|null);
+
+        /** WatchCreateRequest prevKv */
+        prevKv?: (boolean|null);
+
+        /** WatchCreateRequest watchId */
+        watchId?: (bigint|null);
+
+        /** WatchCreateRequest fragment */
+        fragment?: (boolean|null);
+    }
+
+    /** Represents a WatchCreateRequest. */
+    class WatchCreateRequest implements IWatchCreateRequest {
+
+        /**
+         * Constructs a new WatchCreateRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IWatchCreateRequest);
+
+        /** WatchCreateRequest key. */
+        public key: Uint8Array;
+
+        /** WatchCreateRequest rangeEnd. */
+        public rangeEnd: Uint8Array;
+
+        /** WatchCreateRequest startRevision. */
+        public startRevision: number;
+
+        /** WatchCreateRequest progressNotify. */
+        public progressNotify: boolean;
+
+        /** WatchCreateRequest filters. */
+        public filters: etcdserverpb.WatchCreateRequest.FilterType[];
+
+        /** WatchCreateRequest prevKv. */
+        public prevKv: boolean;
+
+        /** WatchCreateRequest watchId. */
+        public watchId: bigint;
+
+        /** WatchCreateRequest fragment. */
+        public fragment: boolean;
+
+        /**
+         * Encodes the specified WatchCreateRequest message. Does not implicitly {@link etcdserverpb.WatchCreateRequest.verify|verify} messages.
+         * @param message WatchCreateRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IWatchCreateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WatchCreateRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns WatchCreateRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCreateRequest;
+    }
+
+    namespace WatchCreateRequest {
+
+        /** FilterType enum. */
+        enum FilterType {
+            NOPUT = 0,
+            NODELETE = 1
+        }
+    }
+
+    /** Properties of a WatchCancelRequest. */
+    interface IWatchCancelRequest {
+
+        /** WatchCancelRequest watchId */
+        watchId?: (bigint|null);
+    }
+
+    /** Represents a WatchCancelRequest. */
+    class WatchCancelRequest implements IWatchCancelRequest {
+
+        /**
+         * Constructs a new WatchCancelRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IWatchCancelRequest);
+
+        /** WatchCancelRequest watchId. */
+        public watchId: bigint;
+
+        /**
+         * Encodes the specified WatchCancelRequest message. Does not implicitly {@link etcdserverpb.WatchCancelRequest.verify|verify} messages.
+         * @param message WatchCancelRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IWatchCancelRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WatchCancelRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns WatchCancelRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchCancelRequest;
+    }
+
+    /** Properties of a WatchProgressRequest. */
+    interface IWatchProgressRequest {
+    }
+
+    /** Represents a WatchProgressRequest. */
+    class WatchProgressRequest implements IWatchProgressRequest {
+
+        /**
+         * Constructs a new WatchProgressRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IWatchProgressRequest);
+
+        /**
+         * Encodes the specified WatchProgressRequest message. Does not implicitly {@link etcdserverpb.WatchProgressRequest.verify|verify} messages.
+         * @param message WatchProgressRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IWatchProgressRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WatchProgressRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns WatchProgressRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchProgressRequest;
+    }
+
+    /** Properties of a WatchResponse. */
+    interface IWatchResponse {
+
+        /** WatchResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** WatchResponse watchId */
+        watchId?: (bigint|null);
+
+        /** WatchResponse created */
+        created?: (boolean|null);
+
+        /** WatchResponse canceled */
+        canceled?: (boolean|null);
+
+        /** WatchResponse compactRevision */
+        compactRevision?: (number|null);
+
+        /** WatchResponse cancelReason */
+        cancelReason?: (string|null);
+
+        /** WatchResponse fragment */
+        fragment?: (boolean|null);
+
+        /** WatchResponse events */
+        events?: (mvccpb.IEvent[]|null);
+    }
+
+    /** Represents a WatchResponse. */
+    class WatchResponse implements IWatchResponse {
+
+        /**
+         * Constructs a new WatchResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IWatchResponse);
+
+        /** WatchResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** WatchResponse watchId. */
+        public watchId: bigint;
+
+        /** WatchResponse created. */
+        public created: boolean;
+
+        /** WatchResponse canceled. */
+        public canceled: boolean;
+
+        /** WatchResponse compactRevision. */
+        public compactRevision: number;
+
+        /** WatchResponse cancelReason. */
+        public cancelReason: string;
+
+        /** WatchResponse fragment. */
+        public fragment: boolean;
+
+        /** WatchResponse events. */
+        public events: mvccpb.IEvent[];
+
+        /**
+         * Encodes the specified WatchResponse message. Does not implicitly {@link etcdserverpb.WatchResponse.verify|verify} messages.
+         * @param message WatchResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IWatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a WatchResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns WatchResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.WatchResponse;
+    }
+}
+
+/** Namespace mvccpb. */
+export namespace mvccpb {
+
+    /** Properties of a KeyValue. */
+    interface IKeyValue {
+
+        /** KeyValue key */
+        key?: (Uint8Array|null);
+
+        /** KeyValue createRevision */
+        createRevision?: (number|null);
+
+        /** KeyValue modRevision */
+        modRevision?: (number|null);
+
+        /** KeyValue version */
+        version?: (number|null);
+
+        /** KeyValue value */
+        value?: (Uint8Array|null);
+
+        /** KeyValue lease */
+        lease?: (bigint|null);
+    }
+
+    /** Represents a KeyValue. */
+    class KeyValue implements IKeyValue {
+
+        /**
+         * Constructs a new KeyValue.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: mvccpb.IKeyValue);
+
+        /** KeyValue key. */
+        public key: Uint8Array;
+
+        /** KeyValue createRevision. */
+        public createRevision: number;
+
+        /** KeyValue modRevision. */
+        public modRevision: number;
+
+        /** KeyValue version. */
+        public version: number;
+
+        /** KeyValue value. */
+        public value: Uint8Array;
+
+        /** KeyValue lease. */
+        public lease: bigint;
+
+        /**
+         * Encodes the specified KeyValue message. Does not implicitly {@link mvccpb.KeyValue.verify|verify} messages.
+         * @param message KeyValue message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: mvccpb.IKeyValue, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a KeyValue message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns KeyValue
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.KeyValue;
+    }
+
+    /** Properties of an Event. */
+    interface IEvent {
+
+        /** Event type */
+        type?: (mvccpb.Event.EventType|null);
+
+        /** Event kv */
+        kv?: (mvccpb.IKeyValue|null);
+
+        /** Event prevKv */
+        prevKv?: (mvccpb.IKeyValue|null);
+    }
+
+    /** Represents an Event. */
+    class Event implements IEvent {
+
+        /**
+         * Constructs a new Event.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: mvccpb.IEvent);
+
+        /** Event type. */
+        public type: mvccpb.Event.EventType;
+
+        /** Event kv. */
+        public kv?: (mvccpb.IKeyValue|null);
+
+        /** Event prevKv. */
+        public prevKv?: (mvccpb.IKeyValue|null);
+
+        /**
+         * Encodes the specified Event message. Does not implicitly {@link mvccpb.Event.verify|verify} messages.
+         * @param message Event message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: mvccpb.IEvent, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an Event message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns Event
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mvccpb.Event;
+    }
+
+    namespace Event {
+
+        /** EventType enum. */
+        enum EventType {
+            PUT = 0,
+            DELETE = 1
+        }
+    }
+}

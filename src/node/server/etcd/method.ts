@@ -1,0 +1,32 @@
+import { type MessageType, type Method, method } from '../../../api/services.ts';
+import type { Dialect } from '../grpc/transport-call.ts';
+import { ofType, withBoundedRequest } from '../keys/bounded-decoding.ts';
+import { etcdError, translate } from './errors.ts';
+
+export const messageLimits = {
+  /** etcd's default of `--max-request-bytes`, with room for a value of that size. */
+  requestBytesMax: 1536 * 1024 + 8 * 1024,
+  /** A range is one message, however many keys it has. */
+  responseBytesMax: 256 * 1024 * 1024,
+} as const;
+
+const dialect: Dialect = { responseBytesMax: messageLimits.responseBytesMax, translate };
+
+/** A method of etcd's API. Its handler may answer with a message that is encoded already. */
+export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
+  path: string,
+  request: MessageType<RequestShape, Request>,
+  response: MessageType<ResponseShape, Response>,
+): Method<RequestShape, Request, ResponseShape | Buffer, Response> & { readonly dialect: Dialect } {
+  const plain = withBoundedRequest(method(path, request, response), ofType(request));
+  return {
+    ...plain,
+    dialect,
+    requestDeserialize: (bytes) =>
+      bytes.length > messageLimits.requestBytesMax
+        ? etcdError('INVALID_ARGUMENT', 'request is too large')
+        : plain.requestDeserialize(bytes),
+    responseSerialize: (message) =>
+      Buffer.isBuffer(message) ? message : plain.responseSerialize(message),
+  };
+}
