@@ -1,7 +1,9 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { execFile, execFileSync } from 'node:child_process';
+import { mkdtempSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 
 export function hasGo(what = 'tests against the real hashicorp/raft'): boolean {
@@ -31,4 +33,35 @@ export function buildGoProgram(
   const path = join(home, 'program');
   execFileSync('go', ['build', '-o', path, program], { cwd: directory, stdio: 'inherit' });
   return { path, remove: () => rmSync(home, { recursive: true }) };
+}
+
+/**
+ * The path of a program that a module names as a `tool`. Go builds it once and keeps it in its cache.
+ * Processes take turns, because two that build at the same time would each do all the work.
+ */
+export async function goTool(directory: string, tool: string): Promise<string> {
+  const lock = join(directory, 'build.lock');
+  await until(lock, () => tryLock(lock), Number.POSITIVE_INFINITY);
+  try {
+    const { stdout } = await promisify(execFile)('go', ['tool', '-n', tool], { cwd: directory });
+    return stdout.trim();
+  } finally {
+    rmSync(lock, { force: true });
+  }
+}
+
+/** The lock is a link to the id of its holder, and is removed when that process has ended. */
+function tryLock(lock: string): true | undefined {
+  try {
+    symlinkSync(`${process.pid}`, lock);
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  }
+  try {
+    process.kill(Number(readlinkSync(lock)), 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') rmSync(lock, { force: true });
+  }
+  return undefined;
 }

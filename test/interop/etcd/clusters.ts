@@ -1,0 +1,190 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
+import { connect, type KvClient } from '../../../src/client/index.ts';
+import { freePorts } from '../../support/free-port.ts';
+import { until } from '../../support/poll.ts';
+import { NodeProcess } from '../../support/processes/mokv-process.ts';
+import { joinerFlags } from '../../support/processes/node-clusters.ts';
+import { ProgramProcess } from '../../support/processes/program-process.ts';
+import { etcdProgram } from './programs.ts';
+
+export interface ClusterShape {
+  readonly nodes: 1 | 3;
+  /** With TLS, clients and peers show certificates. */
+  readonly security: 'TLS' | 'plain';
+}
+
+/** Processes of etcd or of mokv, named n1, n2 and n3, as a client of etcd sees them. */
+export interface Cluster {
+  /** Holds the data of each node under its name, and the certificates in `.mokv`. */
+  readonly home: string;
+  readonly nodes: readonly ClusterNode[];
+  /** The files of the user root; undefined without TLS. */
+  readonly tls: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
+  leader(): Promise<ClusterNode>;
+  /** Kills the nodes and removes the home. */
+  end(): Promise<void>;
+}
+
+export interface ClusterNode {
+  readonly name: string;
+  /** With `http://` or `https://`. */
+  readonly url: string;
+  log(): string;
+  /** Resolves when the node answers clients, for which it needs a quorum. */
+  start(): Promise<void>;
+  /** kill -9. */
+  kill(): Promise<void>;
+}
+
+export interface MokvCluster extends Cluster {
+  /** mokv's own client, as root. It is closed with the cluster. */
+  readonly client: KvClient;
+}
+
+/** The flags with which etcdctl talks to these nodes. */
+export function clientFlags(cluster: Cluster, nodes = cluster.nodes): string[] {
+  const { tls } = cluster;
+  const files = tls ? [`--cacert=${tls.ca}`, `--cert=${tls.cert}`, `--key=${tls.key}`] : [];
+  return [`--endpoints=${nodes.map(({ url }) => url)}`, ...files];
+}
+
+export async function startMokvCluster(
+  shape: ClusterShape,
+  flags: readonly string[] = [],
+): Promise<MokvCluster> {
+  const { home, tls, names, urlOf } = await prepareHome(shape);
+  const processes: NodeProcess[] = [];
+  const nodes: ClusterNode[] = [];
+  for (const name of names) {
+    const own = mokvFlags(shape, home, name, processes[0]);
+    const node = await NodeProcess.create(home, [...own, ...flags]);
+    processes.push(node);
+    nodes.push({
+      name,
+      url: urlOf(node.ports.rpc),
+      log: () => node.log,
+      start: () => node.start(),
+      kill: async () => void (await node.end('SIGKILL')),
+    });
+  }
+  const endpoints = processes.map(({ endpoint }) => endpoint).join();
+  const client = await connect(endpoints, tls ?? { tls: false });
+  const leader = () =>
+    until('a leader of mokv, and all nodes to vote', async () => {
+      const call = { deadline: Date.now() + 1000 };
+      const status = await client.cluster.leaderStatus(call).catch(() => undefined);
+      if (status?.servers.filter(({ voter }) => voter).length !== nodes.length) return undefined;
+      return nodes.find(({ name }) => name === status.nodeId);
+    });
+  const end = () => {
+    client.close();
+    return endNodes(home, nodes);
+  };
+  return started({ home, nodes, tls, client, leader, end });
+}
+
+function mokvFlags(shape: ClusterShape, home: string, name: string, seed?: NodeProcess) {
+  const own = ['--node-name', name, '--data-dir', join(home, name)];
+  if (shape.security === 'TLS') return seed ? joinerFlags(home, name, [seed]) : own;
+  const joins = seed ? ['--start-join-addrs', `127.0.0.1:${seed.ports.gossip}`] : [];
+  return [...own, ...joins, '--insecure'];
+}
+
+/** Builds etcd first unless Go's cache has it. */
+export async function startEtcdCluster(
+  shape: ClusterShape,
+  flags: readonly string[] = [],
+): Promise<Cluster> {
+  const command = await etcdProgram('etcd');
+  const { home, tls, names, urlOf } = await prepareHome(shape);
+  const members = await Promise.all(
+    names.map(async (name) => {
+      const [client, peer, metrics] = (await freePorts(3)) as [number, number, number];
+      return {
+        name,
+        url: urlOf(client),
+        peer: urlOf(peer),
+        metrics: `http://127.0.0.1:${metrics}`,
+      };
+    }),
+  );
+  const nodes = members.map(({ name, url, peer, metrics }): ClusterNode => {
+    const args = [
+      ...['--name', name, '--data-dir', join(home, name), '--log-level', 'warn'],
+      ...['--listen-client-urls', url, '--advertise-client-urls', url],
+      ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
+      ...['--listen-metrics-urls', metrics],
+      ...['--initial-cluster', members.map((member) => `${member.name}=${member.peer}`).join()],
+      ...(tls ? etcdTlsFlags(join(home, '.mokv')) : []),
+    ];
+    const program = new ProgramProcess({ command, args });
+    const start = async () => {
+      program.spawn(flags);
+      await until(`etcd at ${url} to be ready`, () => {
+        if (!program.isRunning) throw new Error(`etcd ended: ${program.log.slice(-4000)}`);
+        return pageAt(`${metrics}/readyz`);
+      });
+    };
+    return { name, url, start, log: () => program.log, kill: () => program.kill() };
+  });
+  const leader = () =>
+    until('a leader of etcd', async () => {
+      const pages = await Promise.all(members.map(({ metrics }) => pageAt(`${metrics}/metrics`)));
+      return nodes.find((_, at) => pages[at]?.includes('\netcd_server_is_leader 1'));
+    });
+  return started({ home, nodes, tls, leader, end: () => endNodes(home, nodes) });
+}
+
+/** Gives etcd the certificates that prepareDevCluster has put into the directory. */
+function etcdTlsFlags(directory: string): string[] {
+  const file = (name: string): string => join(directory, name);
+  return [
+    ...['--client-cert-auth', '--trusted-ca-file', file('ca.pem')],
+    ...['--cert-file', file('server.pem'), '--key-file', file('server-key.pem')],
+    // etcd's gateway is a client of its own node.
+    ...['--client-cert-file', file('peer.pem'), '--client-key-file', file('peer-key.pem')],
+    ...['--peer-client-cert-auth', '--peer-trusted-ca-file', file('ca.pem')],
+    ...['--peer-cert-file', file('peer.pem'), '--peer-key-file', file('peer-key.pem')],
+  ];
+}
+
+async function pageAt(url: string): Promise<string | undefined> {
+  try {
+    const answer = await fetch(url);
+    const text = await answer.text();
+    return answer.ok ? text : undefined;
+  } catch {
+    return undefined; // nobody listens
+  }
+}
+
+async function prepareHome({ nodes: count, security }: ClusterShape) {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-etcd-'));
+  const directory = join(home, '.mokv');
+  const file = (name: string): string => join(directory, `${name}.pem`);
+  const files = { ca: file('ca'), cert: file('root-client'), key: file('root-client-key') };
+  const tls = security === 'TLS' ? files : undefined;
+  if (tls) await prepareDevCluster({ directory, count, basePort: undefined });
+  const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
+  const urlOf = (port: number): string => `${tls ? 'https' : 'http'}://127.0.0.1:${port}`;
+  return { home, tls, names, urlOf };
+}
+
+async function started<Kind extends Cluster>(cluster: Kind): Promise<Kind> {
+  try {
+    await Promise.all(cluster.nodes.map((node) => node.start()));
+    await cluster.leader();
+    return cluster;
+  } catch (error) {
+    await cluster.end();
+    throw error;
+  }
+}
+
+async function endNodes(home: string, nodes: readonly ClusterNode[]): Promise<void> {
+  await Promise.all(nodes.map((node) => node.kill()));
+  await rm(home, { recursive: true });
+}
