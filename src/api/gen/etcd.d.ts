@@ -3,6 +3,126 @@ import * as $protobuf from "protobufjs";
 /** Namespace etcdserverpb. */
 export namespace etcdserverpb {
 
+    /** Properties of an AuthRequest. */
+    interface IAuthRequest {
+    }
+
+    /** Represents an AuthRequest. */
+    class AuthRequest implements IAuthRequest {
+
+        /**
+         * Constructs a new AuthRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAuthRequest);
+
+        /**
+         * Encodes the specified AuthRequest message. Does not implicitly {@link etcdserverpb.AuthRequest.verify|verify} messages.
+         * @param message AuthRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAuthRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AuthRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AuthRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthRequest;
+    }
+
+    /** Properties of an AuthResponse. */
+    interface IAuthResponse {
+
+        /** AuthResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents an AuthResponse. */
+    class AuthResponse implements IAuthResponse {
+
+        /**
+         * Constructs a new AuthResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAuthResponse);
+
+        /** AuthResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified AuthResponse message. Does not implicitly {@link etcdserverpb.AuthResponse.verify|verify} messages.
+         * @param message AuthResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAuthResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AuthResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AuthResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthResponse;
+    }
+
+    /** Properties of an AuthStatusResponse. */
+    interface IAuthStatusResponse {
+
+        /** AuthStatusResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AuthStatusResponse enabled */
+        enabled?: (boolean|null);
+
+        /** AuthStatusResponse authRevision */
+        authRevision?: (number|null);
+    }
+
+    /** Represents an AuthStatusResponse. */
+    class AuthStatusResponse implements IAuthStatusResponse {
+
+        /**
+         * Constructs a new AuthStatusResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAuthStatusResponse);
+
+        /** AuthStatusResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AuthStatusResponse enabled. */
+        public enabled: boolean;
+
+        /** AuthStatusResponse authRevision. */
+        public authRevision: number;
+
+        /**
+         * Encodes the specified AuthStatusResponse message. Does not implicitly {@link etcdserverpb.AuthStatusResponse.verify|verify} messages.
+         * @param message AuthStatusResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAuthStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AuthStatusResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AuthStatusResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse;
+    }
+
     /** Properties of a ResponseHeader. */
     interface IResponseHeader {
 
@@ -903,6 +1023,496 @@ export namespace etcdserverpb {
         public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.CompactionResponse;
     }
 
+    /** Properties of a Member. */
+    interface IMember {
+
+        /** Member ID */
+        ID?: (bigint|null);
+
+        /** Member name */
+        name?: (string|null);
+
+        /** Member peerURLs */
+        peerURLs?: (string[]|null);
+
+        /** Member clientURLs */
+        clientURLs?: (string[]|null);
+
+        /** Member isLearner */
+        isLearner?: (boolean|null);
+    }
+
+    /** Represents a Member. */
+    class Member implements IMember {
+
+        /**
+         * Constructs a new Member.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMember);
+
+        /** Member ID. */
+        public ID: bigint;
+
+        /** Member name. */
+        public name: string;
+
+        /** Member peerURLs. */
+        public peerURLs: string[];
+
+        /** Member clientURLs. */
+        public clientURLs: string[];
+
+        /** Member isLearner. */
+        public isLearner: boolean;
+
+        /**
+         * Encodes the specified Member message. Does not implicitly {@link etcdserverpb.Member.verify|verify} messages.
+         * @param message Member message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMember, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Member message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns Member
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.Member;
+    }
+
+    /** Properties of a MemberAddRequest. */
+    interface IMemberAddRequest {
+
+        /** MemberAddRequest peerURLs */
+        peerURLs?: (string[]|null);
+
+        /** MemberAddRequest isLearner */
+        isLearner?: (boolean|null);
+    }
+
+    /** Represents a MemberAddRequest. */
+    class MemberAddRequest implements IMemberAddRequest {
+
+        /**
+         * Constructs a new MemberAddRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberAddRequest);
+
+        /** MemberAddRequest peerURLs. */
+        public peerURLs: string[];
+
+        /** MemberAddRequest isLearner. */
+        public isLearner: boolean;
+
+        /**
+         * Encodes the specified MemberAddRequest message. Does not implicitly {@link etcdserverpb.MemberAddRequest.verify|verify} messages.
+         * @param message MemberAddRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberAddRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberAddRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberAddRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddRequest;
+    }
+
+    /** Properties of a MemberAddResponse. */
+    interface IMemberAddResponse {
+
+        /** MemberAddResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberAddResponse member */
+        member?: (etcdserverpb.IMember|null);
+
+        /** MemberAddResponse members */
+        members?: (etcdserverpb.IMember[]|null);
+    }
+
+    /** Represents a MemberAddResponse. */
+    class MemberAddResponse implements IMemberAddResponse {
+
+        /**
+         * Constructs a new MemberAddResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberAddResponse);
+
+        /** MemberAddResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberAddResponse member. */
+        public member?: (etcdserverpb.IMember|null);
+
+        /** MemberAddResponse members. */
+        public members: etcdserverpb.IMember[];
+
+        /**
+         * Encodes the specified MemberAddResponse message. Does not implicitly {@link etcdserverpb.MemberAddResponse.verify|verify} messages.
+         * @param message MemberAddResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberAddResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberAddResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberAddResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberAddResponse;
+    }
+
+    /** Properties of a MemberRemoveRequest. */
+    interface IMemberRemoveRequest {
+
+        /** MemberRemoveRequest ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a MemberRemoveRequest. */
+    class MemberRemoveRequest implements IMemberRemoveRequest {
+
+        /**
+         * Constructs a new MemberRemoveRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberRemoveRequest);
+
+        /** MemberRemoveRequest ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified MemberRemoveRequest message. Does not implicitly {@link etcdserverpb.MemberRemoveRequest.verify|verify} messages.
+         * @param message MemberRemoveRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberRemoveRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberRemoveRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberRemoveRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveRequest;
+    }
+
+    /** Properties of a MemberRemoveResponse. */
+    interface IMemberRemoveResponse {
+
+        /** MemberRemoveResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberRemoveResponse members */
+        members?: (etcdserverpb.IMember[]|null);
+    }
+
+    /** Represents a MemberRemoveResponse. */
+    class MemberRemoveResponse implements IMemberRemoveResponse {
+
+        /**
+         * Constructs a new MemberRemoveResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberRemoveResponse);
+
+        /** MemberRemoveResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberRemoveResponse members. */
+        public members: etcdserverpb.IMember[];
+
+        /**
+         * Encodes the specified MemberRemoveResponse message. Does not implicitly {@link etcdserverpb.MemberRemoveResponse.verify|verify} messages.
+         * @param message MemberRemoveResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberRemoveResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberRemoveResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberRemoveResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberRemoveResponse;
+    }
+
+    /** Properties of a MemberUpdateRequest. */
+    interface IMemberUpdateRequest {
+
+        /** MemberUpdateRequest ID */
+        ID?: (bigint|null);
+
+        /** MemberUpdateRequest peerURLs */
+        peerURLs?: (string[]|null);
+    }
+
+    /** Represents a MemberUpdateRequest. */
+    class MemberUpdateRequest implements IMemberUpdateRequest {
+
+        /**
+         * Constructs a new MemberUpdateRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberUpdateRequest);
+
+        /** MemberUpdateRequest ID. */
+        public ID: bigint;
+
+        /** MemberUpdateRequest peerURLs. */
+        public peerURLs: string[];
+
+        /**
+         * Encodes the specified MemberUpdateRequest message. Does not implicitly {@link etcdserverpb.MemberUpdateRequest.verify|verify} messages.
+         * @param message MemberUpdateRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberUpdateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberUpdateRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberUpdateRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateRequest;
+    }
+
+    /** Properties of a MemberUpdateResponse. */
+    interface IMemberUpdateResponse {
+
+        /** MemberUpdateResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberUpdateResponse members */
+        members?: (etcdserverpb.IMember[]|null);
+    }
+
+    /** Represents a MemberUpdateResponse. */
+    class MemberUpdateResponse implements IMemberUpdateResponse {
+
+        /**
+         * Constructs a new MemberUpdateResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberUpdateResponse);
+
+        /** MemberUpdateResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberUpdateResponse members. */
+        public members: etcdserverpb.IMember[];
+
+        /**
+         * Encodes the specified MemberUpdateResponse message. Does not implicitly {@link etcdserverpb.MemberUpdateResponse.verify|verify} messages.
+         * @param message MemberUpdateResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberUpdateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberUpdateResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberUpdateResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberUpdateResponse;
+    }
+
+    /** Properties of a MemberListRequest. */
+    interface IMemberListRequest {
+
+        /** MemberListRequest linearizable */
+        linearizable?: (boolean|null);
+    }
+
+    /** Represents a MemberListRequest. */
+    class MemberListRequest implements IMemberListRequest {
+
+        /**
+         * Constructs a new MemberListRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberListRequest);
+
+        /** MemberListRequest linearizable. */
+        public linearizable: boolean;
+
+        /**
+         * Encodes the specified MemberListRequest message. Does not implicitly {@link etcdserverpb.MemberListRequest.verify|verify} messages.
+         * @param message MemberListRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberListRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberListRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberListRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListRequest;
+    }
+
+    /** Properties of a MemberListResponse. */
+    interface IMemberListResponse {
+
+        /** MemberListResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberListResponse members */
+        members?: (etcdserverpb.IMember[]|null);
+    }
+
+    /** Represents a MemberListResponse. */
+    class MemberListResponse implements IMemberListResponse {
+
+        /**
+         * Constructs a new MemberListResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberListResponse);
+
+        /** MemberListResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberListResponse members. */
+        public members: etcdserverpb.IMember[];
+
+        /**
+         * Encodes the specified MemberListResponse message. Does not implicitly {@link etcdserverpb.MemberListResponse.verify|verify} messages.
+         * @param message MemberListResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberListResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberListResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberListResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberListResponse;
+    }
+
+    /** Properties of a MemberPromoteRequest. */
+    interface IMemberPromoteRequest {
+
+        /** MemberPromoteRequest ID */
+        ID?: (bigint|null);
+    }
+
+    /** Represents a MemberPromoteRequest. */
+    class MemberPromoteRequest implements IMemberPromoteRequest {
+
+        /**
+         * Constructs a new MemberPromoteRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberPromoteRequest);
+
+        /** MemberPromoteRequest ID. */
+        public ID: bigint;
+
+        /**
+         * Encodes the specified MemberPromoteRequest message. Does not implicitly {@link etcdserverpb.MemberPromoteRequest.verify|verify} messages.
+         * @param message MemberPromoteRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberPromoteRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberPromoteRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberPromoteRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteRequest;
+    }
+
+    /** Properties of a MemberPromoteResponse. */
+    interface IMemberPromoteResponse {
+
+        /** MemberPromoteResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberPromoteResponse members */
+        members?: (etcdserverpb.IMember[]|null);
+    }
+
+    /** Represents a MemberPromoteResponse. */
+    class MemberPromoteResponse implements IMemberPromoteResponse {
+
+        /**
+         * Constructs a new MemberPromoteResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMemberPromoteResponse);
+
+        /** MemberPromoteResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** MemberPromoteResponse members. */
+        public members: etcdserverpb.IMember[];
+
+        /**
+         * Encodes the specified MemberPromoteResponse message. Does not implicitly {@link etcdserverpb.MemberPromoteResponse.verify|verify} messages.
+         * @param message MemberPromoteResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMemberPromoteResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MemberPromoteResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MemberPromoteResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MemberPromoteResponse;
+    }
+
     /** Properties of a LeaseGrantRequest. */
     interface ILeaseGrantRequest {
 
@@ -1385,6 +1995,815 @@ export namespace etcdserverpb {
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
         public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.LeaseLeasesResponse;
+    }
+
+    /** AlarmType enum. */
+    enum AlarmType {
+        NONE = 0,
+        NOSPACE = 1,
+        CORRUPT = 2
+    }
+
+    /** Properties of an AlarmRequest. */
+    interface IAlarmRequest {
+
+        /** AlarmRequest action */
+        action?: (etcdserverpb.AlarmRequest.AlarmAction|null);
+
+        /** AlarmRequest memberID */
+        memberID?: (bigint|null);
+
+        /** AlarmRequest alarm */
+        alarm?: (etcdserverpb.AlarmType|null);
+    }
+
+    /** Represents an AlarmRequest. */
+    class AlarmRequest implements IAlarmRequest {
+
+        /**
+         * Constructs a new AlarmRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAlarmRequest);
+
+        /** AlarmRequest action. */
+        public action: etcdserverpb.AlarmRequest.AlarmAction;
+
+        /** AlarmRequest memberID. */
+        public memberID: bigint;
+
+        /** AlarmRequest alarm. */
+        public alarm: etcdserverpb.AlarmType;
+
+        /**
+         * Encodes the specified AlarmRequest message. Does not implicitly {@link etcdserverpb.AlarmRequest.verify|verify} messages.
+         * @param message AlarmRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAlarmRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AlarmRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AlarmRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmRequest;
+    }
+
+    namespace AlarmRequest {
+
+        /** AlarmAction enum. */
+        enum AlarmAction {
+            GET = 0,
+            ACTIVATE = 1,
+            DEACTIVATE = 2
+        }
+    }
+
+    /** Properties of an AlarmMember. */
+    interface IAlarmMember {
+
+        /** AlarmMember memberID */
+        memberID?: (bigint|null);
+
+        /** AlarmMember alarm */
+        alarm?: (etcdserverpb.AlarmType|null);
+    }
+
+    /** Represents an AlarmMember. */
+    class AlarmMember implements IAlarmMember {
+
+        /**
+         * Constructs a new AlarmMember.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAlarmMember);
+
+        /** AlarmMember memberID. */
+        public memberID: bigint;
+
+        /** AlarmMember alarm. */
+        public alarm: etcdserverpb.AlarmType;
+
+        /**
+         * Encodes the specified AlarmMember message. Does not implicitly {@link etcdserverpb.AlarmMember.verify|verify} messages.
+         * @param message AlarmMember message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAlarmMember, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AlarmMember message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AlarmMember
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmMember;
+    }
+
+    /** Properties of an AlarmResponse. */
+    interface IAlarmResponse {
+
+        /** AlarmResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AlarmResponse alarms */
+        alarms?: (etcdserverpb.IAlarmMember[]|null);
+    }
+
+    /** Represents an AlarmResponse. */
+    class AlarmResponse implements IAlarmResponse {
+
+        /**
+         * Constructs a new AlarmResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAlarmResponse);
+
+        /** AlarmResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** AlarmResponse alarms. */
+        public alarms: etcdserverpb.IAlarmMember[];
+
+        /**
+         * Encodes the specified AlarmResponse message. Does not implicitly {@link etcdserverpb.AlarmResponse.verify|verify} messages.
+         * @param message AlarmResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAlarmResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AlarmResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AlarmResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AlarmResponse;
+    }
+
+    /** Properties of a StatusRequest. */
+    interface IStatusRequest {
+    }
+
+    /** Represents a StatusRequest. */
+    class StatusRequest implements IStatusRequest {
+
+        /**
+         * Constructs a new StatusRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IStatusRequest);
+
+        /**
+         * Encodes the specified StatusRequest message. Does not implicitly {@link etcdserverpb.StatusRequest.verify|verify} messages.
+         * @param message StatusRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IStatusRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a StatusRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns StatusRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusRequest;
+    }
+
+    /** Properties of a StatusResponse. */
+    interface IStatusResponse {
+
+        /** StatusResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** StatusResponse version */
+        version?: (string|null);
+
+        /** StatusResponse dbSize */
+        dbSize?: (number|null);
+
+        /** StatusResponse leader */
+        leader?: (bigint|null);
+
+        /** StatusResponse raftIndex */
+        raftIndex?: (number|null);
+
+        /** StatusResponse raftTerm */
+        raftTerm?: (number|null);
+
+        /** StatusResponse raftAppliedIndex */
+        raftAppliedIndex?: (number|null);
+
+        /** StatusResponse errors */
+        errors?: (string[]|null);
+
+        /** StatusResponse dbSizeInUse */
+        dbSizeInUse?: (number|null);
+
+        /** StatusResponse isLearner */
+        isLearner?: (boolean|null);
+
+        /** StatusResponse storageVersion */
+        storageVersion?: (string|null);
+
+        /** StatusResponse dbSizeQuota */
+        dbSizeQuota?: (number|null);
+
+        /** StatusResponse downgradeInfo */
+        downgradeInfo?: (etcdserverpb.IDowngradeInfo|null);
+    }
+
+    /** Represents a StatusResponse. */
+    class StatusResponse implements IStatusResponse {
+
+        /**
+         * Constructs a new StatusResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IStatusResponse);
+
+        /** StatusResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** StatusResponse version. */
+        public version: string;
+
+        /** StatusResponse dbSize. */
+        public dbSize: number;
+
+        /** StatusResponse leader. */
+        public leader: bigint;
+
+        /** StatusResponse raftIndex. */
+        public raftIndex: number;
+
+        /** StatusResponse raftTerm. */
+        public raftTerm: number;
+
+        /** StatusResponse raftAppliedIndex. */
+        public raftAppliedIndex: number;
+
+        /** StatusResponse errors. */
+        public errors: string[];
+
+        /** StatusResponse dbSizeInUse. */
+        public dbSizeInUse: number;
+
+        /** StatusResponse isLearner. */
+        public isLearner: boolean;
+
+        /** StatusResponse storageVersion. */
+        public storageVersion: string;
+
+        /** StatusResponse dbSizeQuota. */
+        public dbSizeQuota: number;
+
+        /** StatusResponse downgradeInfo. */
+        public downgradeInfo?: (etcdserverpb.IDowngradeInfo|null);
+
+        /**
+         * Encodes the specified StatusResponse message. Does not implicitly {@link etcdserverpb.StatusResponse.verify|verify} messages.
+         * @param message StatusResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IStatusResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a StatusResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns StatusResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.StatusResponse;
+    }
+
+    /** Properties of a DowngradeInfo. */
+    interface IDowngradeInfo {
+
+        /** DowngradeInfo enabled */
+        enabled?: (boolean|null);
+
+        /** DowngradeInfo targetVersion */
+        targetVersion?: (string|null);
+    }
+
+    /** Represents a DowngradeInfo. */
+    class DowngradeInfo implements IDowngradeInfo {
+
+        /**
+         * Constructs a new DowngradeInfo.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDowngradeInfo);
+
+        /** DowngradeInfo enabled. */
+        public enabled: boolean;
+
+        /** DowngradeInfo targetVersion. */
+        public targetVersion: string;
+
+        /**
+         * Encodes the specified DowngradeInfo message. Does not implicitly {@link etcdserverpb.DowngradeInfo.verify|verify} messages.
+         * @param message DowngradeInfo message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDowngradeInfo, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DowngradeInfo message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DowngradeInfo
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeInfo;
+    }
+
+    /** Properties of a DefragmentRequest. */
+    interface IDefragmentRequest {
+    }
+
+    /** Represents a DefragmentRequest. */
+    class DefragmentRequest implements IDefragmentRequest {
+
+        /**
+         * Constructs a new DefragmentRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDefragmentRequest);
+
+        /**
+         * Encodes the specified DefragmentRequest message. Does not implicitly {@link etcdserverpb.DefragmentRequest.verify|verify} messages.
+         * @param message DefragmentRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDefragmentRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DefragmentRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DefragmentRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentRequest;
+    }
+
+    /** Properties of a DefragmentResponse. */
+    interface IDefragmentResponse {
+
+        /** DefragmentResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a DefragmentResponse. */
+    class DefragmentResponse implements IDefragmentResponse {
+
+        /**
+         * Constructs a new DefragmentResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDefragmentResponse);
+
+        /** DefragmentResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified DefragmentResponse message. Does not implicitly {@link etcdserverpb.DefragmentResponse.verify|verify} messages.
+         * @param message DefragmentResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDefragmentResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DefragmentResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DefragmentResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DefragmentResponse;
+    }
+
+    /** Properties of a HashRequest. */
+    interface IHashRequest {
+    }
+
+    /** Represents a HashRequest. */
+    class HashRequest implements IHashRequest {
+
+        /**
+         * Constructs a new HashRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IHashRequest);
+
+        /**
+         * Encodes the specified HashRequest message. Does not implicitly {@link etcdserverpb.HashRequest.verify|verify} messages.
+         * @param message HashRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IHashRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a HashRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns HashRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashRequest;
+    }
+
+    /** Properties of a HashResponse. */
+    interface IHashResponse {
+
+        /** HashResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** HashResponse hash */
+        hash?: (number|null);
+    }
+
+    /** Represents a HashResponse. */
+    class HashResponse implements IHashResponse {
+
+        /**
+         * Constructs a new HashResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IHashResponse);
+
+        /** HashResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** HashResponse hash. */
+        public hash: number;
+
+        /**
+         * Encodes the specified HashResponse message. Does not implicitly {@link etcdserverpb.HashResponse.verify|verify} messages.
+         * @param message HashResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IHashResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a HashResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns HashResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashResponse;
+    }
+
+    /** Properties of a HashKVRequest. */
+    interface IHashKVRequest {
+
+        /** HashKVRequest revision */
+        revision?: (number|null);
+    }
+
+    /** Represents a HashKVRequest. */
+    class HashKVRequest implements IHashKVRequest {
+
+        /**
+         * Constructs a new HashKVRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IHashKVRequest);
+
+        /** HashKVRequest revision. */
+        public revision: number;
+
+        /**
+         * Encodes the specified HashKVRequest message. Does not implicitly {@link etcdserverpb.HashKVRequest.verify|verify} messages.
+         * @param message HashKVRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IHashKVRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a HashKVRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns HashKVRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVRequest;
+    }
+
+    /** Properties of a HashKVResponse. */
+    interface IHashKVResponse {
+
+        /** HashKVResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** HashKVResponse hash */
+        hash?: (number|null);
+
+        /** HashKVResponse compactRevision */
+        compactRevision?: (number|null);
+
+        /** HashKVResponse hashRevision */
+        hashRevision?: (number|null);
+    }
+
+    /** Represents a HashKVResponse. */
+    class HashKVResponse implements IHashKVResponse {
+
+        /**
+         * Constructs a new HashKVResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IHashKVResponse);
+
+        /** HashKVResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** HashKVResponse hash. */
+        public hash: number;
+
+        /** HashKVResponse compactRevision. */
+        public compactRevision: number;
+
+        /** HashKVResponse hashRevision. */
+        public hashRevision: number;
+
+        /**
+         * Encodes the specified HashKVResponse message. Does not implicitly {@link etcdserverpb.HashKVResponse.verify|verify} messages.
+         * @param message HashKVResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IHashKVResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a HashKVResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns HashKVResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.HashKVResponse;
+    }
+
+    /** Properties of a SnapshotRequest. */
+    interface ISnapshotRequest {
+    }
+
+    /** Represents a SnapshotRequest. */
+    class SnapshotRequest implements ISnapshotRequest {
+
+        /**
+         * Constructs a new SnapshotRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ISnapshotRequest);
+
+        /**
+         * Encodes the specified SnapshotRequest message. Does not implicitly {@link etcdserverpb.SnapshotRequest.verify|verify} messages.
+         * @param message SnapshotRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ISnapshotRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a SnapshotRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns SnapshotRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotRequest;
+    }
+
+    /** Properties of a SnapshotResponse. */
+    interface ISnapshotResponse {
+
+        /** SnapshotResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** SnapshotResponse remainingBytes */
+        remainingBytes?: (number|null);
+
+        /** SnapshotResponse blob */
+        blob?: (Uint8Array|null);
+
+        /** SnapshotResponse version */
+        version?: (string|null);
+    }
+
+    /** Represents a SnapshotResponse. */
+    class SnapshotResponse implements ISnapshotResponse {
+
+        /**
+         * Constructs a new SnapshotResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.ISnapshotResponse);
+
+        /** SnapshotResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** SnapshotResponse remainingBytes. */
+        public remainingBytes: number;
+
+        /** SnapshotResponse blob. */
+        public blob: Uint8Array;
+
+        /** SnapshotResponse version. */
+        public version: string;
+
+        /**
+         * Encodes the specified SnapshotResponse message. Does not implicitly {@link etcdserverpb.SnapshotResponse.verify|verify} messages.
+         * @param message SnapshotResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.ISnapshotResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a SnapshotResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns SnapshotResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.SnapshotResponse;
+    }
+
+    /** Properties of a MoveLeaderRequest. */
+    interface IMoveLeaderRequest {
+
+        /** MoveLeaderRequest targetID */
+        targetID?: (bigint|null);
+    }
+
+    /** Represents a MoveLeaderRequest. */
+    class MoveLeaderRequest implements IMoveLeaderRequest {
+
+        /**
+         * Constructs a new MoveLeaderRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMoveLeaderRequest);
+
+        /** MoveLeaderRequest targetID. */
+        public targetID: bigint;
+
+        /**
+         * Encodes the specified MoveLeaderRequest message. Does not implicitly {@link etcdserverpb.MoveLeaderRequest.verify|verify} messages.
+         * @param message MoveLeaderRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMoveLeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MoveLeaderRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MoveLeaderRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderRequest;
+    }
+
+    /** Properties of a MoveLeaderResponse. */
+    interface IMoveLeaderResponse {
+
+        /** MoveLeaderResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a MoveLeaderResponse. */
+    class MoveLeaderResponse implements IMoveLeaderResponse {
+
+        /**
+         * Constructs a new MoveLeaderResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IMoveLeaderResponse);
+
+        /** MoveLeaderResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified MoveLeaderResponse message. Does not implicitly {@link etcdserverpb.MoveLeaderResponse.verify|verify} messages.
+         * @param message MoveLeaderResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IMoveLeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a MoveLeaderResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns MoveLeaderResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.MoveLeaderResponse;
+    }
+
+    /** Properties of a DowngradeRequest. */
+    interface IDowngradeRequest {
+    }
+
+    /** Represents a DowngradeRequest. */
+    class DowngradeRequest implements IDowngradeRequest {
+
+        /**
+         * Constructs a new DowngradeRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDowngradeRequest);
+
+        /**
+         * Encodes the specified DowngradeRequest message. Does not implicitly {@link etcdserverpb.DowngradeRequest.verify|verify} messages.
+         * @param message DowngradeRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDowngradeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DowngradeRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DowngradeRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeRequest;
+    }
+
+    /** Properties of a DowngradeResponse. */
+    interface IDowngradeResponse {
+    }
+
+    /** Represents a DowngradeResponse. */
+    class DowngradeResponse implements IDowngradeResponse {
+
+        /**
+         * Constructs a new DowngradeResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IDowngradeResponse);
+
+        /**
+         * Encodes the specified DowngradeResponse message. Does not implicitly {@link etcdserverpb.DowngradeResponse.verify|verify} messages.
+         * @param message DowngradeResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IDowngradeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a DowngradeResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns DowngradeResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.DowngradeResponse;
     }
 
     /** Properties of a WatchRequest. */

@@ -18,6 +18,342 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
      */
     const etcdserverpb = {};
 
+    etcdserverpb.AuthRequest = (function() {
+
+        /**
+         * Properties of an AuthRequest.
+         * @memberof etcdserverpb
+         * @interface IAuthRequest
+         */
+
+        /**
+         * Constructs a new AuthRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AuthRequest.
+         * @implements IAuthRequest
+         * @constructor
+         * @param {etcdserverpb.IAuthRequest=} [properties] Properties to set
+         */
+        function AuthRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified AuthRequest message. Does not implicitly {@link etcdserverpb.AuthRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AuthRequest
+         * @static
+         * @param {etcdserverpb.IAuthRequest} message AuthRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AuthRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes an AuthRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AuthRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AuthRequest} AuthRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AuthRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AuthRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return AuthRequest;
+    })();
+
+    etcdserverpb.AuthResponse = (function() {
+
+        /**
+         * Properties of an AuthResponse.
+         * @memberof etcdserverpb
+         * @interface IAuthResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] AuthResponse header
+         */
+
+        /**
+         * Constructs a new AuthResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AuthResponse.
+         * @implements IAuthResponse
+         * @constructor
+         * @param {etcdserverpb.IAuthResponse=} [properties] Properties to set
+         */
+        function AuthResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * AuthResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.AuthResponse
+         * @instance
+         */
+        AuthResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified AuthResponse message. Does not implicitly {@link etcdserverpb.AuthResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AuthResponse
+         * @static
+         * @param {etcdserverpb.IAuthResponse} message AuthResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AuthResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes an AuthResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AuthResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AuthResponse} AuthResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AuthResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AuthResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return AuthResponse;
+    })();
+
+    etcdserverpb.AuthStatusResponse = (function() {
+
+        /**
+         * Properties of an AuthStatusResponse.
+         * @memberof etcdserverpb
+         * @interface IAuthStatusResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] AuthStatusResponse header
+         * @property {boolean|null} [enabled] AuthStatusResponse enabled
+         * @property {number|null} [authRevision] AuthStatusResponse authRevision
+         */
+
+        /**
+         * Constructs a new AuthStatusResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AuthStatusResponse.
+         * @implements IAuthStatusResponse
+         * @constructor
+         * @param {etcdserverpb.IAuthStatusResponse=} [properties] Properties to set
+         */
+        function AuthStatusResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * AuthStatusResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.AuthStatusResponse
+         * @instance
+         */
+        AuthStatusResponse.prototype.header = null;
+
+        /**
+         * AuthStatusResponse enabled.
+         * @member {boolean} enabled
+         * @memberof etcdserverpb.AuthStatusResponse
+         * @instance
+         */
+        AuthStatusResponse.prototype.enabled = false;
+
+        /**
+         * AuthStatusResponse authRevision.
+         * @member {number} authRevision
+         * @memberof etcdserverpb.AuthStatusResponse
+         * @instance
+         */
+        AuthStatusResponse.prototype.authRevision = 0;
+
+        /**
+         * Encodes the specified AuthStatusResponse message. Does not implicitly {@link etcdserverpb.AuthStatusResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AuthStatusResponse
+         * @static
+         * @param {etcdserverpb.IAuthStatusResponse} message AuthStatusResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AuthStatusResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.enabled != null && Object.hasOwnProperty.call(message, "enabled"))
+                writer.uint32(/* id 2, wireType 0 =*/16).bool(message.enabled);
+            if (message.authRevision != null && Object.hasOwnProperty.call(message, "authRevision"))
+                writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.authRevision);
+            return writer;
+        };
+
+        /**
+         * Decodes an AuthStatusResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AuthStatusResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AuthStatusResponse} AuthStatusResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AuthStatusResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AuthStatusResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.enabled = reader.bool();
+                        break;
+                    }
+                case 3: {
+                        message.authRevision = Number(readInt64(reader));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return AuthStatusResponse;
+    })();
+
     etcdserverpb.ResponseHeader = (function() {
 
         /**
@@ -2468,6 +2804,1399 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         return CompactionResponse;
     })();
 
+    etcdserverpb.Member = (function() {
+
+        /**
+         * Properties of a Member.
+         * @memberof etcdserverpb
+         * @interface IMember
+         * @property {bigint|null} [ID] Member ID
+         * @property {string|null} [name] Member name
+         * @property {Array.<string>|null} [peerURLs] Member peerURLs
+         * @property {Array.<string>|null} [clientURLs] Member clientURLs
+         * @property {boolean|null} [isLearner] Member isLearner
+         */
+
+        /**
+         * Constructs a new Member.
+         * @memberof etcdserverpb
+         * @classdesc Represents a Member.
+         * @implements IMember
+         * @constructor
+         * @param {etcdserverpb.IMember=} [properties] Properties to set
+         */
+        function Member(properties) {
+            this.peerURLs = [];
+            this.clientURLs = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Member ID.
+         * @member {bigint} ID
+         * @memberof etcdserverpb.Member
+         * @instance
+         */
+        Member.prototype.ID = 0n;
+
+        /**
+         * Member name.
+         * @member {string} name
+         * @memberof etcdserverpb.Member
+         * @instance
+         */
+        Member.prototype.name = "";
+
+        /**
+         * Member peerURLs.
+         * @member {Array.<string>} peerURLs
+         * @memberof etcdserverpb.Member
+         * @instance
+         */
+        Member.prototype.peerURLs = $util.emptyArray;
+
+        /**
+         * Member clientURLs.
+         * @member {Array.<string>} clientURLs
+         * @memberof etcdserverpb.Member
+         * @instance
+         */
+        Member.prototype.clientURLs = $util.emptyArray;
+
+        /**
+         * Member isLearner.
+         * @member {boolean} isLearner
+         * @memberof etcdserverpb.Member
+         * @instance
+         */
+        Member.prototype.isLearner = false;
+
+        /**
+         * Encodes the specified Member message. Does not implicitly {@link etcdserverpb.Member.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.Member
+         * @static
+         * @param {etcdserverpb.IMember} message Member message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        Member.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
+            if (message.peerURLs != null && message.peerURLs.length)
+                for (let i = 0; i < message.peerURLs.length; ++i)
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.peerURLs[i]);
+            if (message.clientURLs != null && message.clientURLs.length)
+                for (let i = 0; i < message.clientURLs.length; ++i)
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.clientURLs[i]);
+            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+                writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isLearner);
+            return writer;
+        };
+
+        /**
+         * Decodes a Member message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.Member
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.Member} Member
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        Member.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.Member();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.ID = readUint64(reader);
+                        break;
+                    }
+                case 2: {
+                        message.name = reader.string();
+                        break;
+                    }
+                case 3: {
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.string());
+                        break;
+                    }
+                case 4: {
+                        if (!(message.clientURLs && message.clientURLs.length))
+                            message.clientURLs = [];
+                        message.clientURLs.push(reader.string());
+                        break;
+                    }
+                case 5: {
+                        message.isLearner = reader.bool();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return Member;
+    })();
+
+    etcdserverpb.MemberAddRequest = (function() {
+
+        /**
+         * Properties of a MemberAddRequest.
+         * @memberof etcdserverpb
+         * @interface IMemberAddRequest
+         * @property {Array.<string>|null} [peerURLs] MemberAddRequest peerURLs
+         * @property {boolean|null} [isLearner] MemberAddRequest isLearner
+         */
+
+        /**
+         * Constructs a new MemberAddRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberAddRequest.
+         * @implements IMemberAddRequest
+         * @constructor
+         * @param {etcdserverpb.IMemberAddRequest=} [properties] Properties to set
+         */
+        function MemberAddRequest(properties) {
+            this.peerURLs = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberAddRequest peerURLs.
+         * @member {Array.<string>} peerURLs
+         * @memberof etcdserverpb.MemberAddRequest
+         * @instance
+         */
+        MemberAddRequest.prototype.peerURLs = $util.emptyArray;
+
+        /**
+         * MemberAddRequest isLearner.
+         * @member {boolean} isLearner
+         * @memberof etcdserverpb.MemberAddRequest
+         * @instance
+         */
+        MemberAddRequest.prototype.isLearner = false;
+
+        /**
+         * Encodes the specified MemberAddRequest message. Does not implicitly {@link etcdserverpb.MemberAddRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberAddRequest
+         * @static
+         * @param {etcdserverpb.IMemberAddRequest} message MemberAddRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberAddRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.peerURLs != null && message.peerURLs.length)
+                for (let i = 0; i < message.peerURLs.length; ++i)
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.peerURLs[i]);
+            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+                writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isLearner);
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberAddRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberAddRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberAddRequest} MemberAddRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberAddRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberAddRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.string());
+                        break;
+                    }
+                case 2: {
+                        message.isLearner = reader.bool();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberAddRequest;
+    })();
+
+    etcdserverpb.MemberAddResponse = (function() {
+
+        /**
+         * Properties of a MemberAddResponse.
+         * @memberof etcdserverpb
+         * @interface IMemberAddResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MemberAddResponse header
+         * @property {etcdserverpb.IMember|null} [member] MemberAddResponse member
+         * @property {Array.<etcdserverpb.IMember>|null} [members] MemberAddResponse members
+         */
+
+        /**
+         * Constructs a new MemberAddResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberAddResponse.
+         * @implements IMemberAddResponse
+         * @constructor
+         * @param {etcdserverpb.IMemberAddResponse=} [properties] Properties to set
+         */
+        function MemberAddResponse(properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberAddResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MemberAddResponse
+         * @instance
+         */
+        MemberAddResponse.prototype.header = null;
+
+        /**
+         * MemberAddResponse member.
+         * @member {etcdserverpb.IMember|null|undefined} member
+         * @memberof etcdserverpb.MemberAddResponse
+         * @instance
+         */
+        MemberAddResponse.prototype.member = null;
+
+        /**
+         * MemberAddResponse members.
+         * @member {Array.<etcdserverpb.IMember>} members
+         * @memberof etcdserverpb.MemberAddResponse
+         * @instance
+         */
+        MemberAddResponse.prototype.members = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberAddResponse message. Does not implicitly {@link etcdserverpb.MemberAddResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberAddResponse
+         * @static
+         * @param {etcdserverpb.IMemberAddResponse} message MemberAddResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberAddResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.member != null && Object.hasOwnProperty.call(message, "member"))
+                $root.etcdserverpb.Member.encode(message.member, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberAddResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberAddResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberAddResponse} MemberAddResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberAddResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberAddResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.member = $root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 3: {
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberAddResponse;
+    })();
+
+    etcdserverpb.MemberRemoveRequest = (function() {
+
+        /**
+         * Properties of a MemberRemoveRequest.
+         * @memberof etcdserverpb
+         * @interface IMemberRemoveRequest
+         * @property {bigint|null} [ID] MemberRemoveRequest ID
+         */
+
+        /**
+         * Constructs a new MemberRemoveRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberRemoveRequest.
+         * @implements IMemberRemoveRequest
+         * @constructor
+         * @param {etcdserverpb.IMemberRemoveRequest=} [properties] Properties to set
+         */
+        function MemberRemoveRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberRemoveRequest ID.
+         * @member {bigint} ID
+         * @memberof etcdserverpb.MemberRemoveRequest
+         * @instance
+         */
+        MemberRemoveRequest.prototype.ID = 0n;
+
+        /**
+         * Encodes the specified MemberRemoveRequest message. Does not implicitly {@link etcdserverpb.MemberRemoveRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberRemoveRequest
+         * @static
+         * @param {etcdserverpb.IMemberRemoveRequest} message MemberRemoveRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberRemoveRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberRemoveRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberRemoveRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberRemoveRequest} MemberRemoveRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberRemoveRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberRemoveRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.ID = readUint64(reader);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberRemoveRequest;
+    })();
+
+    etcdserverpb.MemberRemoveResponse = (function() {
+
+        /**
+         * Properties of a MemberRemoveResponse.
+         * @memberof etcdserverpb
+         * @interface IMemberRemoveResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MemberRemoveResponse header
+         * @property {Array.<etcdserverpb.IMember>|null} [members] MemberRemoveResponse members
+         */
+
+        /**
+         * Constructs a new MemberRemoveResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberRemoveResponse.
+         * @implements IMemberRemoveResponse
+         * @constructor
+         * @param {etcdserverpb.IMemberRemoveResponse=} [properties] Properties to set
+         */
+        function MemberRemoveResponse(properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberRemoveResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MemberRemoveResponse
+         * @instance
+         */
+        MemberRemoveResponse.prototype.header = null;
+
+        /**
+         * MemberRemoveResponse members.
+         * @member {Array.<etcdserverpb.IMember>} members
+         * @memberof etcdserverpb.MemberRemoveResponse
+         * @instance
+         */
+        MemberRemoveResponse.prototype.members = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberRemoveResponse message. Does not implicitly {@link etcdserverpb.MemberRemoveResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberRemoveResponse
+         * @static
+         * @param {etcdserverpb.IMemberRemoveResponse} message MemberRemoveResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberRemoveResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberRemoveResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberRemoveResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberRemoveResponse} MemberRemoveResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberRemoveResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberRemoveResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberRemoveResponse;
+    })();
+
+    etcdserverpb.MemberUpdateRequest = (function() {
+
+        /**
+         * Properties of a MemberUpdateRequest.
+         * @memberof etcdserverpb
+         * @interface IMemberUpdateRequest
+         * @property {bigint|null} [ID] MemberUpdateRequest ID
+         * @property {Array.<string>|null} [peerURLs] MemberUpdateRequest peerURLs
+         */
+
+        /**
+         * Constructs a new MemberUpdateRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberUpdateRequest.
+         * @implements IMemberUpdateRequest
+         * @constructor
+         * @param {etcdserverpb.IMemberUpdateRequest=} [properties] Properties to set
+         */
+        function MemberUpdateRequest(properties) {
+            this.peerURLs = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberUpdateRequest ID.
+         * @member {bigint} ID
+         * @memberof etcdserverpb.MemberUpdateRequest
+         * @instance
+         */
+        MemberUpdateRequest.prototype.ID = 0n;
+
+        /**
+         * MemberUpdateRequest peerURLs.
+         * @member {Array.<string>} peerURLs
+         * @memberof etcdserverpb.MemberUpdateRequest
+         * @instance
+         */
+        MemberUpdateRequest.prototype.peerURLs = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberUpdateRequest message. Does not implicitly {@link etcdserverpb.MemberUpdateRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberUpdateRequest
+         * @static
+         * @param {etcdserverpb.IMemberUpdateRequest} message MemberUpdateRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberUpdateRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+            if (message.peerURLs != null && message.peerURLs.length)
+                for (let i = 0; i < message.peerURLs.length; ++i)
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.peerURLs[i]);
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberUpdateRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberUpdateRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberUpdateRequest} MemberUpdateRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberUpdateRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberUpdateRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.ID = readUint64(reader);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.peerURLs && message.peerURLs.length))
+                            message.peerURLs = [];
+                        message.peerURLs.push(reader.string());
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberUpdateRequest;
+    })();
+
+    etcdserverpb.MemberUpdateResponse = (function() {
+
+        /**
+         * Properties of a MemberUpdateResponse.
+         * @memberof etcdserverpb
+         * @interface IMemberUpdateResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MemberUpdateResponse header
+         * @property {Array.<etcdserverpb.IMember>|null} [members] MemberUpdateResponse members
+         */
+
+        /**
+         * Constructs a new MemberUpdateResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberUpdateResponse.
+         * @implements IMemberUpdateResponse
+         * @constructor
+         * @param {etcdserverpb.IMemberUpdateResponse=} [properties] Properties to set
+         */
+        function MemberUpdateResponse(properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberUpdateResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MemberUpdateResponse
+         * @instance
+         */
+        MemberUpdateResponse.prototype.header = null;
+
+        /**
+         * MemberUpdateResponse members.
+         * @member {Array.<etcdserverpb.IMember>} members
+         * @memberof etcdserverpb.MemberUpdateResponse
+         * @instance
+         */
+        MemberUpdateResponse.prototype.members = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberUpdateResponse message. Does not implicitly {@link etcdserverpb.MemberUpdateResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberUpdateResponse
+         * @static
+         * @param {etcdserverpb.IMemberUpdateResponse} message MemberUpdateResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberUpdateResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberUpdateResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberUpdateResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberUpdateResponse} MemberUpdateResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberUpdateResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberUpdateResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberUpdateResponse;
+    })();
+
+    etcdserverpb.MemberListRequest = (function() {
+
+        /**
+         * Properties of a MemberListRequest.
+         * @memberof etcdserverpb
+         * @interface IMemberListRequest
+         * @property {boolean|null} [linearizable] MemberListRequest linearizable
+         */
+
+        /**
+         * Constructs a new MemberListRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberListRequest.
+         * @implements IMemberListRequest
+         * @constructor
+         * @param {etcdserverpb.IMemberListRequest=} [properties] Properties to set
+         */
+        function MemberListRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberListRequest linearizable.
+         * @member {boolean} linearizable
+         * @memberof etcdserverpb.MemberListRequest
+         * @instance
+         */
+        MemberListRequest.prototype.linearizable = false;
+
+        /**
+         * Encodes the specified MemberListRequest message. Does not implicitly {@link etcdserverpb.MemberListRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberListRequest
+         * @static
+         * @param {etcdserverpb.IMemberListRequest} message MemberListRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberListRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.linearizable != null && Object.hasOwnProperty.call(message, "linearizable"))
+                writer.uint32(/* id 1, wireType 0 =*/8).bool(message.linearizable);
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberListRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberListRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberListRequest} MemberListRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberListRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberListRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.linearizable = reader.bool();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberListRequest;
+    })();
+
+    etcdserverpb.MemberListResponse = (function() {
+
+        /**
+         * Properties of a MemberListResponse.
+         * @memberof etcdserverpb
+         * @interface IMemberListResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MemberListResponse header
+         * @property {Array.<etcdserverpb.IMember>|null} [members] MemberListResponse members
+         */
+
+        /**
+         * Constructs a new MemberListResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberListResponse.
+         * @implements IMemberListResponse
+         * @constructor
+         * @param {etcdserverpb.IMemberListResponse=} [properties] Properties to set
+         */
+        function MemberListResponse(properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberListResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MemberListResponse
+         * @instance
+         */
+        MemberListResponse.prototype.header = null;
+
+        /**
+         * MemberListResponse members.
+         * @member {Array.<etcdserverpb.IMember>} members
+         * @memberof etcdserverpb.MemberListResponse
+         * @instance
+         */
+        MemberListResponse.prototype.members = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberListResponse message. Does not implicitly {@link etcdserverpb.MemberListResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberListResponse
+         * @static
+         * @param {etcdserverpb.IMemberListResponse} message MemberListResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberListResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberListResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberListResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberListResponse} MemberListResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberListResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberListResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberListResponse;
+    })();
+
+    etcdserverpb.MemberPromoteRequest = (function() {
+
+        /**
+         * Properties of a MemberPromoteRequest.
+         * @memberof etcdserverpb
+         * @interface IMemberPromoteRequest
+         * @property {bigint|null} [ID] MemberPromoteRequest ID
+         */
+
+        /**
+         * Constructs a new MemberPromoteRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberPromoteRequest.
+         * @implements IMemberPromoteRequest
+         * @constructor
+         * @param {etcdserverpb.IMemberPromoteRequest=} [properties] Properties to set
+         */
+        function MemberPromoteRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberPromoteRequest ID.
+         * @member {bigint} ID
+         * @memberof etcdserverpb.MemberPromoteRequest
+         * @instance
+         */
+        MemberPromoteRequest.prototype.ID = 0n;
+
+        /**
+         * Encodes the specified MemberPromoteRequest message. Does not implicitly {@link etcdserverpb.MemberPromoteRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberPromoteRequest
+         * @static
+         * @param {etcdserverpb.IMemberPromoteRequest} message MemberPromoteRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberPromoteRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.ID != null && Object.hasOwnProperty.call(message, "ID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.ID));
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberPromoteRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberPromoteRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberPromoteRequest} MemberPromoteRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberPromoteRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberPromoteRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.ID = readUint64(reader);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberPromoteRequest;
+    })();
+
+    etcdserverpb.MemberPromoteResponse = (function() {
+
+        /**
+         * Properties of a MemberPromoteResponse.
+         * @memberof etcdserverpb
+         * @interface IMemberPromoteResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MemberPromoteResponse header
+         * @property {Array.<etcdserverpb.IMember>|null} [members] MemberPromoteResponse members
+         */
+
+        /**
+         * Constructs a new MemberPromoteResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MemberPromoteResponse.
+         * @implements IMemberPromoteResponse
+         * @constructor
+         * @param {etcdserverpb.IMemberPromoteResponse=} [properties] Properties to set
+         */
+        function MemberPromoteResponse(properties) {
+            this.members = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MemberPromoteResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MemberPromoteResponse
+         * @instance
+         */
+        MemberPromoteResponse.prototype.header = null;
+
+        /**
+         * MemberPromoteResponse members.
+         * @member {Array.<etcdserverpb.IMember>} members
+         * @memberof etcdserverpb.MemberPromoteResponse
+         * @instance
+         */
+        MemberPromoteResponse.prototype.members = $util.emptyArray;
+
+        /**
+         * Encodes the specified MemberPromoteResponse message. Does not implicitly {@link etcdserverpb.MemberPromoteResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MemberPromoteResponse
+         * @static
+         * @param {etcdserverpb.IMemberPromoteResponse} message MemberPromoteResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MemberPromoteResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.members != null && message.members.length)
+                for (let i = 0; i < message.members.length; ++i)
+                    $root.etcdserverpb.Member.encode(message.members[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MemberPromoteResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MemberPromoteResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MemberPromoteResponse} MemberPromoteResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MemberPromoteResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MemberPromoteResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.members && message.members.length))
+                            message.members = [];
+                        message.members.push($root.etcdserverpb.Member.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MemberPromoteResponse;
+    })();
+
     etcdserverpb.LeaseGrantRequest = (function() {
 
         /**
@@ -3816,6 +5545,2242 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         };
 
         return LeaseLeasesResponse;
+    })();
+
+    /**
+     * AlarmType enum.
+     * @name etcdserverpb.AlarmType
+     * @enum {number}
+     * @property {number} NONE=0 NONE value
+     * @property {number} NOSPACE=1 NOSPACE value
+     * @property {number} CORRUPT=2 CORRUPT value
+     */
+    etcdserverpb.AlarmType = (function() {
+        const valuesById = {}, values = Object.create(valuesById);
+        values[valuesById[0] = "NONE"] = 0;
+        values[valuesById[1] = "NOSPACE"] = 1;
+        values[valuesById[2] = "CORRUPT"] = 2;
+        return values;
+    })();
+
+    etcdserverpb.AlarmRequest = (function() {
+
+        /**
+         * Properties of an AlarmRequest.
+         * @memberof etcdserverpb
+         * @interface IAlarmRequest
+         * @property {etcdserverpb.AlarmRequest.AlarmAction|null} [action] AlarmRequest action
+         * @property {bigint|null} [memberID] AlarmRequest memberID
+         * @property {etcdserverpb.AlarmType|null} [alarm] AlarmRequest alarm
+         */
+
+        /**
+         * Constructs a new AlarmRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AlarmRequest.
+         * @implements IAlarmRequest
+         * @constructor
+         * @param {etcdserverpb.IAlarmRequest=} [properties] Properties to set
+         */
+        function AlarmRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * AlarmRequest action.
+         * @member {etcdserverpb.AlarmRequest.AlarmAction} action
+         * @memberof etcdserverpb.AlarmRequest
+         * @instance
+         */
+        AlarmRequest.prototype.action = 0;
+
+        /**
+         * AlarmRequest memberID.
+         * @member {bigint} memberID
+         * @memberof etcdserverpb.AlarmRequest
+         * @instance
+         */
+        AlarmRequest.prototype.memberID = 0n;
+
+        /**
+         * AlarmRequest alarm.
+         * @member {etcdserverpb.AlarmType} alarm
+         * @memberof etcdserverpb.AlarmRequest
+         * @instance
+         */
+        AlarmRequest.prototype.alarm = 0;
+
+        /**
+         * Encodes the specified AlarmRequest message. Does not implicitly {@link etcdserverpb.AlarmRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AlarmRequest
+         * @static
+         * @param {etcdserverpb.IAlarmRequest} message AlarmRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AlarmRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.action != null && Object.hasOwnProperty.call(message, "action"))
+                writer.uint32(/* id 1, wireType 0 =*/8).int32(message.action);
+            if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(longOf(message.memberID));
+            if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
+                writer.uint32(/* id 3, wireType 0 =*/24).int32(message.alarm);
+            return writer;
+        };
+
+        /**
+         * Decodes an AlarmRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AlarmRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AlarmRequest} AlarmRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AlarmRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AlarmRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.action = reader.int32();
+                        break;
+                    }
+                case 2: {
+                        message.memberID = readUint64(reader);
+                        break;
+                    }
+                case 3: {
+                        message.alarm = reader.int32();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        /**
+         * AlarmAction enum.
+         * @name etcdserverpb.AlarmRequest.AlarmAction
+         * @enum {number}
+         * @property {number} GET=0 GET value
+         * @property {number} ACTIVATE=1 ACTIVATE value
+         * @property {number} DEACTIVATE=2 DEACTIVATE value
+         */
+        AlarmRequest.AlarmAction = (function() {
+            const valuesById = {}, values = Object.create(valuesById);
+            values[valuesById[0] = "GET"] = 0;
+            values[valuesById[1] = "ACTIVATE"] = 1;
+            values[valuesById[2] = "DEACTIVATE"] = 2;
+            return values;
+        })();
+
+        return AlarmRequest;
+    })();
+
+    etcdserverpb.AlarmMember = (function() {
+
+        /**
+         * Properties of an AlarmMember.
+         * @memberof etcdserverpb
+         * @interface IAlarmMember
+         * @property {bigint|null} [memberID] AlarmMember memberID
+         * @property {etcdserverpb.AlarmType|null} [alarm] AlarmMember alarm
+         */
+
+        /**
+         * Constructs a new AlarmMember.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AlarmMember.
+         * @implements IAlarmMember
+         * @constructor
+         * @param {etcdserverpb.IAlarmMember=} [properties] Properties to set
+         */
+        function AlarmMember(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * AlarmMember memberID.
+         * @member {bigint} memberID
+         * @memberof etcdserverpb.AlarmMember
+         * @instance
+         */
+        AlarmMember.prototype.memberID = 0n;
+
+        /**
+         * AlarmMember alarm.
+         * @member {etcdserverpb.AlarmType} alarm
+         * @memberof etcdserverpb.AlarmMember
+         * @instance
+         */
+        AlarmMember.prototype.alarm = 0;
+
+        /**
+         * Encodes the specified AlarmMember message. Does not implicitly {@link etcdserverpb.AlarmMember.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AlarmMember
+         * @static
+         * @param {etcdserverpb.IAlarmMember} message AlarmMember message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AlarmMember.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.memberID != null && Object.hasOwnProperty.call(message, "memberID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.memberID));
+            if (message.alarm != null && Object.hasOwnProperty.call(message, "alarm"))
+                writer.uint32(/* id 2, wireType 0 =*/16).int32(message.alarm);
+            return writer;
+        };
+
+        /**
+         * Decodes an AlarmMember message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AlarmMember
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AlarmMember} AlarmMember
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AlarmMember.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AlarmMember();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.memberID = readUint64(reader);
+                        break;
+                    }
+                case 2: {
+                        message.alarm = reader.int32();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return AlarmMember;
+    })();
+
+    etcdserverpb.AlarmResponse = (function() {
+
+        /**
+         * Properties of an AlarmResponse.
+         * @memberof etcdserverpb
+         * @interface IAlarmResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] AlarmResponse header
+         * @property {Array.<etcdserverpb.IAlarmMember>|null} [alarms] AlarmResponse alarms
+         */
+
+        /**
+         * Constructs a new AlarmResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents an AlarmResponse.
+         * @implements IAlarmResponse
+         * @constructor
+         * @param {etcdserverpb.IAlarmResponse=} [properties] Properties to set
+         */
+        function AlarmResponse(properties) {
+            this.alarms = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * AlarmResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.AlarmResponse
+         * @instance
+         */
+        AlarmResponse.prototype.header = null;
+
+        /**
+         * AlarmResponse alarms.
+         * @member {Array.<etcdserverpb.IAlarmMember>} alarms
+         * @memberof etcdserverpb.AlarmResponse
+         * @instance
+         */
+        AlarmResponse.prototype.alarms = $util.emptyArray;
+
+        /**
+         * Encodes the specified AlarmResponse message. Does not implicitly {@link etcdserverpb.AlarmResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.AlarmResponse
+         * @static
+         * @param {etcdserverpb.IAlarmResponse} message AlarmResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        AlarmResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.alarms != null && message.alarms.length)
+                for (let i = 0; i < message.alarms.length; ++i)
+                    $root.etcdserverpb.AlarmMember.encode(message.alarms[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes an AlarmResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.AlarmResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.AlarmResponse} AlarmResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        AlarmResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.AlarmResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        if (!(message.alarms && message.alarms.length))
+                            message.alarms = [];
+                        message.alarms.push($root.etcdserverpb.AlarmMember.decode(reader, reader.uint32(), undefined, long + 1));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return AlarmResponse;
+    })();
+
+    etcdserverpb.StatusRequest = (function() {
+
+        /**
+         * Properties of a StatusRequest.
+         * @memberof etcdserverpb
+         * @interface IStatusRequest
+         */
+
+        /**
+         * Constructs a new StatusRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a StatusRequest.
+         * @implements IStatusRequest
+         * @constructor
+         * @param {etcdserverpb.IStatusRequest=} [properties] Properties to set
+         */
+        function StatusRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified StatusRequest message. Does not implicitly {@link etcdserverpb.StatusRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.StatusRequest
+         * @static
+         * @param {etcdserverpb.IStatusRequest} message StatusRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        StatusRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a StatusRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.StatusRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.StatusRequest} StatusRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        StatusRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.StatusRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return StatusRequest;
+    })();
+
+    etcdserverpb.StatusResponse = (function() {
+
+        /**
+         * Properties of a StatusResponse.
+         * @memberof etcdserverpb
+         * @interface IStatusResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] StatusResponse header
+         * @property {string|null} [version] StatusResponse version
+         * @property {number|null} [dbSize] StatusResponse dbSize
+         * @property {bigint|null} [leader] StatusResponse leader
+         * @property {number|null} [raftIndex] StatusResponse raftIndex
+         * @property {number|null} [raftTerm] StatusResponse raftTerm
+         * @property {number|null} [raftAppliedIndex] StatusResponse raftAppliedIndex
+         * @property {Array.<string>|null} [errors] StatusResponse errors
+         * @property {number|null} [dbSizeInUse] StatusResponse dbSizeInUse
+         * @property {boolean|null} [isLearner] StatusResponse isLearner
+         * @property {string|null} [storageVersion] StatusResponse storageVersion
+         * @property {number|null} [dbSizeQuota] StatusResponse dbSizeQuota
+         * @property {etcdserverpb.IDowngradeInfo|null} [downgradeInfo] StatusResponse downgradeInfo
+         */
+
+        /**
+         * Constructs a new StatusResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a StatusResponse.
+         * @implements IStatusResponse
+         * @constructor
+         * @param {etcdserverpb.IStatusResponse=} [properties] Properties to set
+         */
+        function StatusResponse(properties) {
+            this.errors = [];
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * StatusResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.header = null;
+
+        /**
+         * StatusResponse version.
+         * @member {string} version
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.version = "";
+
+        /**
+         * StatusResponse dbSize.
+         * @member {number} dbSize
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.dbSize = 0;
+
+        /**
+         * StatusResponse leader.
+         * @member {bigint} leader
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.leader = 0n;
+
+        /**
+         * StatusResponse raftIndex.
+         * @member {number} raftIndex
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.raftIndex = 0;
+
+        /**
+         * StatusResponse raftTerm.
+         * @member {number} raftTerm
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.raftTerm = 0;
+
+        /**
+         * StatusResponse raftAppliedIndex.
+         * @member {number} raftAppliedIndex
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.raftAppliedIndex = 0;
+
+        /**
+         * StatusResponse errors.
+         * @member {Array.<string>} errors
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.errors = $util.emptyArray;
+
+        /**
+         * StatusResponse dbSizeInUse.
+         * @member {number} dbSizeInUse
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.dbSizeInUse = 0;
+
+        /**
+         * StatusResponse isLearner.
+         * @member {boolean} isLearner
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.isLearner = false;
+
+        /**
+         * StatusResponse storageVersion.
+         * @member {string} storageVersion
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.storageVersion = "";
+
+        /**
+         * StatusResponse dbSizeQuota.
+         * @member {number} dbSizeQuota
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.dbSizeQuota = 0;
+
+        /**
+         * StatusResponse downgradeInfo.
+         * @member {etcdserverpb.IDowngradeInfo|null|undefined} downgradeInfo
+         * @memberof etcdserverpb.StatusResponse
+         * @instance
+         */
+        StatusResponse.prototype.downgradeInfo = null;
+
+        /**
+         * Encodes the specified StatusResponse message. Does not implicitly {@link etcdserverpb.StatusResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.StatusResponse
+         * @static
+         * @param {etcdserverpb.IStatusResponse} message StatusResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        StatusResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.version);
+            if (message.dbSize != null && Object.hasOwnProperty.call(message, "dbSize"))
+                writer.uint32(/* id 3, wireType 0 =*/24).int64(message.dbSize);
+            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+                writer.uint32(/* id 4, wireType 0 =*/32).uint64(longOf(message.leader));
+            if (message.raftIndex != null && Object.hasOwnProperty.call(message, "raftIndex"))
+                writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.raftIndex);
+            if (message.raftTerm != null && Object.hasOwnProperty.call(message, "raftTerm"))
+                writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.raftTerm);
+            if (message.raftAppliedIndex != null && Object.hasOwnProperty.call(message, "raftAppliedIndex"))
+                writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.raftAppliedIndex);
+            if (message.errors != null && message.errors.length)
+                for (let i = 0; i < message.errors.length; ++i)
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.errors[i]);
+            if (message.dbSizeInUse != null && Object.hasOwnProperty.call(message, "dbSizeInUse"))
+                writer.uint32(/* id 9, wireType 0 =*/72).int64(message.dbSizeInUse);
+            if (message.isLearner != null && Object.hasOwnProperty.call(message, "isLearner"))
+                writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isLearner);
+            if (message.storageVersion != null && Object.hasOwnProperty.call(message, "storageVersion"))
+                writer.uint32(/* id 11, wireType 2 =*/90).string(message.storageVersion);
+            if (message.dbSizeQuota != null && Object.hasOwnProperty.call(message, "dbSizeQuota"))
+                writer.uint32(/* id 12, wireType 0 =*/96).int64(message.dbSizeQuota);
+            if (message.downgradeInfo != null && Object.hasOwnProperty.call(message, "downgradeInfo"))
+                $root.etcdserverpb.DowngradeInfo.encode(message.downgradeInfo, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a StatusResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.StatusResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.StatusResponse} StatusResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        StatusResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.StatusResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.version = reader.string();
+                        break;
+                    }
+                case 3: {
+                        message.dbSize = Number(readInt64(reader));
+                        break;
+                    }
+                case 4: {
+                        message.leader = readUint64(reader);
+                        break;
+                    }
+                case 5: {
+                        message.raftIndex = Number(readInt64(reader));
+                        break;
+                    }
+                case 6: {
+                        message.raftTerm = Number(readInt64(reader));
+                        break;
+                    }
+                case 7: {
+                        message.raftAppliedIndex = Number(readInt64(reader));
+                        break;
+                    }
+                case 8: {
+                        if (!(message.errors && message.errors.length))
+                            message.errors = [];
+                        message.errors.push(reader.string());
+                        break;
+                    }
+                case 9: {
+                        message.dbSizeInUse = Number(readInt64(reader));
+                        break;
+                    }
+                case 10: {
+                        message.isLearner = reader.bool();
+                        break;
+                    }
+                case 11: {
+                        message.storageVersion = reader.string();
+                        break;
+                    }
+                case 12: {
+                        message.dbSizeQuota = Number(readInt64(reader));
+                        break;
+                    }
+                case 13: {
+                        message.downgradeInfo = $root.etcdserverpb.DowngradeInfo.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return StatusResponse;
+    })();
+
+    etcdserverpb.DowngradeInfo = (function() {
+
+        /**
+         * Properties of a DowngradeInfo.
+         * @memberof etcdserverpb
+         * @interface IDowngradeInfo
+         * @property {boolean|null} [enabled] DowngradeInfo enabled
+         * @property {string|null} [targetVersion] DowngradeInfo targetVersion
+         */
+
+        /**
+         * Constructs a new DowngradeInfo.
+         * @memberof etcdserverpb
+         * @classdesc Represents a DowngradeInfo.
+         * @implements IDowngradeInfo
+         * @constructor
+         * @param {etcdserverpb.IDowngradeInfo=} [properties] Properties to set
+         */
+        function DowngradeInfo(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * DowngradeInfo enabled.
+         * @member {boolean} enabled
+         * @memberof etcdserverpb.DowngradeInfo
+         * @instance
+         */
+        DowngradeInfo.prototype.enabled = false;
+
+        /**
+         * DowngradeInfo targetVersion.
+         * @member {string} targetVersion
+         * @memberof etcdserverpb.DowngradeInfo
+         * @instance
+         */
+        DowngradeInfo.prototype.targetVersion = "";
+
+        /**
+         * Encodes the specified DowngradeInfo message. Does not implicitly {@link etcdserverpb.DowngradeInfo.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.DowngradeInfo
+         * @static
+         * @param {etcdserverpb.IDowngradeInfo} message DowngradeInfo message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        DowngradeInfo.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.enabled != null && Object.hasOwnProperty.call(message, "enabled"))
+                writer.uint32(/* id 1, wireType 0 =*/8).bool(message.enabled);
+            if (message.targetVersion != null && Object.hasOwnProperty.call(message, "targetVersion"))
+                writer.uint32(/* id 2, wireType 2 =*/18).string(message.targetVersion);
+            return writer;
+        };
+
+        /**
+         * Decodes a DowngradeInfo message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.DowngradeInfo
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.DowngradeInfo} DowngradeInfo
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        DowngradeInfo.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.DowngradeInfo();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.enabled = reader.bool();
+                        break;
+                    }
+                case 2: {
+                        message.targetVersion = reader.string();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return DowngradeInfo;
+    })();
+
+    etcdserverpb.DefragmentRequest = (function() {
+
+        /**
+         * Properties of a DefragmentRequest.
+         * @memberof etcdserverpb
+         * @interface IDefragmentRequest
+         */
+
+        /**
+         * Constructs a new DefragmentRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a DefragmentRequest.
+         * @implements IDefragmentRequest
+         * @constructor
+         * @param {etcdserverpb.IDefragmentRequest=} [properties] Properties to set
+         */
+        function DefragmentRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified DefragmentRequest message. Does not implicitly {@link etcdserverpb.DefragmentRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.DefragmentRequest
+         * @static
+         * @param {etcdserverpb.IDefragmentRequest} message DefragmentRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        DefragmentRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a DefragmentRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.DefragmentRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.DefragmentRequest} DefragmentRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        DefragmentRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.DefragmentRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return DefragmentRequest;
+    })();
+
+    etcdserverpb.DefragmentResponse = (function() {
+
+        /**
+         * Properties of a DefragmentResponse.
+         * @memberof etcdserverpb
+         * @interface IDefragmentResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] DefragmentResponse header
+         */
+
+        /**
+         * Constructs a new DefragmentResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a DefragmentResponse.
+         * @implements IDefragmentResponse
+         * @constructor
+         * @param {etcdserverpb.IDefragmentResponse=} [properties] Properties to set
+         */
+        function DefragmentResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * DefragmentResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.DefragmentResponse
+         * @instance
+         */
+        DefragmentResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified DefragmentResponse message. Does not implicitly {@link etcdserverpb.DefragmentResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.DefragmentResponse
+         * @static
+         * @param {etcdserverpb.IDefragmentResponse} message DefragmentResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        DefragmentResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a DefragmentResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.DefragmentResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.DefragmentResponse} DefragmentResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        DefragmentResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.DefragmentResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return DefragmentResponse;
+    })();
+
+    etcdserverpb.HashRequest = (function() {
+
+        /**
+         * Properties of a HashRequest.
+         * @memberof etcdserverpb
+         * @interface IHashRequest
+         */
+
+        /**
+         * Constructs a new HashRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a HashRequest.
+         * @implements IHashRequest
+         * @constructor
+         * @param {etcdserverpb.IHashRequest=} [properties] Properties to set
+         */
+        function HashRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified HashRequest message. Does not implicitly {@link etcdserverpb.HashRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.HashRequest
+         * @static
+         * @param {etcdserverpb.IHashRequest} message HashRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        HashRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a HashRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.HashRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.HashRequest} HashRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        HashRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.HashRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return HashRequest;
+    })();
+
+    etcdserverpb.HashResponse = (function() {
+
+        /**
+         * Properties of a HashResponse.
+         * @memberof etcdserverpb
+         * @interface IHashResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] HashResponse header
+         * @property {number|null} [hash] HashResponse hash
+         */
+
+        /**
+         * Constructs a new HashResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a HashResponse.
+         * @implements IHashResponse
+         * @constructor
+         * @param {etcdserverpb.IHashResponse=} [properties] Properties to set
+         */
+        function HashResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * HashResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.HashResponse
+         * @instance
+         */
+        HashResponse.prototype.header = null;
+
+        /**
+         * HashResponse hash.
+         * @member {number} hash
+         * @memberof etcdserverpb.HashResponse
+         * @instance
+         */
+        HashResponse.prototype.hash = 0;
+
+        /**
+         * Encodes the specified HashResponse message. Does not implicitly {@link etcdserverpb.HashResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.HashResponse
+         * @static
+         * @param {etcdserverpb.IHashResponse} message HashResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        HashResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.hash);
+            return writer;
+        };
+
+        /**
+         * Decodes a HashResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.HashResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.HashResponse} HashResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        HashResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.HashResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.hash = reader.uint32();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return HashResponse;
+    })();
+
+    etcdserverpb.HashKVRequest = (function() {
+
+        /**
+         * Properties of a HashKVRequest.
+         * @memberof etcdserverpb
+         * @interface IHashKVRequest
+         * @property {number|null} [revision] HashKVRequest revision
+         */
+
+        /**
+         * Constructs a new HashKVRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a HashKVRequest.
+         * @implements IHashKVRequest
+         * @constructor
+         * @param {etcdserverpb.IHashKVRequest=} [properties] Properties to set
+         */
+        function HashKVRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * HashKVRequest revision.
+         * @member {number} revision
+         * @memberof etcdserverpb.HashKVRequest
+         * @instance
+         */
+        HashKVRequest.prototype.revision = 0;
+
+        /**
+         * Encodes the specified HashKVRequest message. Does not implicitly {@link etcdserverpb.HashKVRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.HashKVRequest
+         * @static
+         * @param {etcdserverpb.IHashKVRequest} message HashKVRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        HashKVRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                writer.uint32(/* id 1, wireType 0 =*/8).int64(message.revision);
+            return writer;
+        };
+
+        /**
+         * Decodes a HashKVRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.HashKVRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.HashKVRequest} HashKVRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        HashKVRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.HashKVRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.revision = Number(readInt64(reader));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return HashKVRequest;
+    })();
+
+    etcdserverpb.HashKVResponse = (function() {
+
+        /**
+         * Properties of a HashKVResponse.
+         * @memberof etcdserverpb
+         * @interface IHashKVResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] HashKVResponse header
+         * @property {number|null} [hash] HashKVResponse hash
+         * @property {number|null} [compactRevision] HashKVResponse compactRevision
+         * @property {number|null} [hashRevision] HashKVResponse hashRevision
+         */
+
+        /**
+         * Constructs a new HashKVResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a HashKVResponse.
+         * @implements IHashKVResponse
+         * @constructor
+         * @param {etcdserverpb.IHashKVResponse=} [properties] Properties to set
+         */
+        function HashKVResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * HashKVResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.HashKVResponse
+         * @instance
+         */
+        HashKVResponse.prototype.header = null;
+
+        /**
+         * HashKVResponse hash.
+         * @member {number} hash
+         * @memberof etcdserverpb.HashKVResponse
+         * @instance
+         */
+        HashKVResponse.prototype.hash = 0;
+
+        /**
+         * HashKVResponse compactRevision.
+         * @member {number} compactRevision
+         * @memberof etcdserverpb.HashKVResponse
+         * @instance
+         */
+        HashKVResponse.prototype.compactRevision = 0;
+
+        /**
+         * HashKVResponse hashRevision.
+         * @member {number} hashRevision
+         * @memberof etcdserverpb.HashKVResponse
+         * @instance
+         */
+        HashKVResponse.prototype.hashRevision = 0;
+
+        /**
+         * Encodes the specified HashKVResponse message. Does not implicitly {@link etcdserverpb.HashKVResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.HashKVResponse
+         * @static
+         * @param {etcdserverpb.IHashKVResponse} message HashKVResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        HashKVResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.hash);
+            if (message.compactRevision != null && Object.hasOwnProperty.call(message, "compactRevision"))
+                writer.uint32(/* id 3, wireType 0 =*/24).int64(message.compactRevision);
+            if (message.hashRevision != null && Object.hasOwnProperty.call(message, "hashRevision"))
+                writer.uint32(/* id 4, wireType 0 =*/32).int64(message.hashRevision);
+            return writer;
+        };
+
+        /**
+         * Decodes a HashKVResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.HashKVResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.HashKVResponse} HashKVResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        HashKVResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.HashKVResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.hash = reader.uint32();
+                        break;
+                    }
+                case 3: {
+                        message.compactRevision = Number(readInt64(reader));
+                        break;
+                    }
+                case 4: {
+                        message.hashRevision = Number(readInt64(reader));
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return HashKVResponse;
+    })();
+
+    etcdserverpb.SnapshotRequest = (function() {
+
+        /**
+         * Properties of a SnapshotRequest.
+         * @memberof etcdserverpb
+         * @interface ISnapshotRequest
+         */
+
+        /**
+         * Constructs a new SnapshotRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a SnapshotRequest.
+         * @implements ISnapshotRequest
+         * @constructor
+         * @param {etcdserverpb.ISnapshotRequest=} [properties] Properties to set
+         */
+        function SnapshotRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified SnapshotRequest message. Does not implicitly {@link etcdserverpb.SnapshotRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.SnapshotRequest
+         * @static
+         * @param {etcdserverpb.ISnapshotRequest} message SnapshotRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        SnapshotRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a SnapshotRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.SnapshotRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.SnapshotRequest} SnapshotRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        SnapshotRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.SnapshotRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return SnapshotRequest;
+    })();
+
+    etcdserverpb.SnapshotResponse = (function() {
+
+        /**
+         * Properties of a SnapshotResponse.
+         * @memberof etcdserverpb
+         * @interface ISnapshotResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] SnapshotResponse header
+         * @property {number|null} [remainingBytes] SnapshotResponse remainingBytes
+         * @property {Uint8Array|null} [blob] SnapshotResponse blob
+         * @property {string|null} [version] SnapshotResponse version
+         */
+
+        /**
+         * Constructs a new SnapshotResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a SnapshotResponse.
+         * @implements ISnapshotResponse
+         * @constructor
+         * @param {etcdserverpb.ISnapshotResponse=} [properties] Properties to set
+         */
+        function SnapshotResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * SnapshotResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.SnapshotResponse
+         * @instance
+         */
+        SnapshotResponse.prototype.header = null;
+
+        /**
+         * SnapshotResponse remainingBytes.
+         * @member {number} remainingBytes
+         * @memberof etcdserverpb.SnapshotResponse
+         * @instance
+         */
+        SnapshotResponse.prototype.remainingBytes = 0;
+
+        /**
+         * SnapshotResponse blob.
+         * @member {Uint8Array} blob
+         * @memberof etcdserverpb.SnapshotResponse
+         * @instance
+         */
+        SnapshotResponse.prototype.blob = $util.newBuffer([]);
+
+        /**
+         * SnapshotResponse version.
+         * @member {string} version
+         * @memberof etcdserverpb.SnapshotResponse
+         * @instance
+         */
+        SnapshotResponse.prototype.version = "";
+
+        /**
+         * Encodes the specified SnapshotResponse message. Does not implicitly {@link etcdserverpb.SnapshotResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.SnapshotResponse
+         * @static
+         * @param {etcdserverpb.ISnapshotResponse} message SnapshotResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        SnapshotResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.remainingBytes != null && Object.hasOwnProperty.call(message, "remainingBytes"))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.remainingBytes);
+            if (message.blob != null && Object.hasOwnProperty.call(message, "blob"))
+                writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.blob);
+            if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                writer.uint32(/* id 4, wireType 2 =*/34).string(message.version);
+            return writer;
+        };
+
+        /**
+         * Decodes a SnapshotResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.SnapshotResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.SnapshotResponse} SnapshotResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        SnapshotResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.SnapshotResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.remainingBytes = Number(readInt64(reader));
+                        break;
+                    }
+                case 3: {
+                        message.blob = reader.bytes();
+                        break;
+                    }
+                case 4: {
+                        message.version = reader.string();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return SnapshotResponse;
+    })();
+
+    etcdserverpb.MoveLeaderRequest = (function() {
+
+        /**
+         * Properties of a MoveLeaderRequest.
+         * @memberof etcdserverpb
+         * @interface IMoveLeaderRequest
+         * @property {bigint|null} [targetID] MoveLeaderRequest targetID
+         */
+
+        /**
+         * Constructs a new MoveLeaderRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MoveLeaderRequest.
+         * @implements IMoveLeaderRequest
+         * @constructor
+         * @param {etcdserverpb.IMoveLeaderRequest=} [properties] Properties to set
+         */
+        function MoveLeaderRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MoveLeaderRequest targetID.
+         * @member {bigint} targetID
+         * @memberof etcdserverpb.MoveLeaderRequest
+         * @instance
+         */
+        MoveLeaderRequest.prototype.targetID = 0n;
+
+        /**
+         * Encodes the specified MoveLeaderRequest message. Does not implicitly {@link etcdserverpb.MoveLeaderRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MoveLeaderRequest
+         * @static
+         * @param {etcdserverpb.IMoveLeaderRequest} message MoveLeaderRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MoveLeaderRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.targetID != null && Object.hasOwnProperty.call(message, "targetID"))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(longOf(message.targetID));
+            return writer;
+        };
+
+        /**
+         * Decodes a MoveLeaderRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MoveLeaderRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MoveLeaderRequest} MoveLeaderRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MoveLeaderRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MoveLeaderRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.targetID = readUint64(reader);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MoveLeaderRequest;
+    })();
+
+    etcdserverpb.MoveLeaderResponse = (function() {
+
+        /**
+         * Properties of a MoveLeaderResponse.
+         * @memberof etcdserverpb
+         * @interface IMoveLeaderResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] MoveLeaderResponse header
+         */
+
+        /**
+         * Constructs a new MoveLeaderResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a MoveLeaderResponse.
+         * @implements IMoveLeaderResponse
+         * @constructor
+         * @param {etcdserverpb.IMoveLeaderResponse=} [properties] Properties to set
+         */
+        function MoveLeaderResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * MoveLeaderResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof etcdserverpb.MoveLeaderResponse
+         * @instance
+         */
+        MoveLeaderResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified MoveLeaderResponse message. Does not implicitly {@link etcdserverpb.MoveLeaderResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.MoveLeaderResponse
+         * @static
+         * @param {etcdserverpb.IMoveLeaderResponse} message MoveLeaderResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        MoveLeaderResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a MoveLeaderResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.MoveLeaderResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.MoveLeaderResponse} MoveLeaderResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        MoveLeaderResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.MoveLeaderResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return MoveLeaderResponse;
+    })();
+
+    etcdserverpb.DowngradeRequest = (function() {
+
+        /**
+         * Properties of a DowngradeRequest.
+         * @memberof etcdserverpb
+         * @interface IDowngradeRequest
+         */
+
+        /**
+         * Constructs a new DowngradeRequest.
+         * @memberof etcdserverpb
+         * @classdesc Represents a DowngradeRequest.
+         * @implements IDowngradeRequest
+         * @constructor
+         * @param {etcdserverpb.IDowngradeRequest=} [properties] Properties to set
+         */
+        function DowngradeRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified DowngradeRequest message. Does not implicitly {@link etcdserverpb.DowngradeRequest.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.DowngradeRequest
+         * @static
+         * @param {etcdserverpb.IDowngradeRequest} message DowngradeRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        DowngradeRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a DowngradeRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.DowngradeRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.DowngradeRequest} DowngradeRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        DowngradeRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.DowngradeRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return DowngradeRequest;
+    })();
+
+    etcdserverpb.DowngradeResponse = (function() {
+
+        /**
+         * Properties of a DowngradeResponse.
+         * @memberof etcdserverpb
+         * @interface IDowngradeResponse
+         */
+
+        /**
+         * Constructs a new DowngradeResponse.
+         * @memberof etcdserverpb
+         * @classdesc Represents a DowngradeResponse.
+         * @implements IDowngradeResponse
+         * @constructor
+         * @param {etcdserverpb.IDowngradeResponse=} [properties] Properties to set
+         */
+        function DowngradeResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Encodes the specified DowngradeResponse message. Does not implicitly {@link etcdserverpb.DowngradeResponse.verify|verify} messages.
+         * @function encode
+         * @memberof etcdserverpb.DowngradeResponse
+         * @static
+         * @param {etcdserverpb.IDowngradeResponse} message DowngradeResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        DowngradeResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            return writer;
+        };
+
+        /**
+         * Decodes a DowngradeResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcdserverpb.DowngradeResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcdserverpb.DowngradeResponse} DowngradeResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        DowngradeResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.etcdserverpb.DowngradeResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return DowngradeResponse;
     })();
 
     etcdserverpb.WatchRequest = (function() {

@@ -1,7 +1,6 @@
 import { access } from 'node:fs/promises';
+import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import {
-  originRecord,
-  type SnapshotOrigin,
   type SnapshotParts,
   snapshotBytes,
   writeSnapshotFile,

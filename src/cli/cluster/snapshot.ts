@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
+import { originRecord } from '../../api/snapshot-head.ts';
 import {
-  originRecord,
   readSnapshotFile,
   type SnapshotContents,
   snapshotData,

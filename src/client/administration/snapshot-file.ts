@@ -4,16 +4,10 @@ import { type FileHandle, open, rename, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { mokv } from '../../api/gen/messages.js';
 import { RecordSplitter } from '../../api/record-splitter.ts';
+import { magic, type SnapshotOrigin, snapshotHead } from '../../api/snapshot-head.ts';
 import { StrictReader } from '../../api/strict-reader.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
-
-/**
- * A snapshot in a file: a line with the name of the format, a line of JSON with where it comes from, the data
- * as Cluster.SaveSnapshot gives them (records, each after its length), and last 32 bytes, the SHA-256 of
- * everything before.
- */
-const magic = 'mokv snapshot 1\n';
 
 /** The first bytes of the snapshots in a data directory, which are another format. */
 const magicOfNode = 'MOKVSNAP';
@@ -23,19 +17,6 @@ const limits = {
   /** The size of the first two lines together. */
   headBytesMax: 64 * 1024,
 } as const;
-
-/** Where a snapshot comes from. */
-export interface SnapshotOrigin {
-  readonly index: number;
-  readonly term: number;
-  readonly revision: number;
-  readonly keys: number;
-  /** Unix milliseconds. */
-  readonly timeMs: number;
-  readonly nodeId: string;
-  /** The version of mokv. */
-  readonly version: string;
-}
 
 /** What a file holds, once all of it was read and checked. */
 export interface SnapshotContents {
@@ -74,7 +55,7 @@ export async function* snapshotBytes(
   for await (const { summary, data, digest } of parts) {
     if (summary) {
       origin = originOf(summary);
-      yield hashed(Buffer.from(`${magic}${JSON.stringify(originRecord(origin))}\n`));
+      yield hashed(snapshotHead(origin));
     } else if (origin === undefined) {
       throw incomplete('it does not begin with its summary');
     } else if (data) {
@@ -281,12 +262,6 @@ function originOf(summary: mokv.v1.ISnapshotSummary): SnapshotOrigin {
     nodeId: summary.nodeId ?? '',
     version: summary.version ?? '',
   };
-}
-
-/** The origin as the file has it. */
-export function originRecord(origin: SnapshotOrigin) {
-  const { index, term, revision, keys, timeMs, nodeId, version } = origin;
-  return { index, term, rev: revision, keys, time_ms: timeMs, node: nodeId, version };
 }
 
 function parseOrigin(path: string, line: string): SnapshotOrigin {

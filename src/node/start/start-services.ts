@@ -31,6 +31,7 @@ import {
   observationRpcs,
 } from '../server/administration/observation-service.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
+import { etcdRpcs } from '../server/etcd/services.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
 import {
   type PlainGrpcServerOptions,
@@ -108,6 +109,12 @@ export async function startServices(
     rpcs: [
       ...kvRpcs(keys),
       ...keysRpcs(keys, config.limits),
+      ...etcdRpcs({
+        ...options,
+        ...keys,
+        limits: config.limits,
+        scheme: certificate ? 'https' : 'http',
+      }),
       ...clusterRpcs({
         ...options,
         certificateExpiryMs: () => certificate?.current.expiryMs ?? 0,

@@ -20,6 +20,7 @@ import {
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
+import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
 import type { CallRecord } from '../../../src/node/server/grpc/call-context.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
@@ -115,6 +116,7 @@ export class TestServer {
     this.rpcs = [
       ...kvRpcs(keys),
       ...keysRpcs(keys, allLimits),
+      ...etcdRpcs({ ...operators, ...keys, limits: allLimits, scheme: 'https' }),
       ...clusterRpcs({
         ...{
           ...operators,

@@ -15,6 +15,9 @@ import {
   kvService,
   type Method,
 } from '../../../api/services.ts';
+import { authMethods } from '../etcd/auth-service.ts';
+import { clusterMethods } from '../etcd/cluster-service.ts';
+import { maintenanceMethods } from '../etcd/maintenance-service.ts';
 import { reflectionRpcs } from '../grpc/reflection.ts';
 
 const protoDirectory = fileURLToPath(new URL('../../../../proto', import.meta.url));
@@ -127,6 +130,31 @@ const endless = new Set([
   keysService.watch.path,
 ]);
 
+const ofAnyUser = (code: string) => [unknown, ...callers.slice(1).map(() => code)];
+const ofAnyGrant = [unknown, denied, ok, ok, ok, ok, ok, ok];
+const ofObserver = [unknown, denied, denied, denied, ok, ok, denied, denied];
+const ofAdmin = (code: string) => [unknown, denied, denied, denied, denied, code, denied, denied];
+/** etcd's methods beside keys and leases, each called with an empty request. */
+const etcdOperations = [
+  [clusterMethods.list, ofAnyGrant],
+  [clusterMethods.add, ofAdmin('INVALID_ARGUMENT')],
+  [clusterMethods.update, ofAdmin('INVALID_ARGUMENT')],
+  [clusterMethods.remove, ofAdmin(absent)],
+  [clusterMethods.promote, ofAdmin(absent)],
+  [maintenanceMethods.status, ofAnyGrant],
+  [maintenanceMethods.alarm, ofAnyGrant],
+  [maintenanceMethods.hash, ofObserver],
+  [maintenanceMethods.hashKv, ofObserver],
+  [maintenanceMethods.snapshot, ofAdmin(ok)],
+  [maintenanceMethods.moveLeader, ofAdmin('FAILED_PRECONDITION')],
+  [maintenanceMethods.defragment, ofAdmin(ok)],
+  [maintenanceMethods.downgrade, ofAdmin('UNIMPLEMENTED')],
+  [authMethods.status, ofAnyUser(ok)],
+  [authMethods.authenticate, ofAnyUser('FAILED_PRECONDITION')],
+  ...authMethods.withoutEffect.map((method) => [method, ofAnyUser(ok)] as const),
+  ...authMethods.refused.map((method) => [method, ofAnyUser('UNIMPLEMENTED')] as const),
+] as const;
+
 /** One row for each method, with the callers in the order above. Only the key app/a exists. */
 const matrix = [
   ['get app/a', get('app/a'), [unknown, denied, ok, denied, denied, denied, ok, denied]],
@@ -206,6 +234,8 @@ const matrix = [
     ([name, request]) =>
       [name, request, [unknown, denied, denied, denied, denied, ok, denied, denied]] as const,
   ),
+  ...etcdOperations.map(([method, codes]) => [method.path, [method, {}], codes] as const),
+  ['disarm an alarm', [maintenanceMethods.alarm, { action: 2 }], ofAdmin(ok)],
   ['health check', check, [unknown, ok, ok, ok, ok, ok, ok, ok]],
   ['health watch', watch, [unknown, open, open, open, open, open, open, open]],
   ['reflection', reflect, [unknown, denied, denied, denied, denied, ok, denied, denied]],

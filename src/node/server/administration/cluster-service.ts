@@ -95,12 +95,9 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         type: 'admin',
         objectOf: ({ targetId }) => (targetId ? { member: targetId } : {}),
       },
-      handle: async ({ targetId }, user) => {
-        const leaderId = await membership.transferLeadership(targetId || undefined);
-        const text = `leadership was handed to ${leaderId}`;
-        journal.record({ type: 'transfer', text, cause: `${user} asked for it` });
-        return { leaderId };
-      },
+      handle: async ({ targetId }, user) => ({
+        leaderId: await transferLeadership({ membership, journal }, targetId || undefined, user),
+      }),
     }),
     unary({
       method: clusterService.stepDown,
@@ -113,6 +110,18 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
       },
     }),
   ];
+}
+
+/** Resolves with the new leader, and notes in the journal who asked for it. */
+export async function transferLeadership(
+  { membership, journal }: Pick<ClusterServiceOptions, 'membership' | 'journal'>,
+  target: string | undefined,
+  user: string,
+): Promise<string> {
+  const leaderId = await membership.transferLeadership(target);
+  const text = `leadership was handed to ${leaderId}`;
+  journal.record({ type: 'transfer', text, cause: `${user} asked for it` });
+  return leaderId;
 }
 
 function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {

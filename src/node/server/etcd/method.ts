@@ -30,3 +30,6 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
       Buffer.isBuffer(message) ? message : plain.responseSerialize(message),
   };
 }
+
+/** The release of etcd whose API is served. Clients choose paths and features by it. */
+export const etcdVersion = '3.7.0';

@@ -1,0 +1,206 @@
+import { crc32 } from 'node:zlib';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import type { StoreView } from '../../kv/store-state.ts';
+import type { Journal } from '../../observability/journal.ts';
+import { permissionDenied } from '../access/authorization.ts';
+import { clusterObject } from '../access/policy-file.ts';
+import { transferLeadership } from '../administration/cluster-service.ts';
+import type { ServiceLimits } from '../grpc/per-user-limits.ts';
+import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { TimeSlices } from '../time-slices.ts';
+import { type ClusterContext, serverOfMember } from './cluster-service.ts';
+import { etcdError } from './errors.ts';
+import { memberIdOf } from './member.ts';
+import { etcdMethod, etcdVersion } from './method.ts';
+import { sendSnapshot } from './send-snapshot.ts';
+
+const path = '/etcdserverpb.Maintenance';
+
+export const maintenanceMethods = {
+  status: etcdMethod(`${path}/Status`, pb.StatusRequest, pb.StatusResponse),
+  alarm: etcdMethod(`${path}/Alarm`, pb.AlarmRequest, pb.AlarmResponse),
+  hash: etcdMethod(`${path}/Hash`, pb.HashRequest, pb.HashResponse),
+  hashKv: etcdMethod(`${path}/HashKV`, pb.HashKVRequest, pb.HashKVResponse),
+  snapshot: {
+    ...etcdMethod(`${path}/Snapshot`, pb.SnapshotRequest, pb.SnapshotResponse),
+    responseStream: true,
+  },
+  moveLeader: etcdMethod(`${path}/MoveLeader`, pb.MoveLeaderRequest, pb.MoveLeaderResponse),
+  defragment: etcdMethod(`${path}/Defragment`, pb.DefragmentRequest, pb.DefragmentResponse),
+  downgrade: etcdMethod(`${path}/Downgrade`, pb.DowngradeRequest, pb.DowngradeResponse),
+};
+
+export interface MaintenanceContext extends ClusterContext {
+  readonly journal: Journal;
+  readonly limits: ServiceLimits;
+  /** The version of mokv. */
+  readonly version: string;
+}
+
+const { AlarmAction } = pb.AlarmRequest;
+
+/** etcd's service Maintenance. Applications ask for status and alarms to see whether a server is fit. */
+export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
+  const observes = { type: 'cluster', actions: ['observe', 'admin'] } as const;
+  const administration = {
+    requires: { type: 'cluster', actions: ['admin'] },
+    audit: { type: 'admin' },
+  } as const;
+  return [
+    unary({
+      method: maintenanceMethods.status,
+      requires: { type: 'anyGrant' },
+      handle: (_request, _user, call) => status(context, call),
+    }),
+    unary({
+      method: maintenanceMethods.alarm,
+      requires: { type: 'anyGrant' },
+      audit: {
+        type: 'admin',
+        objectOf: ({ action }) =>
+          action === AlarmAction.GET ? undefined : { action: AlarmAction[action] ?? action },
+      },
+      handle: (request, user) => alarm(context, request, user),
+    }),
+    unary({
+      method: maintenanceMethods.hash,
+      requires: observes,
+      handle: (_request, _user, call) => hashAt(context, 0, call),
+    }),
+    unary({
+      method: maintenanceMethods.hashKv,
+      requires: observes,
+      handle: ({ revision }, _, call) => hashAt(context, revision, call),
+    }),
+    serverStream({
+      ...administration,
+      method: maintenanceMethods.snapshot,
+      handle: (_, stream) => sendSnapshot(context, context.version, stream),
+    }),
+    unary({
+      ...administration,
+      method: maintenanceMethods.moveLeader,
+      onLeader: true,
+      handle: ({ targetID }, _, call) => moveLeader(context, targetID, call),
+    }),
+    // The store is in memory, and the log frees its space by itself.
+    unary({ ...administration, method: maintenanceMethods.defragment, handle: () => ({}) }),
+    unary({ ...administration, method: maintenanceMethods.downgrade, handle: refuseDowngrade }),
+  ];
+}
+
+/** Whether writes that add to the store are refused. This is etcd's alarm NOSPACE. */
+export function isFull({ node, limits }: MaintenanceContext): boolean {
+  return limits.storeBytesMax > 0 && node.storeBytes >= limits.storeBytesMax;
+}
+
+async function status(context: MaintenanceContext, call: ServedCall): Promise<pb.IStatusResponse> {
+  const { node, member, limits } = context;
+  const errors: string[] = [];
+  if (node.leader === undefined) errors.push('etcdserver: no leader');
+  else await member.ready(call).catch((error: unknown) => errors.push(messageOf(error)));
+  if (isFull(context)) errors.push(`memberID:${member.id} alarm:NOSPACE`);
+  const { raft, appliedIndex, storeBytes } = node.status();
+  // etcdctl divides by the size, which is never 0 in etcd.
+  const dbSize = Math.max(storeBytes, 1);
+  return {
+    header: member.header(),
+    version: etcdVersion,
+    storageVersion: etcdVersion,
+    dbSize,
+    dbSizeInUse: dbSize,
+    dbSizeQuota: limits.storeBytesMax,
+    leader: raft.leader === undefined ? 0n : memberIdOf(raft.leader.id),
+    raftIndex: raft.commitIndex,
+    raftTerm: raft.term,
+    raftAppliedIndex: appliedIndex,
+    isLearner: serverOfMember(node, member.id)?.suffrage !== 'voter',
+    errors,
+    downgradeInfo: {},
+  };
+}
+
+/** An alarm is not stored. It is there for as long as its cause. */
+function alarm(
+  context: MaintenanceContext,
+  { action, alarm: type }: pb.AlarmRequest,
+  user: string,
+): pb.IAlarmResponse {
+  const { member, authorization } = context;
+  const isRaised = isFull(context) && type !== pb.AlarmType.CORRUPT;
+  const header = member.header();
+  if (action === AlarmAction.GET) {
+    return {
+      header,
+      alarms: isRaised ? [{ memberID: member.id, alarm: pb.AlarmType.NOSPACE }] : [],
+    };
+  }
+  if (!authorization.policy.mayCluster(user, 'admin')) {
+    throw permissionDenied(user, 'admin', clusterObject);
+  }
+  if (action !== AlarmAction.DEACTIVATE) {
+    throw new MokvError('UNIMPLEMENTED', 'an alarm of mokv cannot be raised by hand', {
+      hint: "to stop writes, take the right to them away with 'mokv acl'",
+    });
+  }
+  if (!isRaised) return { header };
+  throw new MokvError('CONDITION_FAILED', 'the store is still full', {
+    hint: 'delete keys, or raise store-bytes-max on every node; then the alarm ends by itself',
+  });
+}
+
+/** A revision below 1 stands for the present one. */
+async function hashAt(
+  { node, member, reads, lists }: MaintenanceContext,
+  revision: number,
+  call: ServedCall,
+): Promise<pb.IHashKVResponse> {
+  using _ = lists.take(call.user);
+  await member.ready(call);
+  if (revision > node.revision) await reads.barrier();
+  const view = revision > 0 ? node.viewAt(revision) : node.view();
+  if (view === undefined) {
+    const fault = revision > node.revision ? 'is a future revision' : 'has been compacted';
+    throw etcdError('COMPACTED', `mvcc: required revision ${fault}`);
+  }
+  return {
+    header: member.header(),
+    compactRevision: -1,
+    hashRevision: view.revision,
+    hash: await hashOf(view, call),
+  };
+}
+
+/** Covers the keys of one revision, and not their past, so that it does not depend on compactions. */
+async function hashOf(view: StoreView, call: ServedCall): Promise<number> {
+  const slices = new TimeSlices();
+  let hash = crc32(`${view.revision}`);
+  for (const [key, { value, createRevision, modRevision, version, leaseId }] of view.entries()) {
+    const numbers = [key.length, value.length, createRevision, modRevision, version, leaseId];
+    hash = crc32(`${numbers} ${key}${value}`, hash);
+    if (slices.isOver()) await slices.next();
+    if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+  }
+  return hash;
+}
+
+async function moveLeader(
+  context: MaintenanceContext,
+  memberId: bigint,
+  call: ServedCall,
+): Promise<pb.IMoveLeaderResponse> {
+  const target = serverOfMember(context.node, memberId);
+  call.auditDetail = { member: target?.id ?? memberId.toString(16) };
+  if (target?.suffrage !== 'voter') throw etcdError('CONDITION_FAILED', 'bad leader transferee');
+  if (target.id === context.node.leader?.id) return {};
+  const leaderId = await transferLeadership(context, target.id, call.user);
+  if (leaderId === target.id) return {};
+  throw etcdError('UNAVAILABLE', 'leader changed');
+}
+
+function refuseDowngrade(): never {
+  throw new MokvError('UNIMPLEMENTED', 'mokv has no older version of etcd to go back to', {
+    hint: "for an older mokv, restore a backup of 'mokv snapshot save' into a new cluster",
+  });
+}
