@@ -14,6 +14,7 @@ const protos = [
   'proto/mokv/v1/log.proto',
   'proto/mokv/v1/forwarding.proto',
   'proto/grpc/health/v1/health.proto',
+  'proto/grpc/reflection/v1/reflection.proto',
   'proto/google/rpc/status.proto',
 ];
 /** These have a module of their own, which only a node loads. */

@@ -1,7 +1,5 @@
 import { chmodSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, join } from 'node:path';
-import protobuf from 'protobufjs';
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown';
 import { withoutUnused } from './without-unused.ts';
 
@@ -29,7 +27,7 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
     // A native module, which it looks for beside its own code, where npm put it; and the library, as this package has it.
     external: ['classic-level', 'mokv'],
     transform: { target: 'node22', define: { 'process.env.NODE_ENV': '"production"' } },
-    plugins: [withoutUnused, reflectionProtos, builtinsOnDemand],
+    plugins: [withoutUnused, builtinsOnDemand],
   });
   const { output } = await bundle.write({
     dir: 'dist',
@@ -42,20 +40,6 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
   chmodSync('dist/mokv.js', 0o755);
   return output.filter((file) => file.type === 'chunk');
 }
-
-/** `@grpc/reflection` reads .proto files that lie beside its code. The bundle has their contents in it. */
-const reflectionProtos: Plugin = {
-  name: 'reflection-protos',
-  transform: {
-    filter: { id: /@grpc\/reflection\/.*\/reflection-v1(alpha)?\.js$/ },
-    handler: (code, path) =>
-      code
-        .replace(/path\.join\(__dirname, '(.*)'\)/, (_, file: string) =>
-          JSON.stringify(new protobuf.Root().loadSync(join(dirname(path), file)).toJSON()),
-        )
-        .replace('protoLoader.loadSync', 'protoLoader.fromJSON'),
-  },
-};
 
 const builtinPrefix = '\0builtin:';
 

@@ -1,5 +1,5 @@
 import { type ErrorCode, errorCodes, MokvError } from '../shared/errors.ts';
-import { google } from './gen/messages.js';
+import { google, type mokv } from './gen/messages.js';
 import { StrictReader } from './strict-reader.ts';
 
 /** The status codes of gRPC. */
@@ -72,6 +72,15 @@ export function errorOfStatus(error: EndedCall): MokvError {
   const { [statusDetails.hintField]: hint, ...metadata } = info?.metadata ?? {};
   const code = info?.code ?? codeOfStatus[error.code] ?? 'INTERNAL';
   return new MokvError(code, error.details, { hint, metadata, cause: error });
+}
+
+/** The error that the operation would have ended with in a call of its own. */
+export function errorOfFailure({ code, message, hint, metadata }: mokv.v1.IFailure): MokvError {
+  const known = errorCodes.find((candidate) => candidate === code) ?? 'INTERNAL';
+  return new MokvError(known, message || 'the server gave no result', {
+    hint: hint || undefined,
+    metadata: metadata ?? {},
+  });
 }
 
 /** Whether a server of mokv gave this status, and not the client itself or a proxy. */

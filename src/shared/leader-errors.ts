@@ -20,7 +20,16 @@ export function notLeader(
 
 /** Whether a call failed only because the node does not lead. Then nothing was done, and the leader can do it. */
 export function isForLeader(error: unknown): boolean {
-  if (!(error instanceof MokvError)) return false;
-  const { code, metadata } = error;
-  return code === 'NOT_LEADER' || code === 'NO_LEADER' || metadata.reason === leaderChange;
+  return error instanceof MokvError && isLeaderRefusal(error);
+}
+
+/** The same for the failure of an operation in a batch. */
+export function isLeaderRefusal({
+  code,
+  metadata,
+}: {
+  readonly code?: string | null;
+  readonly metadata?: Readonly<Record<string, string>> | null;
+}): boolean {
+  return code === 'NOT_LEADER' || code === 'NO_LEADER' || metadata?.reason === leaderChange;
 }

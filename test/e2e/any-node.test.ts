@@ -7,6 +7,7 @@ import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { openStream, sendAll } from '../support/server/grpc-streams.ts';
 
 /** What a client that knows nothing of leaders may hear when the leader dies. */
 const honest: readonly number[] = [statusCodes.UNAVAILABLE, statusCodes.UNKNOWN];
@@ -52,6 +53,50 @@ describe('a client that knows nothing of leaders', () => {
     await untilMore(writers);
     await Promise.all(writers.map((writer) => writer.stop()));
     expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
+  });
+
+  it('has batches, pipelines and imports applied once and in order meanwhile', async () => {
+    const clients = cluster.nodes.map(({ endpoint }) => new RawClient(endpoint, cluster.home));
+    let isMoving = true;
+    const move = async () => {
+      for (const node of [...cluster.nodes, ...cluster.nodes]) await cluster.makeLeader(node);
+      isMoving = false;
+    };
+    const counting = clients.flatMap((client, index) =>
+      [countInBatch, countInPipeline, countInImport].map(async (count) => {
+        for (let round = 0; isMoving; round += 1)
+          await count(client, `${count.name}/${index}/${round}`);
+      }),
+    );
+    await Promise.all([move(), ...counting]);
+    for (const client of clients) client.close();
+  });
+
+  it('streams more through a follower than one message can hold', async () => {
+    const client = new RawClient((await cluster.follower()).endpoint, cluster.home);
+    const value = Buffer.alloc(1_000_000);
+    const pipeline = openStream(client.channel, keysService.pipeline);
+    const set = { operation: { set: { key: 'large', value } } };
+    const get = { operation: { get: { key: 'large' } } };
+    for (const operations of [
+      [set],
+      [set, set, set],
+      [set, set, set, get, get, get, get, get, get],
+    ])
+      pipeline.write({ operations });
+    pipeline.end();
+    await pipeline.ended;
+    const results = pipeline.messages.flatMap(({ results }) => results);
+    expect(results.map(({ result }) => result?.failure ?? 'done')).toEqual(Array(13).fill('done'));
+
+    const items = Array.from({ length: 3000 }, (_, index) => ({ key: `imported/${index}` }));
+    const { response } = await sendAll(client.channel, keysService.import, [
+      { items, ifAbsent: true },
+      { items: [{ key: 'large' }] },
+    ]);
+    const { revision } = await client.unary(kvService.get, { key: 'imported/2999' });
+    expect(response).toMatchObject({ written: 3000, skipped: 1, revision });
+    client.close();
   });
 
   it('loses no write when the leader is stopped in order', async () => {
@@ -106,6 +151,44 @@ describe('a client that knows nothing of leaders', () => {
     operator.close();
   });
 });
+
+/** A new key that is set to these numbers, once and in order, always has its version as its value. */
+const counts = Array.from({ length: 20 }, (_, index) => ({
+  version: index + 1,
+  value: Buffer.from(`${index + 1}`),
+}));
+
+function setsAndGets(key: string) {
+  return counts.flatMap(({ value }) => [{ set: { key, value } }, { get: { key } }]);
+}
+
+async function countInBatch(client: RawClient, key: string): Promise<void> {
+  const { results } = await client.unary(
+    keysService.batch,
+    { operations: setsAndGets(key) },
+    30_000,
+  );
+  expect(results.flatMap(({ failure, get }) => failure ?? get ?? [])).toMatchObject(counts);
+}
+
+async function countInPipeline({ channel }: RawClient, key: string): Promise<void> {
+  const pipeline = openStream(channel, keysService.pipeline);
+  for (const operation of setsAndGets(key)) pipeline.write({ operations: [{ operation }] });
+  pipeline.end();
+  await pipeline.ended;
+  const results = pipeline.messages.flatMap(({ results }) => results);
+  expect(results.flatMap(({ result }) => result?.failure ?? result?.get ?? [])).toMatchObject(
+    counts,
+  );
+}
+
+async function countInImport(client: RawClient, key: string): Promise<void> {
+  const items = counts.map(({ value }) => ({ key, value }));
+  expect(await sendAll(client.channel, keysService.import, [{ items }])).toMatchObject({
+    code: 'OK',
+  });
+  expect([await client.unary(kvService.get, { key })]).toMatchObject(counts.slice(-1));
+}
 
 /** Waits until each of them has written some more keys. */
 async function untilMore(writers: readonly Writer[]): Promise<void> {

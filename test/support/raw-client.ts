@@ -6,7 +6,7 @@ import { kvService, type Method } from '../../src/api/services.ts';
 
 /** A gRPC channel with the certificates in `home`, for tests that need single calls without retries. */
 export class RawClient {
-  readonly #client: Client;
+  readonly channel: Client;
 
   constructor(endpoint: string, home: string, user = 'root') {
     const read = (file: string): Buffer => readFileSync(join(home, '.mokv', file));
@@ -15,7 +15,7 @@ export class RawClient {
       read(`${user}-client-key.pem`),
       read(`${user}-client.pem`),
     );
-    this.#client = new Client(endpoint, tls);
+    this.channel = new Client(endpoint, tls);
   }
 
   set(key: string, value: string | Uint8Array): Promise<unknown> {
@@ -29,7 +29,7 @@ export class RawClient {
     deadlineMs = 5000,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
+      this.channel.makeUnaryRequest(
         method.path,
         method.requestSerialize,
         method.responseDeserialize,
@@ -45,7 +45,7 @@ export class RawClient {
 
   /** All items of List, with their values as text. */
   async list(request: api.IListRequest = {}): Promise<Map<string, string>> {
-    const stream = this.#client.makeServerStreamRequest(
+    const stream = this.channel.makeServerStreamRequest(
       kvService.list.path,
       kvService.list.requestSerialize,
       kvService.list.responseDeserialize,
@@ -58,6 +58,6 @@ export class RawClient {
   }
 
   close(): void {
-    this.#client.close();
+    this.channel.close();
   }
 }

@@ -25136,6 +25136,1231 @@ export const grpc = $root.grpc = (() => {
         return health;
     })();
 
+    grpc.reflection = (function() {
+
+        /**
+         * Namespace reflection.
+         * @memberof grpc
+         * @namespace
+         */
+        const reflection = {};
+
+        reflection.v1 = (function() {
+
+            /**
+             * Namespace v1.
+             * @memberof grpc.reflection
+             * @namespace
+             */
+            const v1 = {};
+
+            v1.ServerReflectionRequest = (function() {
+
+                /**
+                 * Properties of a ServerReflectionRequest.
+                 * @memberof grpc.reflection.v1
+                 * @interface IServerReflectionRequest
+                 * @property {string|null} [host] ServerReflectionRequest host
+                 * @property {string|null} [fileByFilename] ServerReflectionRequest fileByFilename
+                 * @property {string|null} [fileContainingSymbol] ServerReflectionRequest fileContainingSymbol
+                 * @property {grpc.reflection.v1.IExtensionRequest|null} [fileContainingExtension] ServerReflectionRequest fileContainingExtension
+                 * @property {string|null} [allExtensionNumbersOfType] ServerReflectionRequest allExtensionNumbersOfType
+                 * @property {string|null} [listServices] ServerReflectionRequest listServices
+                 */
+
+                /**
+                 * Constructs a new ServerReflectionRequest.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents a ServerReflectionRequest.
+                 * @implements IServerReflectionRequest
+                 * @constructor
+                 * @param {grpc.reflection.v1.IServerReflectionRequest=} [properties] Properties to set
+                 */
+                function ServerReflectionRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ServerReflectionRequest host.
+                 * @member {string} host
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.host = "";
+
+                /**
+                 * ServerReflectionRequest fileByFilename.
+                 * @member {string|null|undefined} fileByFilename
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.fileByFilename = null;
+
+                /**
+                 * ServerReflectionRequest fileContainingSymbol.
+                 * @member {string|null|undefined} fileContainingSymbol
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.fileContainingSymbol = null;
+
+                /**
+                 * ServerReflectionRequest fileContainingExtension.
+                 * @member {grpc.reflection.v1.IExtensionRequest|null|undefined} fileContainingExtension
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.fileContainingExtension = null;
+
+                /**
+                 * ServerReflectionRequest allExtensionNumbersOfType.
+                 * @member {string|null|undefined} allExtensionNumbersOfType
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.allExtensionNumbersOfType = null;
+
+                /**
+                 * ServerReflectionRequest listServices.
+                 * @member {string|null|undefined} listServices
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                ServerReflectionRequest.prototype.listServices = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * ServerReflectionRequest messageRequest.
+                 * @member {"fileByFilename"|"fileContainingSymbol"|"fileContainingExtension"|"allExtensionNumbersOfType"|"listServices"|undefined} messageRequest
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @instance
+                 */
+                Object.defineProperty(ServerReflectionRequest.prototype, "messageRequest", {
+                    get: $util.oneOfGetter($oneOfFields = ["fileByFilename", "fileContainingSymbol", "fileContainingExtension", "allExtensionNumbersOfType", "listServices"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Creates a new ServerReflectionRequest instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @static
+                 * @param {grpc.reflection.v1.IServerReflectionRequest=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ServerReflectionRequest} ServerReflectionRequest instance
+                 */
+                ServerReflectionRequest.create = function create(properties) {
+                    return new ServerReflectionRequest(properties);
+                };
+
+                /**
+                 * Encodes the specified ServerReflectionRequest message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @static
+                 * @param {grpc.reflection.v1.IServerReflectionRequest} message ServerReflectionRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ServerReflectionRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.host != null && Object.hasOwnProperty.call(message, "host"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.host);
+                    if (message.fileByFilename != null && Object.hasOwnProperty.call(message, "fileByFilename"))
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.fileByFilename);
+                    if (message.fileContainingSymbol != null && Object.hasOwnProperty.call(message, "fileContainingSymbol"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.fileContainingSymbol);
+                    if (message.fileContainingExtension != null && Object.hasOwnProperty.call(message, "fileContainingExtension"))
+                        $root.grpc.reflection.v1.ExtensionRequest.encode(message.fileContainingExtension, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.allExtensionNumbersOfType != null && Object.hasOwnProperty.call(message, "allExtensionNumbersOfType"))
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.allExtensionNumbersOfType);
+                    if (message.listServices != null && Object.hasOwnProperty.call(message, "listServices"))
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.listServices);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ServerReflectionRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ServerReflectionRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ServerReflectionRequest} ServerReflectionRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ServerReflectionRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ServerReflectionRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.host = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.fileByFilename = reader.string();
+                                break;
+                            }
+                        case 4: {
+                                message.fileContainingSymbol = reader.string();
+                                break;
+                            }
+                        case 5: {
+                                message.fileContainingExtension = $root.grpc.reflection.v1.ExtensionRequest.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.allExtensionNumbersOfType = reader.string();
+                                break;
+                            }
+                        case 7: {
+                                message.listServices = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ServerReflectionRequest;
+            })();
+
+            v1.ExtensionRequest = (function() {
+
+                /**
+                 * Properties of an ExtensionRequest.
+                 * @memberof grpc.reflection.v1
+                 * @interface IExtensionRequest
+                 * @property {string|null} [containingType] ExtensionRequest containingType
+                 * @property {number|null} [extensionNumber] ExtensionRequest extensionNumber
+                 */
+
+                /**
+                 * Constructs a new ExtensionRequest.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents an ExtensionRequest.
+                 * @implements IExtensionRequest
+                 * @constructor
+                 * @param {grpc.reflection.v1.IExtensionRequest=} [properties] Properties to set
+                 */
+                function ExtensionRequest(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ExtensionRequest containingType.
+                 * @member {string} containingType
+                 * @memberof grpc.reflection.v1.ExtensionRequest
+                 * @instance
+                 */
+                ExtensionRequest.prototype.containingType = "";
+
+                /**
+                 * ExtensionRequest extensionNumber.
+                 * @member {number} extensionNumber
+                 * @memberof grpc.reflection.v1.ExtensionRequest
+                 * @instance
+                 */
+                ExtensionRequest.prototype.extensionNumber = 0;
+
+                /**
+                 * Creates a new ExtensionRequest instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ExtensionRequest
+                 * @static
+                 * @param {grpc.reflection.v1.IExtensionRequest=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ExtensionRequest} ExtensionRequest instance
+                 */
+                ExtensionRequest.create = function create(properties) {
+                    return new ExtensionRequest(properties);
+                };
+
+                /**
+                 * Encodes the specified ExtensionRequest message. Does not implicitly {@link grpc.reflection.v1.ExtensionRequest.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ExtensionRequest
+                 * @static
+                 * @param {grpc.reflection.v1.IExtensionRequest} message ExtensionRequest message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ExtensionRequest.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.containingType != null && Object.hasOwnProperty.call(message, "containingType"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.containingType);
+                    if (message.extensionNumber != null && Object.hasOwnProperty.call(message, "extensionNumber"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).int32(message.extensionNumber);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ExtensionRequest message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ExtensionRequest
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ExtensionRequest} ExtensionRequest
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ExtensionRequest.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ExtensionRequest();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.containingType = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.extensionNumber = reader.int32();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ExtensionRequest;
+            })();
+
+            v1.ServerReflectionResponse = (function() {
+
+                /**
+                 * Properties of a ServerReflectionResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IServerReflectionResponse
+                 * @property {string|null} [validHost] ServerReflectionResponse validHost
+                 * @property {grpc.reflection.v1.IServerReflectionRequest|null} [originalRequest] ServerReflectionResponse originalRequest
+                 * @property {grpc.reflection.v1.IFileDescriptorResponse|null} [fileDescriptorResponse] ServerReflectionResponse fileDescriptorResponse
+                 * @property {grpc.reflection.v1.IExtensionNumberResponse|null} [allExtensionNumbersResponse] ServerReflectionResponse allExtensionNumbersResponse
+                 * @property {grpc.reflection.v1.IListServiceResponse|null} [listServicesResponse] ServerReflectionResponse listServicesResponse
+                 * @property {grpc.reflection.v1.IErrorResponse|null} [errorResponse] ServerReflectionResponse errorResponse
+                 */
+
+                /**
+                 * Constructs a new ServerReflectionResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents a ServerReflectionResponse.
+                 * @implements IServerReflectionResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IServerReflectionResponse=} [properties] Properties to set
+                 */
+                function ServerReflectionResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ServerReflectionResponse validHost.
+                 * @member {string} validHost
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.validHost = "";
+
+                /**
+                 * ServerReflectionResponse originalRequest.
+                 * @member {grpc.reflection.v1.IServerReflectionRequest|null|undefined} originalRequest
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.originalRequest = null;
+
+                /**
+                 * ServerReflectionResponse fileDescriptorResponse.
+                 * @member {grpc.reflection.v1.IFileDescriptorResponse|null|undefined} fileDescriptorResponse
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.fileDescriptorResponse = null;
+
+                /**
+                 * ServerReflectionResponse allExtensionNumbersResponse.
+                 * @member {grpc.reflection.v1.IExtensionNumberResponse|null|undefined} allExtensionNumbersResponse
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.allExtensionNumbersResponse = null;
+
+                /**
+                 * ServerReflectionResponse listServicesResponse.
+                 * @member {grpc.reflection.v1.IListServiceResponse|null|undefined} listServicesResponse
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.listServicesResponse = null;
+
+                /**
+                 * ServerReflectionResponse errorResponse.
+                 * @member {grpc.reflection.v1.IErrorResponse|null|undefined} errorResponse
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                ServerReflectionResponse.prototype.errorResponse = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                /**
+                 * ServerReflectionResponse messageResponse.
+                 * @member {"fileDescriptorResponse"|"allExtensionNumbersResponse"|"listServicesResponse"|"errorResponse"|undefined} messageResponse
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @instance
+                 */
+                Object.defineProperty(ServerReflectionResponse.prototype, "messageResponse", {
+                    get: $util.oneOfGetter($oneOfFields = ["fileDescriptorResponse", "allExtensionNumbersResponse", "listServicesResponse", "errorResponse"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Creates a new ServerReflectionResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IServerReflectionResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ServerReflectionResponse} ServerReflectionResponse instance
+                 */
+                ServerReflectionResponse.create = function create(properties) {
+                    return new ServerReflectionResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ServerReflectionResponse message. Does not implicitly {@link grpc.reflection.v1.ServerReflectionResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IServerReflectionResponse} message ServerReflectionResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ServerReflectionResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.validHost != null && Object.hasOwnProperty.call(message, "validHost"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.validHost);
+                    if (message.originalRequest != null && Object.hasOwnProperty.call(message, "originalRequest"))
+                        $root.grpc.reflection.v1.ServerReflectionRequest.encode(message.originalRequest, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.fileDescriptorResponse != null && Object.hasOwnProperty.call(message, "fileDescriptorResponse"))
+                        $root.grpc.reflection.v1.FileDescriptorResponse.encode(message.fileDescriptorResponse, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.allExtensionNumbersResponse != null && Object.hasOwnProperty.call(message, "allExtensionNumbersResponse"))
+                        $root.grpc.reflection.v1.ExtensionNumberResponse.encode(message.allExtensionNumbersResponse, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.listServicesResponse != null && Object.hasOwnProperty.call(message, "listServicesResponse"))
+                        $root.grpc.reflection.v1.ListServiceResponse.encode(message.listServicesResponse, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    if (message.errorResponse != null && Object.hasOwnProperty.call(message, "errorResponse"))
+                        $root.grpc.reflection.v1.ErrorResponse.encode(message.errorResponse, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ServerReflectionResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ServerReflectionResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ServerReflectionResponse} ServerReflectionResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ServerReflectionResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ServerReflectionResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.validHost = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.originalRequest = $root.grpc.reflection.v1.ServerReflectionRequest.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 4: {
+                                message.fileDescriptorResponse = $root.grpc.reflection.v1.FileDescriptorResponse.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.allExtensionNumbersResponse = $root.grpc.reflection.v1.ExtensionNumberResponse.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.listServicesResponse = $root.grpc.reflection.v1.ListServiceResponse.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 7: {
+                                message.errorResponse = $root.grpc.reflection.v1.ErrorResponse.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ServerReflectionResponse;
+            })();
+
+            v1.FileDescriptorResponse = (function() {
+
+                /**
+                 * Properties of a FileDescriptorResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IFileDescriptorResponse
+                 * @property {Array.<Uint8Array>|null} [fileDescriptorProto] FileDescriptorResponse fileDescriptorProto
+                 */
+
+                /**
+                 * Constructs a new FileDescriptorResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents a FileDescriptorResponse.
+                 * @implements IFileDescriptorResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IFileDescriptorResponse=} [properties] Properties to set
+                 */
+                function FileDescriptorResponse(properties) {
+                    this.fileDescriptorProto = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * FileDescriptorResponse fileDescriptorProto.
+                 * @member {Array.<Uint8Array>} fileDescriptorProto
+                 * @memberof grpc.reflection.v1.FileDescriptorResponse
+                 * @instance
+                 */
+                FileDescriptorResponse.prototype.fileDescriptorProto = $util.emptyArray;
+
+                /**
+                 * Creates a new FileDescriptorResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.FileDescriptorResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IFileDescriptorResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.FileDescriptorResponse} FileDescriptorResponse instance
+                 */
+                FileDescriptorResponse.create = function create(properties) {
+                    return new FileDescriptorResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified FileDescriptorResponse message. Does not implicitly {@link grpc.reflection.v1.FileDescriptorResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.FileDescriptorResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IFileDescriptorResponse} message FileDescriptorResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                FileDescriptorResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.fileDescriptorProto != null && message.fileDescriptorProto.length)
+                        for (let i = 0; i < message.fileDescriptorProto.length; ++i)
+                            writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.fileDescriptorProto[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a FileDescriptorResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.FileDescriptorResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.FileDescriptorResponse} FileDescriptorResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                FileDescriptorResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.FileDescriptorResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.fileDescriptorProto && message.fileDescriptorProto.length))
+                                    message.fileDescriptorProto = [];
+                                message.fileDescriptorProto.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return FileDescriptorResponse;
+            })();
+
+            v1.ExtensionNumberResponse = (function() {
+
+                /**
+                 * Properties of an ExtensionNumberResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IExtensionNumberResponse
+                 * @property {string|null} [baseTypeName] ExtensionNumberResponse baseTypeName
+                 * @property {Array.<number>|null} [extensionNumber] ExtensionNumberResponse extensionNumber
+                 */
+
+                /**
+                 * Constructs a new ExtensionNumberResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents an ExtensionNumberResponse.
+                 * @implements IExtensionNumberResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IExtensionNumberResponse=} [properties] Properties to set
+                 */
+                function ExtensionNumberResponse(properties) {
+                    this.extensionNumber = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ExtensionNumberResponse baseTypeName.
+                 * @member {string} baseTypeName
+                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
+                 * @instance
+                 */
+                ExtensionNumberResponse.prototype.baseTypeName = "";
+
+                /**
+                 * ExtensionNumberResponse extensionNumber.
+                 * @member {Array.<number>} extensionNumber
+                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
+                 * @instance
+                 */
+                ExtensionNumberResponse.prototype.extensionNumber = $util.emptyArray;
+
+                /**
+                 * Creates a new ExtensionNumberResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IExtensionNumberResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ExtensionNumberResponse} ExtensionNumberResponse instance
+                 */
+                ExtensionNumberResponse.create = function create(properties) {
+                    return new ExtensionNumberResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ExtensionNumberResponse message. Does not implicitly {@link grpc.reflection.v1.ExtensionNumberResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IExtensionNumberResponse} message ExtensionNumberResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ExtensionNumberResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.baseTypeName != null && Object.hasOwnProperty.call(message, "baseTypeName"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.baseTypeName);
+                    if (message.extensionNumber != null && message.extensionNumber.length) {
+                        writer.uint32(/* id 2, wireType 2 =*/18).fork();
+                        for (let i = 0; i < message.extensionNumber.length; ++i)
+                            writer.int32(message.extensionNumber[i]);
+                        writer.ldelim();
+                    }
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ExtensionNumberResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ExtensionNumberResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ExtensionNumberResponse} ExtensionNumberResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ExtensionNumberResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ExtensionNumberResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.baseTypeName = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.extensionNumber && message.extensionNumber.length))
+                                    message.extensionNumber = [];
+                                if ((tag & 7) === 2) {
+                                    let end2 = reader.uint32() + reader.pos;
+                                    if (end2 > reader.len)
+                                        throw RangeError("index out of range");
+                                    reader.len = end2;
+                                    while (reader.pos < end2)
+                                        message.extensionNumber.push(reader.int32());
+                                    if (reader.pos !== end2)
+                                        throw RangeError("index out of range");
+                                    reader.len = end;
+                                } else
+                                    message.extensionNumber.push(reader.int32());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ExtensionNumberResponse;
+            })();
+
+            v1.ListServiceResponse = (function() {
+
+                /**
+                 * Properties of a ListServiceResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IListServiceResponse
+                 * @property {Array.<grpc.reflection.v1.IServiceResponse>|null} [service] ListServiceResponse service
+                 */
+
+                /**
+                 * Constructs a new ListServiceResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents a ListServiceResponse.
+                 * @implements IListServiceResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IListServiceResponse=} [properties] Properties to set
+                 */
+                function ListServiceResponse(properties) {
+                    this.service = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ListServiceResponse service.
+                 * @member {Array.<grpc.reflection.v1.IServiceResponse>} service
+                 * @memberof grpc.reflection.v1.ListServiceResponse
+                 * @instance
+                 */
+                ListServiceResponse.prototype.service = $util.emptyArray;
+
+                /**
+                 * Creates a new ListServiceResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ListServiceResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IListServiceResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ListServiceResponse} ListServiceResponse instance
+                 */
+                ListServiceResponse.create = function create(properties) {
+                    return new ListServiceResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ListServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ListServiceResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ListServiceResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IListServiceResponse} message ListServiceResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ListServiceResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.service != null && message.service.length)
+                        for (let i = 0; i < message.service.length; ++i)
+                            $root.grpc.reflection.v1.ServiceResponse.encode(message.service[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ListServiceResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ListServiceResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ListServiceResponse} ListServiceResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ListServiceResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ListServiceResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.service && message.service.length))
+                                    message.service = [];
+                                message.service.push($root.grpc.reflection.v1.ServiceResponse.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ListServiceResponse;
+            })();
+
+            v1.ServiceResponse = (function() {
+
+                /**
+                 * Properties of a ServiceResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IServiceResponse
+                 * @property {string|null} [name] ServiceResponse name
+                 */
+
+                /**
+                 * Constructs a new ServiceResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents a ServiceResponse.
+                 * @implements IServiceResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IServiceResponse=} [properties] Properties to set
+                 */
+                function ServiceResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ServiceResponse name.
+                 * @member {string} name
+                 * @memberof grpc.reflection.v1.ServiceResponse
+                 * @instance
+                 */
+                ServiceResponse.prototype.name = "";
+
+                /**
+                 * Creates a new ServiceResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ServiceResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IServiceResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ServiceResponse} ServiceResponse instance
+                 */
+                ServiceResponse.create = function create(properties) {
+                    return new ServiceResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ServiceResponse message. Does not implicitly {@link grpc.reflection.v1.ServiceResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ServiceResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IServiceResponse} message ServiceResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ServiceResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ServiceResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ServiceResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ServiceResponse} ServiceResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ServiceResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ServiceResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.name = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ServiceResponse;
+            })();
+
+            v1.ErrorResponse = (function() {
+
+                /**
+                 * Properties of an ErrorResponse.
+                 * @memberof grpc.reflection.v1
+                 * @interface IErrorResponse
+                 * @property {number|null} [errorCode] ErrorResponse errorCode
+                 * @property {string|null} [errorMessage] ErrorResponse errorMessage
+                 */
+
+                /**
+                 * Constructs a new ErrorResponse.
+                 * @memberof grpc.reflection.v1
+                 * @classdesc Represents an ErrorResponse.
+                 * @implements IErrorResponse
+                 * @constructor
+                 * @param {grpc.reflection.v1.IErrorResponse=} [properties] Properties to set
+                 */
+                function ErrorResponse(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ErrorResponse errorCode.
+                 * @member {number} errorCode
+                 * @memberof grpc.reflection.v1.ErrorResponse
+                 * @instance
+                 */
+                ErrorResponse.prototype.errorCode = 0;
+
+                /**
+                 * ErrorResponse errorMessage.
+                 * @member {string} errorMessage
+                 * @memberof grpc.reflection.v1.ErrorResponse
+                 * @instance
+                 */
+                ErrorResponse.prototype.errorMessage = "";
+
+                /**
+                 * Creates a new ErrorResponse instance using the specified properties.
+                 * @function create
+                 * @memberof grpc.reflection.v1.ErrorResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IErrorResponse=} [properties] Properties to set
+                 * @returns {grpc.reflection.v1.ErrorResponse} ErrorResponse instance
+                 */
+                ErrorResponse.create = function create(properties) {
+                    return new ErrorResponse(properties);
+                };
+
+                /**
+                 * Encodes the specified ErrorResponse message. Does not implicitly {@link grpc.reflection.v1.ErrorResponse.verify|verify} messages.
+                 * @function encode
+                 * @memberof grpc.reflection.v1.ErrorResponse
+                 * @static
+                 * @param {grpc.reflection.v1.IErrorResponse} message ErrorResponse message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ErrorResponse.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.errorCode != null && Object.hasOwnProperty.call(message, "errorCode"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).int32(message.errorCode);
+                    if (message.errorMessage != null && Object.hasOwnProperty.call(message, "errorMessage"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.errorMessage);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an ErrorResponse message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof grpc.reflection.v1.ErrorResponse
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {grpc.reflection.v1.ErrorResponse} ErrorResponse
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ErrorResponse.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.grpc.reflection.v1.ErrorResponse();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.errorCode = reader.int32();
+                                break;
+                            }
+                        case 2: {
+                                message.errorMessage = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ErrorResponse;
+            })();
+
+            return v1;
+        })();
+
+        return reflection;
+    })();
+
     return grpc;
 })();
 

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { errorOfFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId } from '../kv-api.ts';
@@ -7,7 +8,7 @@ import { canResume, errorOfCall, writeErrorOf, writeFailureOf } from '../routing
 import { callKinds } from '../routing/call-kinds.ts';
 import type { CallLimits } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { failureOf, withRequestId } from './kv-messages.ts';
+import { withRequestId } from './kv-messages.ts';
 import { atAnotherServer, type SentWrite, type Writes } from './writes.ts';
 
 /** One operation of a batch; its request id, when it writes and the caller chose one. */
@@ -93,7 +94,7 @@ class BatchPart implements SentWrite {
   }
 
   take(result: mokv.v1.IOperationResult): void {
-    if (result.failure) this.fail(writeFailureOf(failureOf(result.failure)));
+    if (result.failure) this.fail(writeFailureOf(errorOfFailure(result.failure)));
     else this.#end(result);
   }
 

@@ -1,5 +1,5 @@
 import { api, mokv } from '../../api/gen/messages.js';
-import { errorCodes, MokvError } from '../../shared/errors.ts';
+import { errorOfFailure } from '../../api/status.ts';
 import { bytesOf } from '../check-arguments.ts';
 import type {
   Bytes,
@@ -238,16 +238,7 @@ export function operationResultOf(result: mokv.v1.IOperationResult): OperationRe
     return { type: 'deleteRange', ...deleteRangeResultOf(result.deleteRange) };
   }
   if (result.touch) return { type: 'touch', ...touchResultOf(result.touch) };
-  return { type: 'failure', error: failureOf(result.failure ?? {}) };
-}
-
-/** The error that the operation would have ended with in a call of its own. */
-export function failureOf({ code, message, hint, metadata }: mokv.v1.IFailure): MokvError {
-  const known = errorCodes.find((candidate) => candidate === code) ?? 'INTERNAL';
-  return new MokvError(known, message || 'the server gave no result', {
-    hint: hint || undefined,
-    metadata: metadata ?? {},
-  });
+  return { type: 'failure', error: errorOfFailure(result.failure ?? {}) };
 }
 
 /** Items and groups of a message in the order of their keys, or in reverse order. */

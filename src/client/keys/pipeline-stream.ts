@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { errorOfFailure } from '../../api/status.ts';
 import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { isRefusedForCluster } from '../connection/cluster-pin.ts';
@@ -7,7 +8,6 @@ import type { Connection } from '../connection/connection.ts';
 import type { OpenCall } from '../connection/open-call.ts';
 import { canResume, errorOfCall, readErrorOf, writeFailureOf } from '../routing/call-errors.ts';
 import type { KeyQueue } from './key-queue.ts';
-import { failureOf } from './kv-messages.ts';
 import { type PipelinedJob, unknownOutcome } from './pipelined-job.ts';
 import type { Writes } from './writes.ts';
 
@@ -133,7 +133,7 @@ export class PipelineStream {
       this.#settled(job);
       return;
     }
-    const failure = failureOf(result.failure);
+    const failure = errorOfFailure(result.failure);
     const { queue, writes } = this.#options;
     const next = writes.afterFailure(job, job.operation.get ? failure : writeFailureOf(failure));
     if (next === 'without id') queue.putBack([job]);

@@ -29,7 +29,7 @@ export function encodeCall(
   }).finish();
 }
 
-/** @throws RangeError for bytes that are no message */
+/** @throws for bytes that are no message */
 export function decodeCall(bytes: Buffer): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
@@ -55,7 +55,7 @@ export function encodeEnding(id: number, ending: CallEnding): Uint8Array {
   }).finish();
 }
 
-/** @throws RangeError for bytes that are no message */
+/** @throws for bytes that are no message */
 export function decodeEnding(bytes: Buffer): { readonly id: number; readonly ending: CallEnding } {
   const { id, code, details, trailers, response } = mokv.v1.ForwardedAnswer.decode(
     StrictReader.over(bytes),

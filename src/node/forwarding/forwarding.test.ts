@@ -1,6 +1,8 @@
 import { type Duplex, duplexPair } from 'node:stream';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '../../../test/support/poll.ts';
 import { FakeAudit } from '../../../test/support/server/fake-ports.ts';
+import { frameOf } from '../../api/message-frame.ts';
 import { kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Leader } from '../raft/output.ts';
@@ -46,9 +48,8 @@ describe('a call for the leader', () => {
     const { n1, n2 } = await nodes();
     n2.leader = n1.self;
     const written = write(n1);
-    await new Promise((resolve) => setTimeout(resolve, 50));
     n1.leader = undefined;
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await expect(write(n1, 200)).rejects.toMatchObject({ code: 'NO_LEADER' });
     n1.leader = n1.self;
     await expect(written).resolves.toMatchObject({ revision: 7 });
     expect([n1.executed, n2.executed]).toEqual([[caller], []]);
@@ -63,6 +64,52 @@ describe('a call for the leader', () => {
     n2.breakOff();
     await failure;
     expect(n2.executed).toHaveLength(1);
+  });
+
+  it('is surely not executed when the leader closes the connection after the handshake', async () => {
+    const { n1, n2 } = await nodes();
+    const written = write(n1, 100);
+    n2.breakOff();
+    await expect(written).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
+  it('is not sent when its caller has left meanwhile', async () => {
+    const { n1, n2 } = await nodes();
+    const call = { caller, cancelled: false };
+    const written = callLeader(n1.forwarding, kvService.set, request, call);
+    call.cancelled = true;
+    await expect(written).rejects.toMatchObject({ code: 'CANCELLED' });
+    expect(n2.executed).toEqual([]);
+  });
+
+  it('may take long, but ends when its connection has gone silent', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { n1, n2 } = await nodes();
+    n2.fails = 'never';
+    const ended = vi.fn();
+    write(n1).catch(ended);
+    await until('the call', () => n2.executed[0]);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(ended).not.toHaveBeenCalled();
+    for (const socket of n2.sockets) socket.pause();
+    await vi.advanceTimersByTimeAsync(12_000);
+    expect(ended.mock.calls).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }]]);
+  });
+
+  it('brings back an answer that is larger than any request', async () => {
+    const { n1, n2 } = await nodes();
+    n2.previous = Buffer.alloc(6 * 1024 * 1024);
+    expect((await write(n1)).previous?.value?.length).toBe(n2.previous.length);
+  });
+
+  it('costs only its connection when it is malformed', async () => {
+    const { n1, n2 } = await nodes();
+    await write(n1);
+    const [near, far] = n2.sockets;
+    far?.write(frameOf(Buffer.of(0x7f)));
+    await until('the end of the connection', () => near?.destroyed || undefined);
+    await expect(write(n2)).resolves.toMatchObject({ revision: 7 });
   });
 
   it('is refused by a leader whose program takes none, which is not asked again at once', async () => {
@@ -117,8 +164,9 @@ class TestNode {
   /** The callers of what it executed. */
   readonly executed: AuditedCaller[] = [];
   dialled = 0;
+  previous = Buffer.alloc(0);
   forwarding!: Forwarding;
-  readonly #sockets: Duplex[] = [];
+  readonly sockets: Duplex[] = [];
 
   constructor(id: string) {
     this.id = id;
@@ -150,7 +198,7 @@ class TestNode {
         this.executed.push(call.caller);
         if (this.fails === 'never') await new Promise(() => {});
         if (this.fails instanceof MokvError) throw this.fails;
-        return { revision: 7 };
+        return { revision: 7, previous: { value: this.previous } };
       },
     });
     this.forwarding.start([set], {
@@ -163,13 +211,13 @@ class TestNode {
   }
 
   breakOff(): void {
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.sockets) socket.destroy();
   }
 
   #accept(peerId: string): Duplex | undefined {
     if (!this.takesCalls) return undefined;
     const [near, far] = duplexPair();
-    this.#sockets.push(near, far);
+    this.sockets.push(near, far);
     const facts = { remote: peerId, peerId, speaksMokv: true, isForCalls: true };
     this.forwarding.accept({ socket: near, ...facts });
     return far;

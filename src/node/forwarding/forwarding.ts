@@ -7,10 +7,12 @@ import type { Gate } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';
 import {
   type CallEnding,
+  endOfLeaderWait,
   type ForwardedCall,
   failureOf,
   isLeader,
   type LeaderCalls,
+  leaderWait,
 } from '../server/grpc/leader-calls.ts';
 import { UserSemaphore } from '../server/grpc/per-user-limits.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
@@ -19,12 +21,6 @@ import { LeaderConnections, type LeaderConnectionsOptions } from './leader-conne
 import { serveCalls } from './served-connection.ts';
 
 const limits = {
-  /** How long a call waits for a leader. An election takes one to two seconds, and a second one may follow. */
-  leaderMs: 5000,
-  /** The pause before calls are tried again. */
-  pauseMs: 20,
-  /** A call that finds no leader says so this long before its deadline, so that its caller learns the reason. */
-  answerMs: 100,
   callsMax: 8192,
   /** The size of their requests. */
   requestBytesMax: 256 * 1024 * 1024,
@@ -58,7 +54,7 @@ export class Forwarding implements LeaderCalls {
     });
   }
 
-  /** Must be called before the node takes connections. */
+  /** Must be called before the node takes connections. Of two methods with one path, the later one counts. */
   start(rpcs: readonly Rpc[], gate: Gate): void {
     this.#own = new ForwardedCalls(rpcs, gate);
   }
@@ -96,12 +92,13 @@ export class Forwarding implements LeaderCalls {
 
   /** Tries again while nobody leads, or the node that did refuses the call. */
   async #executeSoon(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
-    const giveUpMs = Math.min(call.deadline - limits.answerMs, Date.now() + limits.leaderMs);
+    const giveUpMs = endOfLeaderWait(call.deadline);
     for (;;) {
       const ending = await this.#attempt(call);
       if (ending.type !== 'failure' || !isRefusal(ending)) return ending;
-      if (call.cancelled || this.#isClosed || Date.now() >= giveUpMs) return ending;
+      if (Date.now() >= giveUpMs) return ending;
       await this.#untilLater();
+      if (call.cancelled || this.#isClosed) return ending;
     }
   }
 
@@ -121,7 +118,7 @@ export class Forwarding implements LeaderCalls {
 
   /** All calls that wait share one timer. */
   #untilLater(): Promise<void> {
-    this.#pause ??= delay(limits.pauseMs).then(() => {
+    this.#pause ??= delay(leaderWait.pauseMs).then(() => {
       this.#pause = undefined;
     });
     return this.#pause;

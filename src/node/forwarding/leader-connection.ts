@@ -5,6 +5,20 @@ import { type CallEnding, type ForwardedCall, failureOf } from '../server/grpc/l
 import { decodeEnding, encodeCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
 
+const limits = {
+  /** So many looks in a row without a sign of life end a connection on which calls wait. */
+  silentLooksMax: 10,
+} as const;
+
+/** A call of no method, which every node refuses at once. Its answer shows that the connection works. */
+const ping: ForwardedCall = {
+  method: '',
+  request: Buffer.alloc(0),
+  caller: { user: undefined, peer: '', auth: {} },
+  deadline: Number.POSITIVE_INFINITY,
+  cancelled: false,
+};
+
 export interface LeaderConnectionOptions {
   /** The name of the node at the other end. */
   readonly peer: string;
@@ -24,6 +38,7 @@ export class LeaderConnection {
   #messages: MessageSocket | undefined;
   #socket: Duplex | undefined;
   #lastId = 0;
+  #silentLooks = 0;
   #isClosed = false;
 
   constructor(options: LeaderConnectionOptions) {
@@ -38,17 +53,18 @@ export class LeaderConnection {
 
   /** Resolves with `refused` if the program of the peer takes no calls. */
   async call(call: ForwardedCall): Promise<CallEnding | 'refused'> {
-    if (this.#messages === undefined) {
-      const dialled = await this.#dialled;
-      if (dialled !== 'open') return dialled;
-    }
-    const messages = this.#messages;
-    if (messages === undefined || this.#isClosed)
-      return this.#unreached('the connection is closed');
-    this.#lastId += 1;
-    const id = this.#lastId;
-    messages.send(encodeCall(id, call, this.#options.clusterId()));
-    return new Promise((resolve) => this.#open.set(id, resolve));
+    const dialled = await this.#dialled;
+    if (dialled !== 'open') return dialled;
+    if (call.cancelled) return failureOf(new MokvError('CANCELLED', 'the caller has left'));
+    return this.#send(call);
+  }
+
+  /** To be called every second. A firewall may drop this connection without a word, while those of Raft work. */
+  look(): void {
+    if (this.#open.size === 0) return;
+    this.#silentLooks += 1;
+    if (this.#silentLooks > limits.silentLooksMax) this.close('it answers nothing');
+    else if (this.#silentLooks === 2) void this.#send(ping);
   }
 
   /** Calls without an answer may have been executed. */
@@ -67,6 +83,8 @@ export class LeaderConnection {
       this.#isClosed ||= socket === undefined;
       if (socket === undefined) return 'refused';
       this.#use(socket);
+      // The peer may refuse a connection after its handshake. Nobody could tell what became of a call on that one.
+      await this.#send(ping);
       return 'open';
     } catch (error) {
       this.#isClosed = true;
@@ -74,10 +92,25 @@ export class LeaderConnection {
     }
   }
 
+  #send(call: ForwardedCall): Promise<CallEnding> {
+    if (this.#messages === undefined || this.#isClosed) {
+      return Promise.resolve(this.#unreached('the connection is closed'));
+    }
+    this.#lastId += 1;
+    this.#messages.send(encodeCall(this.#lastId, call, this.#options.clusterId()));
+    return new Promise((resolve) => this.#open.set(this.#lastId, resolve));
+  }
+
   #use(socket: Duplex): void {
     let reason = 'it was closed';
     this.#socket = socket;
-    this.#messages = new MessageSocket(socket, (message) => this.#ended(message));
+    // An answer that is too large for its caller must not cost the other calls their connection.
+    this.#messages = new MessageSocket(socket, Number.POSITIVE_INFINITY, (message) =>
+      this.#ended(message),
+    );
+    socket.on('data', () => {
+      this.#silentLooks = 0;
+    });
     socket.on('error', (error) => {
       reason = messageOf(error);
     });

@@ -70,6 +70,7 @@ export class LeaderConnections {
     const nowMs = performance.now();
     const leaderId = this.#options.node.leader?.id;
     for (const [id, used] of this.#used) {
+      used.connection.look();
       if (id === leaderId) used.ledMs = nowMs;
       else if (nowMs - used.ledMs > limits.formerLeaderMs) {
         used.connection.close('it leads no longer');

@@ -1,22 +1,19 @@
 import type { Duplex } from 'node:stream';
 import { frameOf } from '../../api/message-frame.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { messageOf } from '../../shared/errors.ts';
+import { InvariantViolation } from '../../shared/invariant.ts';
 import { FrameReader } from '../server/grpc/message-frames.ts';
-
-const limits = {
-  /** The largest message of gRPC, and what is sent with it. */
-  messageBytesMax: 5 * 1024 * 1024,
-} as const;
 
 /** Messages on a socket, framed as in gRPC. What is sent in one turn of the event loop leaves in one write. */
 export class MessageSocket {
   readonly #socket: Duplex;
-  readonly #frames = new FrameReader(limits.messageBytesMax);
+  readonly #frames: FrameReader;
   #isCorked = false;
 
   /** An error that `receive` throws closes the socket. */
-  constructor(socket: Duplex, receive: (message: Buffer) => void) {
+  constructor(socket: Duplex, receivedBytesMax: number, receive: (message: Buffer) => void) {
     this.#socket = socket;
+    this.#frames = new FrameReader(receivedBytesMax);
     socket.on('data', (chunk: Buffer) => {
       try {
         this.#frames.push(chunk);
@@ -24,8 +21,8 @@ export class MessageSocket {
           receive(frame.bytes);
         }
       } catch (error) {
-        if (!(error instanceof MokvError || error instanceof RangeError)) throw error;
-        socket.destroy(error);
+        if (error instanceof InvariantViolation) throw error;
+        socket.destroy(new Error(`a message is malformed: ${messageOf(error)}`));
       }
     });
   }

@@ -6,6 +6,8 @@ import { MessageSocket } from './message-socket.ts';
 const limits = {
   /** Calls of one connection under way. Above this, no more are read. */
   openMax: 8192,
+  /** The largest request of gRPC, and what is sent with it. */
+  callBytesMax: 5 * 1024 * 1024,
 } as const;
 
 type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<CallEnding>;
@@ -17,7 +19,7 @@ export function serveCalls(socket: Duplex, execute: Execute): void {
     if (open >= limits.openMax || socket.writableNeedDrain) socket.pause();
     else if (socket.isPaused()) socket.resume();
   };
-  const messages = new MessageSocket(socket, (message) => {
+  const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
     const { id, clusterId, ...call } = decodeCall(message);
     open += 1;
     const executed = execute(

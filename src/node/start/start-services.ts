@@ -45,7 +45,7 @@ import {
   listenRpc,
   type RpcListenerOptions,
 } from '../server/grpc/rpc-listener.ts';
-import { protoDirectory } from '../server/grpc/service-definitions.ts';
+import { roundRpcs } from '../server/keys/forwarded-operations.ts';
 import { keyContextOf } from '../server/keys/key-context.ts';
 import { keysRpcs, kvRpcs } from '../server/keys/keys-service.ts';
 import type { LocalNode } from '../server/local-node.ts';
@@ -127,13 +127,13 @@ export async function startServices(
       ...snapshotRpcs(options),
       ...accessRpcs(node.id, authorization),
       ...gossipRpcs(gossip),
-      ...healthRpcs(readiness),
-      ...(config.reflection ? await reflectionRpcs(protoDirectory()) : []),
     ],
     gate: gates.ofClients,
     log,
   };
-  options.forwarding.start(served.rpcs, gates.ofNodes);
+  served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
+  if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
+  options.forwarding.start([...served.rpcs, ...roundRpcs(keys)], gates.ofNodes);
   const handlers =
     certificate === undefined
       ? { http2: startPlainGrpc(shutdown, served) }

@@ -113,7 +113,7 @@ export class TestServer {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
       version: '0.0.0-test',
     };
-    this.rpcs = [
+    const rpcs = [
       ...kvRpcs(keys),
       ...keysRpcs(keys, allLimits),
       ...etcdRpcs({ ...operators, ...keys, limits: allLimits, scheme: 'https' }),
@@ -132,9 +132,9 @@ export class TestServer {
       ...snapshotRpcs(operators),
       ...accessRpcs(this.node.id, this.#access),
       ...gossipRpcs(this.gossip),
-      ...healthRpcs(this.readiness),
       ...moreRpcs,
     ];
+    this.rpcs = [...rpcs, ...healthRpcs(this.readiness, rpcs, 256)];
   }
 
   static async start({

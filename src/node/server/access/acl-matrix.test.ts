@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import { type Client, type ServiceError, status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
@@ -19,8 +18,6 @@ import { authMethods } from '../etcd/auth-service.ts';
 import { clusterMethods } from '../etcd/cluster-service.ts';
 import { maintenanceMethods } from '../etcd/maintenance-service.ts';
 import { reflectionRpcs } from '../grpc/reflection.ts';
-
-const protoDirectory = fileURLToPath(new URL('../../../../proto', import.meta.url));
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -257,7 +254,7 @@ describe('access control', () => {
   const identities = new Map<Caller, ClientIdentity>();
 
   beforeAll(async () => {
-    server = await TestServer.start({ policy, moreRpcs: await reflectionRpcs(protoDirectory) });
+    server = await TestServer.start({ policy, moreRpcs: await reflectionRpcs([]) });
     for (const caller of callers) {
       const user = caller === 'no user' ? 'not a user name!' : caller;
       identities.set(caller, await server.authority.client(user));

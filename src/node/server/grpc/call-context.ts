@@ -117,6 +117,19 @@ export class CallContext {
     return auth.forwarded ?? { user: this.#user, peer: this.#call.getPeer(), auth };
   }
 
+  /**
+   * Undefined if nothing of this call is passed on to the leader: it was passed on already, or its caller finds the
+   * leader itself. mokv's own client does, and names its cluster.
+   */
+  get leaderCalls(): LeaderCalls | undefined {
+    return this.#call.clusterId === undefined ? this.#gate.leaderCalls : undefined;
+  }
+
+  /** Unix milliseconds; Infinity if there is none. */
+  get deadline(): number {
+    return this.#call.getDeadline();
+  }
+
   /** Whether the caller has left, or its deadline has passed. */
   get cancelled(): boolean {
     return this.#call.cancelled;

@@ -20,7 +20,7 @@ describe('grpc.health.v1.Health', () => {
     const client = await server.connectAs('anybody');
     const check = async (service: string) =>
       (await call(client, healthService.check, { service })).response?.status;
-    for (const service of ['', 'api.KV', 'mokv.v1.Cluster']) {
+    for (const service of ['', 'api.KV', 'mokv.v1.KV', 'mokv.v1.Access', 'grpc.health.v1.Health']) {
       await until(
         `${service} to serve`,
         async () => (await check(service)) === serving || undefined,

@@ -4,20 +4,24 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import type { ResponseStream } from './response-stream.ts';
-import { type Rpc, serverStream, unary } from './rpc.ts';
-
-const limits = { watchesMax: 256 } as const;
+import { type Rpc, serverStream, servicesOf, unary } from './rpc.ts';
 
 type Response = grpc.health.v1.IHealthCheckResponse;
 
 const { ServingStatus } = grpc.health.v1.HealthCheckResponse;
 const statusBytes = 2;
 
-/** The empty name stands for the whole server (gRPC health checking protocol). */
-const services: ReadonlySet<string> = new Set(['', 'api.KV', 'mokv.v1.Cluster', 'mokv.v1.Gossip']);
-
-/** The service grpc.health.v1.Health. A node without a leader reports that it does not serve. */
-export function healthRpcs(readiness: Readiness): Rpc[] {
+/**
+ * The service grpc.health.v1.Health, which knows itself and the services of `others`. A node without a leader reports
+ * that it does not serve. A client with health checks has a watch on each of its connections.
+ */
+export function healthRpcs(
+  readiness: Readiness,
+  others: readonly Rpc[],
+  watchesMax: number,
+): Rpc[] {
+  // The empty name stands for the whole server (gRPC health checking protocol).
+  const services = new Set(['', ...servicesOf([...others, healthService.check])]);
   let watches = 0;
   return [
     unary({
@@ -33,12 +37,12 @@ export function healthRpcs(readiness: Readiness): Rpc[] {
       isEndless: true,
       requires: { type: 'authenticated' },
       handle: async ({ service }, stream) => {
-        if (watches >= limits.watchesMax) {
+        if (watches >= watchesMax) {
           throw new MokvError('RESOURCE_EXHAUSTED', `${watches} health watches are open`);
         }
         watches += 1;
         try {
-          await watch(service, readiness, stream);
+          await (services.has(service) ? watch(readiness, stream) : watchUnknown(stream));
         } finally {
           watches -= 1;
         }
@@ -47,15 +51,12 @@ export function healthRpcs(readiness: Readiness): Rpc[] {
   ];
 }
 
-async function watch(
-  service: string,
-  readiness: Readiness,
-  stream: ResponseStream<Response>,
-): Promise<void> {
-  if (!services.has(service)) {
-    stream.write({ status: ServingStatus.SERVICE_UNKNOWN }, statusBytes);
-    return stream.whenCancelled();
-  }
+function watchUnknown(stream: ResponseStream<Response>): Promise<void> {
+  stream.write({ status: ServingStatus.SERVICE_UNKNOWN }, statusBytes);
+  return stream.whenCancelled();
+}
+
+async function watch(readiness: Readiness, stream: ResponseStream<Response>): Promise<void> {
   const send = () => stream.write(servingStatus(readiness), statusBytes);
   send();
   const stop = readiness.onChange(send);

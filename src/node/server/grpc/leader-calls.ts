@@ -4,6 +4,20 @@ import type { MokvError } from '../../../shared/errors.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
+export const leaderWait = {
+  /** How long a call waits for a leader. An election takes one to two seconds, and a second one may follow. */
+  totalMs: 5000,
+  /** The pause before it is tried again. */
+  pauseMs: 20,
+  /** A call that finds no leader says so this long before its deadline, so that its caller learns the reason. */
+  answerMs: 100,
+} as const;
+
+/** Until when a call with this deadline that begins now waits for a leader, in Unix milliseconds. */
+export function endOfLeaderWait(deadline: number): number {
+  return Math.min(deadline - leaderWait.answerMs, Date.now() + leaderWait.totalMs);
+}
+
 /** A unary call that the leader executes, whichever node received it. */
 export interface ForwardedCall {
   /** The path of the method. */
@@ -43,6 +57,8 @@ interface LeaderCallOptions {
   readonly caller: AuditedCaller;
   /** Unix milliseconds. */
   readonly deadline?: number;
+  /** It is read before each attempt. */
+  readonly cancelled?: boolean;
 }
 
 /**
@@ -53,14 +69,16 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
   leaderCalls: LeaderCalls,
   method: Method<RequestShape, Request, ResponseShape, Response>,
   request: RequestShape,
-  { caller, deadline = Number.POSITIVE_INFINITY }: LeaderCallOptions,
+  options: LeaderCallOptions,
 ): Promise<Response> {
   const ending = await leaderCalls.execute({
     method: method.path,
     request: method.requestSerialize(request),
-    caller,
-    deadline,
-    cancelled: false,
+    caller: options.caller,
+    deadline: options.deadline ?? Number.POSITIVE_INFINITY,
+    get cancelled() {
+      return options.cancelled ?? false;
+    },
   });
   switch (ending.type) {
     case 'response':

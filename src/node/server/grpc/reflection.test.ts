@@ -1,81 +1,65 @@
-import { fileURLToPath } from 'node:url';
-import { type Client, type ServiceError, status } from '@grpc/grpc-js';
+import protobuf from 'protobufjs';
+import descriptorProto from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' };
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
+import type { grpc } from '../../../api/gen/messages.js';
+import { accessService, kvService, reflectionMethods } from '../../../api/services.ts';
+import { statusCodes } from '../../../api/status.ts';
 import { reflectionRpcs } from './reflection.ts';
-import type { Rpc } from './rpc.ts';
 
-const protoDirectory = fileURLToPath(new URL('../../../../proto', import.meta.url));
-const policy = 'p, admin, cluster, admin\np, root, *, consume\np, observer, cluster, observe\n';
+const descriptorType = protobuf.Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
 
-describe('reflection', () => {
-  let rpcs: Rpc[];
+// Whether the descriptors are valid is judged by Go's protobuf library, in test/interop.
+describe.each(reflectionMethods)('$path', (method) => {
   let server: TestServer;
 
   beforeAll(async () => {
-    rpcs = await reflectionRpcs(protoDirectory);
-    server = await TestServer.start({ policy, moreRpcs: rpcs });
+    const moreRpcs = await reflectionRpcs([accessService.whoAmI, kvService.get, kvService.set]);
+    server = await TestServer.start({ policy: 'p, admin, cluster, admin\n', moreRpcs });
   });
 
   afterAll(() => server.stop());
 
-  it('serves both versions of the protocol', () => {
-    expect(rpcs.map(({ path }) => path)).toEqual([
-      '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo',
-      '/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo',
+  async function ask(request: grpc.reflection.v1.IServerReflectionRequest) {
+    const stream = openStream(await server.connectAs('admin'), method, request);
+    expect(await stream.ended).toMatchObject({ code: 'OK' });
+    return stream.messages[0];
+  }
+
+  it('names the services that are served', async () => {
+    expect(await ask({ listServices: '' })).toMatchObject({
+      listServicesResponse: { service: [{ name: 'api.KV' }, { name: 'mokv.v1.Access' }] },
+    });
+  });
+
+  it.each([
+    { fileByFilename: 'mokv/v1/kv.proto' },
+    { fileContainingSymbol: 'mokv.v1.KV' },
+    { fileContainingSymbol: 'mokv.v1.KV.Txn' },
+    { fileContainingSymbol: 'mokv.v1.KeyRange.prefix' },
+  ])('answers %o with the file and all that it needs', async (request) => {
+    const files = (await ask(request))?.fileDescriptorResponse?.fileDescriptorProto;
+    expect(files?.map((bytes) => descriptorType.decode(bytes))).toMatchObject([
+      { name: 'mokv/v1/kv.proto', dependency: ['kv.proto'] },
+      { name: 'kv.proto', dependency: ['google/protobuf/empty.proto'] },
+      { name: 'google/protobuf/empty.proto', messageType: [{ name: 'Empty' }] },
     ]);
   });
 
-  it('names every service to an admin', async () => {
-    for (const { path } of rpcs) {
-      const client = await server.connectAs('admin');
-      expect(await services(client, path)).toEqual([
-        'api.KV',
-        'grpc.health.v1.Health',
-        'mokv.v1.Cluster',
-        'mokv.v1.Gossip',
-        'mokv.v1.KV',
-      ]);
-    }
+  it.each([
+    [{ fileByFilename: 'absent.proto' }, statusCodes.NOT_FOUND],
+    [{ fileContainingSymbol: 'KV' }, statusCodes.NOT_FOUND],
+    [{ allExtensionNumbersOfType: 'api.Absent' }, statusCodes.NOT_FOUND],
+    [{ fileContainingExtension: { containingType: 'api.Item' } }, statusCodes.NOT_FOUND],
+    [{}, statusCodes.INVALID_ARGUMENT],
+  ])('refuses %o without ending the call', async (request, errorCode) => {
+    expect(await ask(request)).toMatchObject({ errorResponse: { errorCode } });
   });
 
-  it('answers what is no request with an error', async () => {
-    for (const { path } of rpcs) {
-      const client = await server.connectAs('admin');
-      const answer = services(client, path, Buffer.from([0xff, 0xff]));
-      await expect(answer).rejects.toMatchObject({ code: status.INTERNAL });
-    }
-  });
-
-  it.each(['root', 'observer', 'nobody'])('is denied to %s', async (user) => {
-    for (const { path } of rpcs) {
-      const client = await server.connectAs(user);
-      await expect(services(client, path)).rejects.toMatchObject({
-        code: status.PERMISSION_DENIED,
-        details: `user "${user}" may not admin the cluster`,
-      });
-    }
+  it('ends the call at what is no request', async () => {
+    const malformed = { ...method, requestSerialize: () => Buffer.of(0xff, 0xff) };
+    const { ended } = openStream(await server.connectAs('admin'), malformed, {});
+    expect(await ended).toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 });
-
-/** Field 7 of the request asks for the services; field 6.1.1 of the response holds each name. */
-async function services(
-  client: Client,
-  path: string,
-  request = Buffer.from([0x3a, 0]),
-): Promise<string[]> {
-  const bytes = await new Promise<Buffer>((resolve, reject) => {
-    const stream = client.makeBidiStreamRequest(
-      path,
-      (message: Buffer) => message,
-      (response) => response,
-    );
-    stream.on('data', resolve);
-    stream.on('error', (error: ServiceError) => reject(error));
-    stream.write(request);
-    stream.end();
-  });
-  return [...bytes.toString('latin1').matchAll(/\n[\s\S]([a-z0-9.]+\.[A-Z]\w+)/g)]
-    .map(([, name = '']) => name)
-    .sort();
-}

@@ -1,39 +1,61 @@
-import type { Duplex } from 'node:stream';
-import type {
-  MethodDefinition,
-  ServiceDefinition,
-  UntypedServiceImplementation,
-} from '@grpc/grpc-js';
-import { foreignStream, type Rpc } from './rpc.ts';
+import type { grpc } from '../../../api/gen/messages.js';
+import { reflectionMethods } from '../../../api/services.ts';
+import { statusCodes } from '../../../api/status.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import type { FileDescriptors } from './file-descriptors.ts';
+import { bidiStream, type Rpc, servicesOf } from './rpc.ts';
+
+type Request = grpc.reflection.v1.ServerReflectionRequest;
+type Response = grpc.reflection.v1.IServerReflectionResponse;
 
 /**
- * The services grpc.reflection.v1 and v1alpha, for tools that have no .proto files of the API. They are off by
- * default, and their library is only loaded when they are configured. Callers need the right `admin` on the cluster.
- * @param protoDirectory The directory of mokv's .proto files.
+ * The services grpc.reflection.v1 and v1alpha, which describe those of `others` to tools that have no .proto files.
+ * They are off by default, and the parser of these files is only loaded when they are configured.
  */
-export async function reflectionRpcs(protoDirectory: string): Promise<Rpc[]> {
-  const { reflectionOf } = await import('./service-definitions.ts');
-  const rpcs: Rpc[] = [];
-  (await reflectionOf(protoDirectory)).addToServer({
-    addService: (service, implementation) => rpcs.push(...guarded(service, implementation)),
-  });
-  return rpcs;
-}
-
-/** Adds the checks of other methods to those of the library, which all stream both ways. */
-function guarded(service: ServiceDefinition, implementation: UntypedServiceImplementation): Rpc[] {
-  return Object.entries(service).map(([name, method]: [string, MethodDefinition<object, object>]) =>
-    foreignStream({
-      path: method.path,
+export async function reflectionRpcs(others: readonly Pick<Rpc, 'path'>[]): Promise<Rpc[]> {
+  const { FileDescriptors } = await import('./file-descriptors.ts');
+  const files = new FileDescriptors();
+  const services = servicesOf(others);
+  return reflectionMethods.map((method) =>
+    bidiStream({
+      method,
       requires: { type: 'cluster', actions: ['admin'] },
-      serialize: method.responseSerialize,
-      deserialize: method.requestDeserialize,
-      handle: streaming(implementation[name]),
+      audit: { type: 'look' },
+      handle: async (requests, stream) => {
+        for await (const request of requests) {
+          const answer = answerTo(request, services, files);
+          const response = { validHost: request.host, originalRequest: request, ...answer };
+          stream.write(response, method.responseSerialize(response).length);
+          await stream.drained();
+        }
+      },
     }),
   );
 }
 
-/** The library's types allow any kind of handler, but its protocol has only this one. */
-function streaming(handler: unknown): (call: Duplex) => void {
-  return handler as (call: Duplex) => void;
+function answerTo(request: Request, services: readonly string[], files: FileDescriptors): Response {
+  const { fileByFilename, fileContainingSymbol, allExtensionNumbersOfType } = request;
+  const name = fileByFilename ?? fileContainingSymbol ?? allExtensionNumbersOfType ?? '';
+  const unknown = failure(statusCodes.NOT_FOUND, `nothing is named ${quoted(name)}`);
+  switch (request.messageRequest) {
+    case 'listServices':
+      return { listServicesResponse: { service: services.map((name) => ({ name })) } };
+    case 'fileByFilename':
+    case 'fileContainingSymbol': {
+      const fileDescriptorProto = files.withImports(fileByFilename ?? files.fileOf(name) ?? '');
+      return fileDescriptorProto.length > 0
+        ? { fileDescriptorResponse: { fileDescriptorProto } }
+        : unknown;
+    }
+    case 'allExtensionNumbersOfType':
+      return files.fileOf(name) ? { allExtensionNumbersResponse: { baseTypeName: name } } : unknown;
+    case 'fileContainingExtension':
+      return failure(statusCodes.NOT_FOUND, 'no message has extensions');
+    default:
+      return failure(statusCodes.INVALID_ARGUMENT, 'the request asks for nothing');
+  }
+}
+
+function failure(errorCode: number, errorMessage: string): Response {
+  return { errorResponse: { errorCode, errorMessage } };
 }

@@ -22,6 +22,11 @@ export interface Rpc extends RpcRules {
   register(server: Pick<CallServer, 'register'>, gate: Gate): void;
 }
 
+/** The full names of the services that these methods belong to. */
+export function servicesOf(rpcs: readonly Pick<Rpc, 'path'>[]): string[] {
+  return [...new Set(rpcs.map(({ path }) => path.slice(1, path.lastIndexOf('/'))))].sort();
+}
+
 /** The rights that a method needs, and what the audit log records of its calls. */
 interface RpcRules {
   readonly requires: Requirement<never>;
@@ -35,7 +40,15 @@ type ServedMethod<Request, Response> = Method<never, Request, Response, unknown>
 /** The parts of a call that a method may use. */
 export type ServedCall = Pick<
   CallContext,
-  'method' | 'user' | 'caller' | 'auditDetail' | 'cancelled' | 'requiresLeader' | 'hasTooMuchUnread'
+  | 'method'
+  | 'user'
+  | 'caller'
+  | 'auditDetail'
+  | 'cancelled'
+  | 'requiresLeader'
+  | 'hasTooMuchUnread'
+  | 'leaderCalls'
+  | 'deadline'
 >;
 
 interface UnaryRpc<Request, Response> {
@@ -156,30 +169,6 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
   };
 }
 
-interface ForeignRpc<Request, Response> {
-  readonly path: string;
-  readonly requires: UserRequirement;
-  serialize(response: Response): Buffer;
-  deserialize(bytes: Buffer): Request;
-  /** Must end the call itself. */
-  handle(call: StreamingCall<Request, Response>): void;
-}
-
-/** A method of another library that streams both ways. Its calls are checked and recorded when they are opened. */
-export function foreignStream<Request, Response>(rpc: ForeignRpc<Request, Response>): Rpc {
-  return {
-    path: rpc.path,
-    requires: rpc.requires,
-    // The only such library is reflection, which changes nothing.
-    audit: { type: 'look' },
-    register: (server, gate) =>
-      server.register(rpc.path, rpc, {
-        type: 'bidi',
-        handle: (call) => serveForeign(gate, rpc, call),
-      }),
-  };
-}
-
 /** Ends a call with an error after its caller was authenticated. The call is recorded like any other. */
 export function refuseBy(gate: Gate): Refuse {
   return (call, method, refusal) => {
@@ -217,8 +206,7 @@ async function serveUnary<Request, Response>(
   const { method } = rpc;
   const context = new CallContext(gate, method.path, call);
   const exchange = { context, call, message, relay: rpc.relay };
-  if (!isLeader(gate.node) && needsLeader(rpc, message) && (await isForwarded(gate, exchange)))
-    return;
+  if (!isLeader(gate.node) && needsLeader(rpc, message) && (await isForwarded(exchange))) return;
   const received = Buffer.isBuffer(message) ? method.requestDeserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received);
@@ -228,7 +216,7 @@ async function serveUnary<Request, Response>(
     audit?.(context, received, { response });
   } catch (error) {
     // Leadership has moved since the call arrived.
-    if (rpc.onLeader && isForLeader(error) && (await isForwarded(gate, exchange))) return;
+    if (rpc.onLeader && isForLeader(error) && (await isForwarded(exchange))) return;
     call.sendStatus(context.failed(error));
     audit?.(context, received, { error });
   }
@@ -250,15 +238,10 @@ interface ForwardedExchange {
   readonly message: Buffer | MokvError;
 }
 
-/**
- * Answers the call with what the leader says. Returns false if the leader does not take it from this node, or the
- * caller finds the leader itself: mokv's own client does, and names its cluster.
- */
-async function isForwarded(
-  { leaderCalls }: Gate,
-  { context, call, message, relay }: ForwardedExchange,
-): Promise<boolean> {
-  if (leaderCalls === undefined || call.clusterId !== undefined) return false;
+/** Answers the call with what the leader says. Returns false if it is not passed on, or the leader takes none. */
+async function isForwarded({ context, call, message, relay }: ForwardedExchange): Promise<boolean> {
+  const { leaderCalls } = context;
+  if (leaderCalls === undefined) return false;
   try {
     context.admitUser({ type: 'authenticated' });
     if (message instanceof MokvError) throw message;
@@ -347,23 +330,6 @@ async function serveBidiStream<Request, Response>(
   } catch (error) {
     call.sendStatus(context.failed(error));
     audit?.(context, undefined, { error });
-  }
-}
-
-async function serveForeign<Request, Response>(
-  gate: Gate,
-  rpc: ForeignRpc<Request, Response>,
-  call: StreamingCall<Request, Response>,
-): Promise<void> {
-  const context = new CallContext(gate, rpc.path, call);
-  try {
-    context.admitUser(rpc.requires);
-    const closed = new Promise<void>((resolve) => call.once('close', resolve));
-    rpc.handle(call);
-    context.succeeded();
-    await closed;
-  } catch (error) {
-    call.sendStatus(context.failed(error));
   }
 }
 

@@ -1,8 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { actsOf, type KeyCaller } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
-import { OperationExecutor } from './operation-executor.ts';
+import { type ExecutorOf, executeAll } from './operation-executor.ts';
 import { failureOf, resultBytesOf } from './response-of-outcome.ts';
 
 const limits = {
@@ -14,22 +12,11 @@ const limits = {
 
 /** Executes the operations of a Batch request. Rejects only before the first of them, or because of a bug. */
 export async function runBatch(
-  context: KeyContext,
-  { user, audit }: KeyCaller,
+  executorOf: ExecutorOf,
   operations: readonly mokv.v1.IOperation[],
 ): Promise<mokv.v1.IOperationResult[]> {
   checkOperationCount(operations.length);
-  const results = await new Promise<mokv.v1.IOperationResult[]>((resolve, reject) => {
-    const answers = new Array<mokv.v1.IOperationResult>(operations.length);
-    let open = operations.length;
-    new OperationExecutor(context, user, reject).submit(operations, (position, result) => {
-      audit?.(actsOf(operations[position] ?? {}, result));
-      answers[position] = result;
-      open -= 1;
-      if (open === 0) resolve(answers);
-    });
-  });
-  return fitting(results);
+  return fitting(await executeAll(executorOf, operations), limits.answerBytesMax);
 }
 
 /** @throws INVALID_ARGUMENT */
@@ -58,11 +45,14 @@ export function fittingTxn(response: mokv.v1.ITxnResponse): mokv.v1.ITxnResponse
 }
 
 /** Replaces each result that does not fit into the answer with a failure that says so. */
-function fitting(results: readonly mokv.v1.IOperationResult[]): mokv.v1.IOperationResult[] {
+export function fitting(
+  results: readonly mokv.v1.IOperationResult[],
+  bytesMax: number,
+): mokv.v1.IOperationResult[] {
   let bytes = 0;
   return results.map((result) => {
     const size = resultBytesOf(result);
-    if (bytes + size <= limits.answerBytesMax) {
+    if (bytes + size <= bytesMax) {
       bytes += size;
       return result;
     }

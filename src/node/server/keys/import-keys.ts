@@ -1,11 +1,15 @@
 import type { mokv } from '../../../api/gen/messages.js';
+import { errorOfFailure } from '../../../api/status.ts';
 import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
+import type { ServedCall } from '../grpc/rpc.ts';
 import { checkWrite } from './check-rights.ts';
 import { setWriteOf } from './command-of-request.ts';
-import { actsOf, type KeyCaller, outcomeOf } from './key-audit.ts';
+import { executorFor } from './forwarded-operations.ts';
+import { actsOf, type KeyCaller, keyAuditor, outcomeOf } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
+import { executeAll } from './operation-executor.ts';
 import { expectOutcome, outcomeResultOf } from './response-of-outcome.ts';
 
 const limits = {
@@ -22,7 +26,7 @@ const overheadBytes = 60;
 /** Sets keys in the order of the stream. When it rejects, the keys that are already set stay. */
 export async function importKeys(
   context: KeyContext,
-  caller: KeyCaller,
+  call: ServedCall,
   requests: AsyncIterable<mokv.v1.IImportRequest>,
 ): Promise<mokv.v1.IImportResponse> {
   let keys: KeyImport | undefined;
@@ -30,8 +34,8 @@ export async function importKeys(
   try {
     for await (const request of requests) {
       // A dry run is not limited like writes, but reads as much as a list.
-      if (keys === undefined && request.dryRun) place = context.lists.take(caller.user);
-      keys ??= new KeyImport(context, caller, request);
+      if (keys === undefined && request.dryRun) place = context.lists.take(call.user);
+      keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
         if (keys.add(item)) await keys.finishBatch();
       }
@@ -45,6 +49,7 @@ export async function importKeys(
 
 class KeyImport {
   readonly #context: KeyContext;
+  readonly #call: ServedCall;
   readonly #caller: KeyCaller;
   readonly #ifAbsent: boolean;
   readonly #dryRun: boolean;
@@ -57,9 +62,11 @@ class KeyImport {
   #skipped = 0;
   #revision = 0;
 
-  constructor(context: KeyContext, caller: KeyCaller, first: mokv.v1.IImportRequest) {
+  constructor(context: KeyContext, call: ServedCall, first: mokv.v1.IImportRequest) {
     this.#context = context;
-    this.#caller = caller;
+    this.#call = call;
+    const audit = keyAuditor(context.audit, call.method, call.caller);
+    this.#caller = { user: call.user, audit };
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
   }
@@ -88,7 +95,8 @@ class KeyImport {
     this.#batch = [];
     this.#batchBytes = 0;
     if (this.#dryRun) await this.#look(batch);
-    else await this.#write(batch);
+    else if (this.#call.leaderCalls === undefined) await this.#write(batch);
+    else await this.#writeAtLeader(batch);
   }
 
   response(): mokv.v1.IImportResponse {
@@ -98,6 +106,20 @@ class KeyImport {
   async #write(batch: readonly SetWrite[]): Promise<void> {
     const outcomes = await Promise.all(batch.map((write) => this.#propose(write)));
     for (const outcome of outcomes) this.#count(outcome);
+  }
+
+  async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
+    const condition = this.#ifAbsent ? { absent: true } : null;
+    const operations = batch.map(({ key, value, ttlMs }) => ({
+      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition },
+    }));
+    const executorOf = executorFor(this.#context, this.#call);
+    for (const { set, failure } of await executeAll(executorOf, operations)) {
+      if (!failure) this.#written += 1;
+      else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
+      else throw errorOfFailure(failure);
+      this.#revision = set?.revision ?? Number(failure?.metadata?.revision);
+    }
   }
 
   async #propose(write: SetWrite): Promise<CommandOutcome> {

@@ -3,7 +3,6 @@ import { decodePipelineRequest } from '../../../api/pipeline-request.ts';
 import { keysService, kvService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { boundsOf } from '../access/key-bounds.ts';
-import type { AuditedCaller } from '../audit.ts';
 import type { Requirement, UserRequirement } from '../grpc/call-context.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
@@ -28,8 +27,9 @@ import {
   touchWriteOf,
   transactionOf,
 } from './command-of-request.ts';
+import { executorFor } from './forwarded-operations.ts';
 import { importKeys } from './import-keys.ts';
-import { actsOf, type KeyCaller, keyAuditor } from './key-audit.ts';
+import { actsOf } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
 import { leaseRpcs } from './lease-rpcs.ts';
 import { runPipeline } from './pipeline.ts';
@@ -215,23 +215,17 @@ const someKey: UserRequirement = { type: 'someKey', actions: ['produce', 'consum
 
 /** These check the rights to each operation when it arrives. */
 function manyKeysRpcs(context: KeyContext): Rpc[] {
-  const callerOf = (
-    { path }: { readonly path: string },
-    user: string,
-    caller: AuditedCaller,
-  ): KeyCaller => ({ user, audit: keyAuditor(context.audit, path, caller) });
   return [
     unary({
       method: withBoundedRequest(keysService.batch, ofType(mokv.v1.BatchRequest)),
-      onLeader: true,
       requires: someKey,
       audit: {
         type: 'each',
         refusedOf: (request, outcome) =>
           (request?.operations ?? []).flatMap((one) => actsOf(one, { failure: { code: outcome } })),
       },
-      handle: async ({ operations }, user, { caller }) => ({
-        results: await runBatch(context, callerOf(keysService.batch, user, caller), operations),
+      handle: async ({ operations }, _user, call) => ({
+        results: await runBatch(executorFor(context, call), operations),
       }),
     }),
     bidiStream({
@@ -241,8 +235,8 @@ function manyKeysRpcs(context: KeyContext): Rpc[] {
         type: 'each',
         refusedOf: (_, outcome) => [{ operation: 'pipeline', writes: true, reads: true, outcome }],
       },
-      handle: (requests, stream, user, { caller }) =>
-        runPipeline(context, callerOf(keysService.pipeline, user, caller), requests, stream),
+      handle: (requests, stream, _user, call) =>
+        runPipeline(executorFor(context, call), requests, stream),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, ofType(mokv.v1.ImportRequest)),
@@ -251,8 +245,7 @@ function manyKeysRpcs(context: KeyContext): Rpc[] {
         type: 'each',
         refusedOf: (_, outcome) => [{ operation: 'import', writes: true, outcome }],
       },
-      handle: (requests, user, { caller }) =>
-        importKeys(context, callerOf(keysService.import, user, caller), requests),
+      handle: (requests, _user, call) => importKeys(context, call, requests),
     }),
   ];
 }

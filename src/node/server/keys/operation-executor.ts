@@ -8,6 +8,7 @@ import { withClientAddress } from '../grpc/call-context.ts';
 import { checkOperation } from './check-rights.ts';
 import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from './command-of-request.ts';
 import { Completion } from './completion.ts';
+import { actsOf, type KeyCaller } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
 import { KeyOrder, type WriteScope } from './key-order.ts';
 import { failureOf, resultOfOutcome } from './response-of-outcome.ts';
@@ -17,7 +18,29 @@ type Result = mokv.v1.IOperationResult;
 /**
  * Receives the result of the operation at this position. Results come in any order, except for those of the same key.
  */
-type Answer = (position: number, result: Result) => void;
+export type Answer = (position: number, result: Result) => void;
+
+export type Executor = Pick<OperationExecutor, 'submit'>;
+
+/** Makes the executor of a call. `broken` receives unexpected errors, with which the call must end. */
+export type ExecutorOf = (broken: (error: unknown) => void) => Executor;
+
+/** Executes operations, and resolves with their results in their order. Rejects only because of a bug. */
+export function executeAll(
+  executorOf: ExecutorOf,
+  operations: readonly mokv.v1.IOperation[],
+): Promise<Result[]> {
+  return new Promise((resolve, reject) => {
+    const results = new Array<Result>(operations.length);
+    let open = operations.length;
+    if (open === 0) resolve(results);
+    executorOf(reject).submit(operations, (position, result) => {
+      results[position] = result;
+      open -= 1;
+      if (open === 0) resolve(results);
+    });
+  });
+}
 
 /** Makes the result of an operation that ended with this error. */
 type Failed = (error: unknown) => Result;
@@ -29,14 +52,15 @@ type Failed = (error: unknown) => Result;
 export class OperationExecutor {
   readonly #context: KeyContext;
   readonly #user: string;
+  readonly #audit: KeyCaller['audit'];
   readonly #order = new KeyOrder();
   readonly #failed: Failed;
   readonly #requests: RequestKeys;
 
-  /** `broken` receives unexpected errors, with which the call must end. */
-  constructor(context: KeyContext, user: string, broken: (error: unknown) => void) {
+  constructor(context: KeyContext, { user, audit }: KeyCaller, broken: (error: unknown) => void) {
     this.#context = context;
     this.#user = user;
+    this.#audit = audit;
     this.#requests = new RequestKeys(user);
     this.#failed = (error) => {
       if (!(error instanceof MokvError)) broken(error);
@@ -51,6 +75,7 @@ export class OperationExecutor {
     const answer: Answer = (position, result) => {
       const kind = kindOf(operations[position]);
       statistics.operationEnded(kind, performance.now() - startedMs, isFailure(result));
+      this.#audit?.(actsOf(operations[position] ?? {}, result));
       take(position, result);
     };
     const reads = new SharedReads({

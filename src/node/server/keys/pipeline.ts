@@ -1,9 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { checkOperationCount } from './batch.ts';
-import { actsOf, type KeyAuditor, type KeyCaller } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
-import { OperationExecutor } from './operation-executor.ts';
+import type { Executor, ExecutorOf } from './operation-executor.ts';
 import { itemBytesOf, resultBytesOf } from './response-of-outcome.ts';
 
 const limits = {
@@ -19,13 +17,12 @@ const limits = {
  * Executes operations as they arrive, until the caller ends the stream. Rejects when the call must end with an error.
  */
 export async function runPipeline(
-  context: KeyContext,
-  { user, audit }: KeyCaller,
+  executorOf: ExecutorOf,
   requests: AsyncIterable<mokv.v1.IPipelineRequest>,
   stream: ResponseStream<mokv.v1.IPipelineResponse>,
 ): Promise<void> {
   const broken = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(new OperationExecutor(context, user, broken.reject), stream, audit);
+  const pipeline = new Pipeline(executorOf(broken.reject), stream);
   try {
     // A bug ends the call at once, even while the caller sends nothing.
     await Promise.race([submitAll(pipeline, requests), broken.promise]);
@@ -46,9 +43,8 @@ async function submitAll(
 }
 
 class Pipeline {
-  readonly #executor: OperationExecutor;
+  readonly #executor: Executor;
   readonly #stream: ResponseStream<mokv.v1.IPipelineResponse>;
-  readonly #audit: KeyAuditor | undefined;
   #answers: mokv.v1.IPipelinedResult[] = [];
   #flushDue = false;
   #open = 0;
@@ -56,14 +52,9 @@ class Pipeline {
   #closed = false;
   #progressed: (() => void) | undefined;
 
-  constructor(
-    executor: OperationExecutor,
-    stream: ResponseStream<mokv.v1.IPipelineResponse>,
-    audit: KeyAuditor | undefined,
-  ) {
+  constructor(executor: Executor, stream: ResponseStream<mokv.v1.IPipelineResponse>) {
     this.#executor = executor;
     this.#stream = stream;
-    this.#audit = audit;
     void stream.whenCancelled().then(() => this.#progressed?.());
   }
 
@@ -76,7 +67,6 @@ class Pipeline {
     this.#openBytes += bytes;
     const plain = operations.map(({ operation }) => operation ?? {});
     this.#executor.submit(plain, (position, result) => {
-      this.#audit?.(actsOf(plain[position] ?? {}, result));
       this.#answers.push({ id: operations[position]?.id ?? 0, result });
       left -= 1;
       this.#open -= 1;

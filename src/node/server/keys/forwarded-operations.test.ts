@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest';
+import { FakeNode } from '../../../../test/support/server/fake-node.ts';
+import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
+import { api, type mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
+import { allowAll, anonymousAuthentication } from '../access/insecure-access.ts';
+import { ForwardedCalls } from '../grpc/forwarded-calls.ts';
+import { failureOf, type LeaderCalls } from '../grpc/leader-calls.ts';
+import { executorFor, roundRpcs } from './forwarded-operations.ts';
+import { keyContextOf } from './key-context.ts';
+import { executeAll } from './operation-executor.ts';
+
+const set = (key: string, value: string) => ({ set: { key, value: Buffer.from(value) } });
+const get = (key: string) => ({ get: { key } });
+const staleGet = { get: { key: 'a', consistency: api.Consistency.CONSISTENCY_STALE } };
+
+describe('operations at a node that does not lead', () => {
+  it('are repeated from the write that was refused, with the gets that missed it', async () => {
+    const { leader, run } = await nodes({ refuses: [2] });
+    const results = await run([set('a', '1'), set('a', '2'), set('', 'no key'), get('a')]);
+    expect(results).toEqual(['done', 'done', 'INVALID_ARGUMENT', '2']);
+    expect(leader.revision).toBe(2);
+  });
+
+  it('are not repeated after a later write', async () => {
+    const { run } = await nodes({ refuses: [1] });
+    expect(await run([set('a', '1'), set('a', '2'), get('a')])).toEqual(['NO_LEADER', 'done', '2']);
+  });
+
+  it('do not overtake those of an earlier message that are repeated', async () => {
+    const { run } = await nodes({ refuses: [1, 2] });
+    const results = await Promise.all([run([set('a', '1')]), run([get('a')])]);
+    expect(results).toEqual([['done'], ['1']]);
+  });
+
+  it('are not repeated when their answer is lost', async () => {
+    const { leader, leaderCalls, run } = await nodes();
+    const { execute } = leaderCalls;
+    leaderCalls.execute = (call) =>
+      execute(call).then(() => failureOf(new MokvError('OUTCOME_UNKNOWN', 'lost')));
+    expect(await run([get('a'), set('a', '1')])).toEqual(['UNAVAILABLE', 'OUTCOME_UNKNOWN']);
+    expect(leader.revision).toBe(1);
+  });
+
+  it('read what the node has when no leader takes them', async () => {
+    const { follower, leaderCalls, run } = await nodes();
+    follower.put('a', 'old');
+    expect(await run([staleGet])).toEqual(['old']);
+    leaderCalls.execute = async () => failureOf(notLeader(undefined));
+    expect(await run([set('a', '1'), staleGet])).toEqual(['NO_LEADER', 'old']);
+  });
+});
+
+/** The leader refuses the proposals with these numbers, as while leadership moves. */
+async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } = {}) {
+  const [leader, follower] = [new FakeNode(), new FakeNode()];
+  follower.hasLeader = false;
+  follower.proposal = () => Promise.reject(notLeader(undefined));
+  leader.proposal = async (command) =>
+    refuses.includes(leader.commands.length) ? follower.proposal(command) : leader.apply(command);
+  const shared = { authorization: await allowAll(), audit: new FakeAudit() };
+  const contextOf = (node: FakeNode) =>
+    keyContextOf({
+      ...{ ...shared, node, hasCaughtUp: () => true, statistics: { operationEnded: () => {} } },
+      limits: {
+        storeBytesMax: 0,
+        writesPerUserMax: 10,
+        listsPerUserMax: 1,
+        watchesPerUserMax: 1,
+        watchesMax: 1,
+      },
+    });
+  const gate = {
+    ...shared,
+    node: leader,
+    authentication: anonymousAuthentication,
+    record: () => {},
+  };
+  const served = new ForwardedCalls(roundRpcs(contextOf(leader)), gate);
+  const leaderCalls: LeaderCalls = { execute: (call) => served.execute(call, undefined) };
+  const executor = executorFor(contextOf(follower), {
+    method: keysService.pipeline.path,
+    user: 'anonymous',
+    leaderCalls,
+    deadline: Number.POSITIVE_INFINITY,
+    cancelled: false,
+    caller: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
+  })((error) => expect.fail(String(error)));
+  const run = async (operations: readonly mokv.v1.IOperation[]) =>
+    (await executeAll(() => executor, operations)).map(
+      ({ failure, get }) => failure?.code ?? Buffer.from(get?.value ?? 'done').toString(),
+    );
+  return { leader, follower, leaderCalls, run };
+}

@@ -1,0 +1,185 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { isForLeader, isLeaderRefusal, leaderChange } from '../../../shared/leader-errors.ts';
+import {
+  callLeader,
+  endOfLeaderWait,
+  isLeader,
+  type LeaderCalls,
+  leaderWait,
+} from '../grpc/leader-calls.ts';
+import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import { fitting } from './batch.ts';
+import { keyAuditor } from './key-audit.ts';
+import type { KeyContext } from './key-context.ts';
+import {
+  type Answer,
+  type Executor,
+  type ExecutorOf,
+  executeAll,
+  OperationExecutor,
+} from './operation-executor.ts';
+import { failureOf } from './response-of-outcome.ts';
+
+const limits = {
+  /** The operations of one round. They are no more than the writes that a user may have under way. */
+  operationsMax: 1024,
+  /** Their size, if they are sent to the leader. A larger operation is a round of its own. */
+  requestBytesMax: 4 * 1024 * 1024,
+  /** The size of their results, which the leader sends in one message. */
+  answerBytesMax: 64 * 1024 * 1024,
+} as const;
+
+type Call = Pick<
+  ServedCall,
+  'method' | 'user' | 'caller' | 'leaderCalls' | 'deadline' | 'cancelled'
+>;
+type Operation = mokv.v1.IOperation;
+type Result = mokv.v1.IOperationResult;
+
+/** The executor for a call of Batch, Pipeline or Import. */
+export function executorFor(context: KeyContext, call: Call): ExecutorOf {
+  const { leaderCalls, caller } = call;
+  const audit = keyAuditor(context.audit, call.method, caller);
+  const local: ExecutorOf = (broken) =>
+    new OperationExecutor(context, { user: call.user, audit }, broken);
+  if (leaderCalls === undefined) return local;
+  const route = { node: context.node, call, leaderCalls, local };
+  return (broken) => new ForwardingExecutor(route, broken);
+}
+
+/**
+ * What the leader serves to other nodes in place of these three methods: a round of their operations, in the messages
+ * of Batch. Under the path of its method, it is logged and audited as what the client has called.
+ */
+export function roundRpcs(context: KeyContext): Rpc[] {
+  return [keysService.batch, keysService.pipeline, keysService.import].map(({ path }) =>
+    unary({
+      method: { ...keysService.batch, path },
+      // The executor checks the rights to each operation.
+      requires: { type: 'authenticated' },
+      handle: async ({ operations }, _user, call) => {
+        const results = await executeAll(executorFor(context, call), operations);
+        return { results: fitting(results, limits.answerBytesMax) };
+      },
+    }),
+  );
+}
+
+interface Route {
+  readonly node: KeyContext['node'];
+  readonly call: Call;
+  readonly leaderCalls: LeaderCalls;
+  readonly local: ExecutorOf;
+}
+
+interface Queued {
+  readonly operation: Operation;
+  readonly position: number;
+  readonly answer: Answer;
+}
+
+/**
+ * Executes the operations of a client that does not look for the leader itself, in rounds. A round has all that arrived
+ * during the one before. Only one is under way, so that nothing overtakes what has to be repeated at the next leader.
+ */
+class ForwardingExecutor implements Executor {
+  readonly #route: Route;
+  readonly #broken: (error: unknown) => void;
+  /** The operations without an answer, beginning with those of the round. */
+  readonly #queue: Queued[] = [];
+
+  constructor(route: Route, broken: (error: unknown) => void) {
+    this.#route = route;
+    this.#broken = broken;
+  }
+
+  submit(operations: readonly Operation[], answer: Answer): void {
+    const isIdle = this.#queue.length === 0;
+    this.#queue.push(...operations.map((operation, position) => ({ operation, position, answer })));
+    if (isIdle) this.#run().catch(this.#broken);
+  }
+
+  async #run(): Promise<void> {
+    let giveUpMs: number | undefined;
+    while (this.#queue.length > 0) {
+      giveUpMs ??= endOfLeaderWait(this.#route.call.deadline);
+      const operations = this.#queue
+        .slice(0, limits.operationsMax)
+        .map(({ operation }) => operation);
+      const { results, isFinal } = await this.#round(operations);
+      const count =
+        isFinal || Date.now() >= giveUpMs ? results.length : settledCount(operations, results);
+      for (const [index, { position, answer }] of this.#queue.splice(0, count).entries()) {
+        answer(position, results[index] ?? {});
+      }
+      if (count < results.length) await delay(leaderWait.pauseMs);
+      else giveUpMs = undefined;
+    }
+  }
+
+  /** Executes the operations, or the first ones. `isFinal` says that it is no use to repeat any of them. */
+  async #round(
+    operations: readonly Operation[],
+  ): Promise<{ readonly results: readonly Result[]; readonly isFinal?: true }> {
+    const { node, call, leaderCalls, local } = this.#route;
+    if (call.cancelled)
+      return { results: operations.map(() => ({ failure: { code: 'CANCELLED' } })) };
+    if (isLeader(node) || operations.every(({ get }) => get))
+      return { results: await executeAll(local, operations) };
+    const sent = inOneRequest(operations);
+    try {
+      return await callLeader(
+        leaderCalls,
+        { ...keysService.batch, path: call.method },
+        { operations: sent },
+        call,
+      );
+    } catch (error) {
+      if (!(error instanceof MokvError)) throw error;
+      // No leader took them. This node refuses the writes with the reason, and may be able to answer the gets.
+      if (isForLeader(error)) return { results: await executeAll(local, sent), isFinal: true };
+      return { results: sent.map((operation) => failedWith(error, operation)) };
+    }
+  }
+}
+
+function inOneRequest(operations: readonly Operation[]): Operation[] {
+  let bytes = 0;
+  return operations.filter((operation, index) => {
+    bytes += mokv.v1.Operation.encode(operation).len;
+    return index === 0 || bytes <= limits.requestBytesMax;
+  });
+}
+
+/** A get whose answer was lost has done nothing. */
+function failedWith(error: MokvError, { get }: Operation): Result {
+  if (!get || error.code !== 'OUTCOME_UNKNOWN') return { failure: failureOf(error) };
+  const message = 'the connection to the leader was lost';
+  return {
+    failure: { code: 'UNAVAILABLE', message, hint: 'retry', metadata: { reason: leaderChange } },
+  };
+}
+
+/**
+ * How many results at the beginning of a round stand. The other operations are repeated: one that was refused because
+ * leadership moves, and all after it, since a get among them has missed that write. Nothing is repeated up to the last
+ * write that may have reached the log, which would be applied twice, or before an earlier operation.
+ */
+function settledCount(operations: readonly Operation[], results: readonly Result[]): number {
+  const lastWrite = results.findLastIndex(
+    (result, index) => !operations[index]?.get && !isRefused(result) && !isInadmissible(result),
+  );
+  const first = results.findIndex((result, index) => index > lastWrite && isRefused(result));
+  return first < 0 ? results.length : first;
+}
+
+function isRefused({ failure }: Result): boolean {
+  return isLeaderRefusal(failure ?? {});
+}
+
+function isInadmissible({ failure }: Result): boolean {
+  return failure?.code === 'PERMISSION_DENIED' || failure?.code === 'INVALID_ARGUMENT';
+}
