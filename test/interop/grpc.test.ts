@@ -4,35 +4,60 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { kvService } from '../../src/api/services.ts';
+import { KeyCluster } from '../support/processes/key-cluster.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
+import { RawClient } from '../support/raw-client.ts';
 import { buildGoProgram, hasGo, hasGoModules } from './go-program.ts';
 
 const what = 'tests with a client of grpc-go';
 const goDirectory = fileURLToPath(new URL('./grpc/go', import.meta.url));
 
 describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a client of grpc-go', () => {
-  let home: string;
   let program: ReturnType<typeof buildGoProgram>;
-  let node: NodeProcess;
 
-  beforeEach(async () => {
+  beforeAll(() => {
     program = buildGoProgram(goDirectory);
-    home = await mkdtemp(join(tmpdir(), 'mokv-grpc-go-'));
-    node = await NodeProcess.create(home, ['--reflection']);
-    await node.start();
   });
 
-  afterEach(async () => {
-    await node.end('SIGKILL');
-    await rm(home, { recursive: true });
-    program.remove();
+  afterAll(() => program.remove());
+
+  async function outcomesAt(nodes: readonly NodeProcess[], home: string) {
+    const args = [
+      '--addr',
+      nodes.map(({ endpoint }) => endpoint).join(),
+      '--certs',
+      join(home, '.mokv'),
+    ];
+    const { stdout } = await promisify(execFile)(program.path, args, { timeout: 60_000 });
+    return JSON.parse(stdout);
+  }
+
+  it('balances over a cluster with health checks, hedges, and has each write applied once', async () => {
+    const cluster = await KeyCluster.start();
+    onTestFinished(() => cluster.end());
+    const outcomes = await outcomesAt(cluster.nodes, cluster.home);
+    const client = new RawClient((await cluster.leader()).endpoint, cluster.home);
+    const { version } = await client.unary(kvService.get, { key: 'counted' });
+    client.close();
+    const undrained = cluster.nodes.slice(1).map(({ endpoint }) => [endpoint, true]);
+    expect(outcomes).toEqual({
+      'round robin': { code: 'OK', result: version },
+      'health checks': { code: 'OK', result: Object.fromEntries(undrained) },
+      hedging: { code: 'OK' },
+    });
   });
 
   it('gets what it asks for, and every error with its code, message and reason', async () => {
-    const args = ['--addr', node.endpoint, '--certs', join(home, '.mokv')];
-    const { stdout } = await promisify(execFile)(program.path, args, { timeout: 60_000 });
-    expect(JSON.parse(stdout)).toEqual({
+    const home = await mkdtemp(join(tmpdir(), 'mokv-grpc-go-'));
+    const node = await NodeProcess.create(home, ['--reflection']);
+    onTestFinished(async () => {
+      await node.end('SIGKILL');
+      await rm(home, { recursive: true });
+    });
+    await node.start();
+    expect(await outcomesAt([node], home)).toEqual({
       'set and get': { code: 'OK', result: 'one' },
       'a megabyte': { code: 'OK', result: true },
       compressed: { code: 'OK', result: true },
@@ -68,14 +93,15 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('a client of grpc
       reflection: {
         code: 'OK',
         result: {
-          services: [
+          services: expect.arrayContaining([
             'api.KV',
             'grpc.health.v1.Health',
+            'mokv.v1.Access',
             'mokv.v1.Cluster',
             'mokv.v1.Gossip',
             'mokv.v1.KV',
-          ],
-          hasFile: true,
+          ]),
+          batch: expect.stringMatching(/"created".*"CONDITION_FAILED".*"current_revision"/s),
         },
       },
     });

@@ -13,7 +13,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"sort"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,7 +22,6 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/encoding/gzip"
 	health "google.golang.org/grpc/health/grpc_health_v1"
-	reflection "google.golang.org/grpc/reflection/grpc_reflection_v1"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -54,14 +53,17 @@ const (
 var raw = grpc.ForceCodec(rawCodec{})
 
 func main() {
-	addr := flag.String("addr", "", "host:port of the node")
+	addr := flag.String("addr", "", "host:port of the node; of several, with commas, for the calls to a cluster")
 	certs := flag.String("certs", "", "directory with ca.pem and the certificates of root and nobody")
 	flag.Parse()
-	root := connect(*addr, *certs, "root")
-	nobody := connect(*addr, *certs, "nobody")
-	stranger := connect(*addr, *certs, "")
+	var all map[string]call
+	if addrs := strings.Split(*addr, ","); len(addrs) > 1 {
+		all = clusterCalls(addrs, *certs)
+	} else {
+		all = calls(connect(*addr, *certs, "root"), connect(*addr, *certs, "nobody"), connect(*addr, *certs, ""))
+	}
 	outcomes := map[string]outcome{}
-	for name, run := range calls(root, nobody, stranger) {
+	for name, run := range all {
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 		result, err := run(ctx)
 		outcomes[name] = outcomeOf(result, err)
@@ -128,7 +130,7 @@ func calls(conn, nobody, stranger *grpc.ClientConn) map[string]call {
 }
 
 // connect presents no certificate when there is no user.
-func connect(addr, certs, user string) *grpc.ClientConn {
+func connect(addr, certs, user string, options ...grpc.DialOption) *grpc.ClientConn {
 	ca, err := os.ReadFile(filepath.Join(certs, "ca.pem"))
 	fatal(err)
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
@@ -139,7 +141,7 @@ func connect(addr, certs, user string) *grpc.ClientConn {
 		fatal(err)
 		config.Certificates = []tls.Certificate{pair}
 	}
-	conn, err := grpc.NewClient(addr, grpc.WithTransportCredentials(credentials.NewTLS(config)))
+	conn, err := grpc.NewClient(addr, append(options, grpc.WithTransportCredentials(credentials.NewTLS(config)))...)
 	fatal(err)
 	return conn
 }
@@ -221,45 +223,6 @@ func readToEnd(ctx context.Context, conn *grpc.ClientConn, path string, request 
 		}
 		each(message)
 	}
-}
-
-// reflected asks as grpcurl does: for the services, then for the file of one of them.
-func reflected(ctx context.Context, conn *grpc.ClientConn) (any, error) {
-	stream, err := reflection.NewServerReflectionClient(conn).ServerReflectionInfo(ctx)
-	if err != nil {
-		return nil, err
-	}
-	ask := func(request *reflection.ServerReflectionRequest) (*reflection.ServerReflectionResponse, error) {
-		if err := stream.Send(request); err != nil {
-			return nil, err
-		}
-		return stream.Recv()
-	}
-	answer, err := ask(&reflection.ServerReflectionRequest{
-		MessageRequest: &reflection.ServerReflectionRequest_ListServices{},
-	})
-	if err != nil {
-		return nil, err
-	}
-	names := []string{}
-	for _, service := range answer.GetListServicesResponse().GetService() {
-		names = append(names, service.GetName())
-	}
-	sort.Strings(names)
-	answer, err = ask(&reflection.ServerReflectionRequest{
-		MessageRequest: &reflection.ServerReflectionRequest_FileContainingSymbol{FileContainingSymbol: "api.KV"},
-	})
-	if err != nil {
-		return nil, err
-	}
-	files := answer.GetFileDescriptorResponse().GetFileDescriptorProto()
-	if err := stream.CloseSend(); err != nil {
-		return nil, err
-	}
-	if _, err := stream.Recv(); err != io.EOF {
-		return nil, err
-	}
-	return map[string]any{"services": names, "hasFile": len(files) > 0}, nil
 }
 
 func outcomeOf(result any, err error) outcome {
