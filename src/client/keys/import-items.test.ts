@@ -7,9 +7,24 @@ const context = clusterForEachTest(2);
 describe('import', () => {
   it('sets all items at the leader', async () => {
     context.cluster.leader = context.server(1);
-    const result = await context.client().import(numbered(1000));
-    expect(result).toEqual({ written: 1000, skipped: 0, revision: 1000 });
-    expect(context.cluster.store.items.size).toBe(1000);
+    const result = await context.client().import(numbered(5000));
+    expect(result).toEqual({ written: 5000, skipped: 0, revision: 5000 });
+    expect(context.cluster.store.items.size).toBe(5000);
+  });
+
+  it('follows leadership that moves, and sets each key once', async () => {
+    const { cluster } = context;
+    const onProgress = () => {
+      cluster.leader = cluster.servers.find((server) => server !== cluster.leader);
+    };
+    const result = await context.client().import(numbered(4096), { onProgress });
+    expect(result).toEqual({ written: 4096, skipped: 0, revision: 4096 });
+  });
+
+  it('counts in a dry run what it would skip, however far apart the items of a key are', async () => {
+    const items = [...numbered(2000), ...numbered(3)];
+    const result = await context.client().import(items, { ifAbsent: true, dryRun: true });
+    expect(result).toEqual({ written: 2000, skipped: 3, revision: 0 });
   });
 
   it('imports nothing', async () => {

@@ -5,21 +5,25 @@ import { MokvError } from '../../shared/errors.ts';
 import { bytesOf, checkGiven, checkKey } from '../check-arguments.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import { streamTimeoutMs, whileProgressing } from '../routing/call-limits.ts';
+import { streamTimeoutMs, whileProgressing, withOneDeadline } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  messageItemsMax: 256,
-  messageBytesMax: 256 * 1024,
-  /** Messages that are kept to be sent again, when the server turns out not to lead. */
-  replayedMessagesMax: 8,
+  /** What a server proposes at once, so that one that does not lead refuses a part as a whole. */
+  partItemsMax: 1024,
+  partBytesMax: 512 * 1024,
 } as const;
+
+/** A part has no request id. It goes to another server only when nothing of it was applied. */
+const kind = { ...callKinds.write, repeat: 'never' } as const;
 
 type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
 
+type Part = mokv.v1.IImportedItem[];
+
 /**
- * Sets keys as they come. When the call fails, the keys that were set stay; it ends with OUTCOME_UNKNOWN or with the
- * error that the server gives.
+ * Sets keys as they come, in parts of which each is a call that finds the leader. When one fails, the keys that were
+ * set stay; it ends with OUTCOME_UNKNOWN or with the error that the server gives.
  */
 export async function importItems(
   calls: RoutedCalls,
@@ -27,93 +31,78 @@ export async function importItems(
   { ifAbsent = false, dryRun = false, onProgress, ...options }: ImportOptions & CallOptions,
 ): Promise<ImportResult> {
   if (!isIterable(items)) throw mustBe('items', 'a list, or something else to loop over', items);
-  const messages = new ReplayedMessages(messagesOf(items, { ifAbsent, dryRun }, onProgress));
-  const call = { ...options, ...calls.limitsOf(options, streamTimeoutMs) };
+  // A deadline is for all parts together, and patience for each.
+  const call =
+    options.patienceMs === undefined
+      ? calls.limitsOf(options, streamTimeoutMs)
+      : withOneDeadline(options);
+  const result = { written: 0, skipped: 0, revision: 0 };
+  const over = new AbortController();
+  const parts = partsOf(
+    dryRun && ifAbsent ? withoutRepeatedKeys(items, result) : items,
+    over.signal,
+  );
   try {
-    const response = await calls.run(
-      keysService.import,
-      callKinds.write,
-      call,
-      (connection, part) =>
-        messages.send((all) =>
-          connection.upload(keysService.import, all, whileProgressing(part, options)),
-        ),
-    );
-    return { written: response.written, skipped: response.skipped, revision: response.revision };
+    for (let next = parts.next(); ; ) {
+      const part = next;
+      // The source is read while the server works. Its error comes with the part that it belongs to.
+      next = parts.next();
+      void Promise.allSettled([part, next]);
+      // The call waits for its part, so that its signal and deadline hold while the source is silent.
+      const request = async function* () {
+        yield { items: (await part).value, ifAbsent, dryRun };
+      };
+      const response = await calls.run(keysService.import, kind, call, (connection, attempt) =>
+        connection.upload(keysService.import, request(), whileProgressing(attempt, call)),
+      );
+      result.written += response.written;
+      result.skipped += response.skipped;
+      result.revision = Math.max(result.revision, response.revision);
+      onProgress?.({ sent: result.written + result.skipped });
+      if ((await part).done) return result;
+    }
   } finally {
-    messages.end();
+    over.abort();
+    // This does not wait: the source ends after its next item, which may never come.
+    parts.return([]).catch(() => undefined);
   }
 }
 
-async function* messagesOf(
-  items: Items,
-  options: { readonly ifAbsent: boolean; readonly dryRun: boolean },
-  onProgress: ImportOptions['onProgress'],
-): AsyncGenerator<mokv.v1.IImportRequest, void, void> {
-  let message: { items: mokv.v1.IImportedItem[] } = { items: [], ...options };
+/** Returns the last part, which may be empty. */
+async function* partsOf(items: Items, over: AbortSignal): AsyncGenerator<Part, Part, void> {
+  let part: Part = [];
   let bytes = 0;
-  let sent = 0;
   for await (const item of items) {
+    if (over.aborted) break;
     const { key, ttlMs } = item;
     // Other fields are ignored, for instance those of an item that was read. But `ttl` is meant as a time to live.
     if ('ttl' in item) throw new MokvError('USAGE', 'an item has "ttlMs", and no "ttl"');
     checkKey(key);
     if (ttlMs !== undefined) checkGiven({ ttlMs });
     const value = bytesOf(item.value);
-    message.items.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs }) });
+    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs }) });
     bytes += key.length + value.byteLength;
-    if (message.items.length < limits.messageItemsMax && bytes < limits.messageBytesMax) continue;
-    yield message;
-    sent += message.items.length;
-    onProgress?.({ sent });
-    message = { items: [] };
+    if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
+    yield part;
+    part = [];
     bytes = 0;
   }
-  yield message;
-  onProgress?.({ sent: sent + message.items.length });
+  return part;
+}
+
+/** In a dry run, the server does not know which keys the earlier parts would have set. */
+async function* withoutRepeatedKeys(
+  items: Items,
+  counts: { skipped: number },
+): AsyncIterable<ImportedItem<Bytes>> {
+  const seen = new Set<string>();
+  for await (const item of items) {
+    if (seen.has(item.key)) counts.skipped += 1;
+    else yield item;
+    seen.add(item.key);
+  }
 }
 
 function isIterable(items: object): boolean {
   return Symbol.asyncIterator in Object(items) || Symbol.iterator in Object(items);
-}
-
-/** Messages from a source that can be read only once. They can be sent again as long as there are only few. */
-class ReplayedMessages {
-  readonly #source: AsyncGenerator<mokv.v1.IImportRequest, void, void>;
-  readonly #kept: mokv.v1.IImportRequest[] = [];
-  #pulled = 0;
-  #failure: { readonly error: unknown } | undefined;
-
-  constructor(source: AsyncGenerator<mokv.v1.IImportRequest, void, void>) {
-    this.#source = source;
-  }
-
-  async send<Result>(
-    upload: (messages: AsyncIterable<mokv.v1.IImportRequest>) => Promise<Result>,
-  ): Promise<Result> {
-    if (this.#failure !== undefined && this.#pulled > this.#kept.length) throw this.#failure.error;
-    try {
-      return await upload(this.#all());
-    } catch (error) {
-      this.#failure = { error };
-      throw error;
-    }
-  }
-
-  /** Does not wait: the source ends after its next item, which may never come. */
-  end(): void {
-    this.#source.return().catch(() => undefined);
-  }
-
-  async *#all(): AsyncGenerator<mokv.v1.IImportRequest, void, void> {
-    yield* this.#kept;
-    for (;;) {
-      // A loop over the source would end it when this server fails, and the next one needs the rest.
-      const next = await this.#source.next();
-      if (next.done) return;
-      this.#pulled += 1;
-      if (this.#pulled <= limits.replayedMessagesMax) this.#kept.push(next.value);
-      yield next.value;
-    }
-  }
 }

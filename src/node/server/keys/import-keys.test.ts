@@ -4,6 +4,7 @@ import { TestServer } from '../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
 
 const policy = `p, root, *, produce
 p, writer, app/*, produce
@@ -91,6 +92,15 @@ describe('Import', () => {
       code: 'PERMISSION_DENIED',
       details: 'user "writer" may not produce key "b"',
     });
+  });
+
+  it('ends with UNAVAILABLE only if nothing was written', async () => {
+    const { node } = server;
+    node.proposal = async (command) =>
+      node.commands.length === 1 ? node.apply(command) : Promise.reject(notLeader(undefined));
+    const requests = [{ items: [item('app/1'), item('app/2')] }];
+    expect(await importAll(requests)).toMatchObject({ code: 'UNKNOWN' });
+    expect(await importAll(requests)).toMatchObject({ code: 'UNAVAILABLE' });
   });
 
   it('of nothing is nothing', async () => {

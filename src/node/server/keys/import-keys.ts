@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { errorOfFailure } from '../../../api/status.ts';
+import { errorOfFailure, statusCodes } from '../../../api/status.ts';
+import { statusOf } from '../../../api/status-of-error.ts';
 import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
@@ -61,6 +62,8 @@ class KeyImport {
   #written = 0;
   #skipped = 0;
   #revision = 0;
+  /** Why the first write failed that did. */
+  #failure: unknown;
 
   constructor(context: KeyContext, call: ServedCall, first: mokv.v1.IImportRequest) {
     this.#context = context;
@@ -97,6 +100,7 @@ class KeyImport {
     if (this.#dryRun) await this.#look(batch);
     else if (this.#call.leaderCalls === undefined) await this.#write(batch);
     else await this.#writeAtLeader(batch);
+    if (this.#failure !== undefined) throw afterWrites(this.#failure, this.#written);
   }
 
   response(): mokv.v1.IImportResponse {
@@ -104,8 +108,11 @@ class KeyImport {
   }
 
   async #write(batch: readonly SetWrite[]): Promise<void> {
-    const outcomes = await Promise.all(batch.map((write) => this.#propose(write)));
-    for (const outcome of outcomes) this.#count(outcome);
+    const outcomes = await Promise.allSettled(batch.map((write) => this.#propose(write)));
+    for (const outcome of outcomes) {
+      if (outcome.status === 'fulfilled') this.#count(outcome.value);
+      else this.#failure ??= outcome.reason;
+    }
   }
 
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
@@ -117,7 +124,7 @@ class KeyImport {
     for (const { set, failure } of await executeAll(executorOf, operations)) {
       if (!failure) this.#written += 1;
       else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
-      else throw errorOfFailure(failure);
+      else this.#failure ??= errorOfFailure(failure);
       this.#revision = set?.revision ?? Number(failure?.metadata?.revision);
     }
   }
@@ -173,4 +180,14 @@ class KeyImport {
       { hint: 'nothing was written; try the file in parts' },
     );
   }
+}
+
+/** The status UNAVAILABLE promises that nothing was applied, and clients repeat the call. */
+function afterWrites(error: unknown, written: number): unknown {
+  const { code, details } = statusOf(error);
+  if (written === 0 || code !== statusCodes.UNAVAILABLE) return error;
+  return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${details}`, {
+    hint: 'some of the keys are set; import them again',
+    cause: error,
+  });
 }
