@@ -11,15 +11,10 @@ import {
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import { type HostPort, parseEndpoint } from '../shared/host-port.ts';
-import {
-  type ClientSecurity,
-  credentialsOf,
-  readPem,
-  readSecurity,
-} from './connection/credentials.ts';
+import { type ClientSecurity, credentialsOf, readSecurity } from './connection/credentials.ts';
 import { type ClientOptions, KvClient } from './kv-client.ts';
 
-/** The path of a PEM file, or its bytes. */
+/** The path of a PEM file, which is read again when it is renewed, or its bytes. */
 export type Pem = string | Uint8Array;
 
 export interface TlsOptions {
@@ -101,7 +96,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const { tls, ca, cert, key, serverName, context, ...rest } = options;
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(endpointOf);
-  const identity = await givenSecurity({ tls, ca, cert, key, serverName });
+  const identity = givenSecurity({ tls, ca, cert, key, serverName });
   if (endpoints !== undefined && identity !== undefined) {
     return new KvClient(endpoints, identity, rest);
   }
@@ -131,7 +126,7 @@ function endpointOf(text: string): HostPort {
 }
 
 /** The identity in the options; undefined when they have none. */
-async function givenSecurity(options: Identity): Promise<ClientSecurity | undefined> {
+function givenSecurity(options: Identity): ClientSecurity | undefined {
   const { tls, serverName } = options;
   const files = ['ca', 'cert', 'key'] as const;
   const isGiven = files.some((name) => options[name] !== undefined);
@@ -143,11 +138,9 @@ async function givenSecurity(options: Identity): Promise<ClientSecurity | undefi
     });
   }
   if (!isGiven) return undefined;
-  const [ca, cert, key] = await Promise.all([
-    bytesOf('ca', options.ca),
-    bytesOf('cert', options.cert),
-    bytesOf('key', options.key),
-  ]);
+  const ca = sourceOf('ca', options.ca);
+  const cert = sourceOf('cert', options.cert);
+  const key = sourceOf('key', options.key);
   const names = {
     cacert: nameOf('ca', options.ca),
     cert: nameOf('cert', options.cert),
@@ -156,9 +149,9 @@ async function givenSecurity(options: Identity): Promise<ClientSecurity | undefi
   return credentialsOf({ ca, cert, key }, names, serverName);
 }
 
-async function bytesOf(name: string, pem: Pem | undefined): Promise<Buffer> {
+function sourceOf(name: string, pem: Pem | undefined): string | Buffer {
   if (pem === undefined) throw mustBe(name, 'a file name or its bytes', pem);
-  return typeof pem === 'string' ? readPem(pem) : Buffer.from(pem);
+  return typeof pem === 'string' ? pem : Buffer.from(pem);
 }
 
 function nameOf(option: string, pem: Pem | undefined): string {

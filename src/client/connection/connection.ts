@@ -13,6 +13,7 @@ import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
+  /** Then a call tries other servers, while the attempt to connect goes on. */
   connectMs: 2000,
   /** After an attempt that failed although nothing seems to be wrong with the server. */
   reconnectMs: 100,
@@ -69,6 +70,7 @@ export class Connection {
    */
   async ready({ deadline, signal }: CallLimits): Promise<void> {
     const giveUpAt = Math.min(deadline, Date.now() + limits.connectMs);
+    this.#subchannel.followRenewal();
     for (;;) {
       const { state } = this.#subchannel;
       if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
@@ -153,7 +155,8 @@ export class Connection {
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
     const headers = callHeaders(this.#target, clusterId, method.path, callLimits.deadline);
-    const stream = this.#subchannel.open(headers);
+    const mayLast = method.responseStream && !method.requestStream;
+    const stream = mayLast ? this.#subchannel.openLasting(headers) : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
       message: (response) => listener.message(response),

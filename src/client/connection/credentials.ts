@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { resolve } from 'node:path';
 import {
   type ConnectionOptions,
   checkServerIdentity,
@@ -25,7 +26,8 @@ export interface CredentialFiles {
 /** The certificate of the client and the CA that it trusts, ready for TLS. */
 export interface Credentials {
   readonly files: CredentialFiles;
-  readonly secureContext: SecureContext;
+  /** Reads the files again. It returns the same object until they are renewed. */
+  secureContext(): SecureContext;
   /** The name that the server's certificate must have, in place of the host that is dialled. */
   readonly serverName: string | undefined;
 }
@@ -46,31 +48,59 @@ export async function readCredentials(
   files: CredentialFiles,
   serverName?: string,
 ): Promise<Credentials> {
-  const [ca, cert, key] = await Promise.all([
-    readPem(files.cacert),
-    readPem(files.cert),
-    readPem(files.key),
-  ]);
-  return credentialsOf({ ca, cert, key }, files, serverName);
+  return credentialsOf({ ca: files.cacert, cert: files.cert, key: files.key }, files, serverName);
 }
 
-/** Credentials from bytes. `files` has the names by which errors call them. */
+type Pems<Pem> = Readonly<Record<'ca' | 'cert' | 'key', Pem>>;
+
+/** Credentials from paths or bytes. `files` has the names by which errors call them. */
 export function credentialsOf(
-  { ca, cert, key }: { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer },
+  sources: Pems<string | Buffer>,
   files: CredentialFiles,
   serverName?: string,
 ): Credentials {
+  const [ca, cert, key] = [readerOf(sources.ca), readerOf(sources.cert), readerOf(sources.key)];
+  let pems = { ca: ca(), cert: cert(), key: key() };
+  let context = contextOf(pems, files);
+  const secureContext = (): SecureContext => {
+    try {
+      const next = { ca: ca(), cert: cert(), key: key() };
+      if (next.ca.equals(pems.ca) && next.cert.equals(pems.cert)) return context;
+      const renewed = contextOf(next, files);
+      // Request ids belong to a user: a write that is repeated as another one would be applied twice.
+      if (userOf(next.cert) === userOf(pems.cert)) [pems, context] = [next, renewed];
+    } catch (error) {
+      // The files are not replaced at one moment. Until they fit together, the last ones count.
+      if (!(error instanceof MokvError)) throw error;
+    }
+    return context;
+  };
+  return { files, secureContext, serverName };
+}
+
+/** Only a regular file is read again: a pipe would block. */
+function readerOf(source: string | Buffer): () => Buffer {
+  if (typeof source !== 'string') return () => source;
+  const first = readPem(source);
+  const path = resolve(source);
+  return statSync(path).isFile() ? () => readPem(path) : () => first;
+}
+
+function userOf(cert: Buffer): string | undefined {
+  return /^CN=(.*)$/m.exec(new X509Certificate(cert).subject)?.[1];
+}
+
+function contextOf({ ca, cert, key }: Pems<Buffer>, files: CredentialFiles): SecureContext {
   checkCertificate(files.cacert, ca);
   checkCertificate(files.cert, cert);
   try {
-    const secureContext = createSecureContext({ ca, cert, key, minVersion: 'TLSv1.2' });
-    return { files, secureContext, serverName };
+    return createSecureContext({ ca, cert, key, minVersion: 'TLSv1.2' });
   } catch (error) {
     throw wrongKey(files, error);
   }
 }
 
-export async function readPem(file: string): Promise<Buffer> {
+function readPem(file: string): Buffer {
   try {
     // Synchronous: starting a thread takes longer than reading a small file.
     return readFileSync(file);
@@ -124,7 +154,7 @@ export function tlsOptions(
     host,
     port,
     noDelay: true,
-    secureContext,
+    secureContext: secureContext(),
     ALPNProtocols: ['h2'],
     // An address is no server name (RFC 6066 §3).
     servername: isIP(name) === 0 ? name : '',

@@ -1,19 +1,95 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
-import { expect, it } from 'vitest';
+import { mkdtemp, writeFile } from 'node:fs/promises';
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { TestServer } from '../../../test/support/server/test-server.ts';
+import { connect } from '../connect.ts';
 import { Subchannel } from './subchannel.ts';
 
-it('can connect again at once after an attempt that took too long', async () => {
-  const silent = createServer((socket) => socket.on('error', () => undefined));
-  silent.listen(0, '127.0.0.1');
-  await once(silent, 'listening');
-  const { port } = silent.address() as AddressInfo;
-  const link = new Subchannel({ host: '127.0.0.1', port }, 'insecure');
-  try {
-    expect(await link.connect()).toBe('late');
-    expect(link.state).toBe('idle');
-  } finally {
-    link.close();
-    silent.close();
-  }
+let server: TestServer;
+let files: Record<'ca' | 'cert' | 'key', string>;
+
+beforeEach(async () => {
+  server = await TestServer.start({ policy: 'p, root, *, consume\np, root, *, produce\n' });
+  server.node.clientAddresses.set(server.node.id, `127.0.0.1:${server.port}`);
+  const directory = await mkdtemp(join(server.directory, 'client-'));
+  files = { ca: join(directory, 'ca'), cert: join(directory, 'cert'), key: join(directory, 'key') };
+  await issue('root', ['ca', 'cert', 'key']);
 });
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await server.stop();
+});
+
+it('can connect again at once after an attempt that took too long', async () => {
+  const subchannel = new Subchannel(
+    { host: '127.0.0.1', port: await listen(() => {}) },
+    'insecure',
+  );
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const attempt = subchannel.connect();
+  vi.runOnlyPendingTimers();
+  expect(await attempt).toBe('late');
+  expect(subchannel.state).toBe('idle');
+});
+
+it('connects on a line that takes longer than a call waits for one server', async () => {
+  // The line passes nothing of a connection on until the call has given up on it once.
+  const held: Socket[] = [];
+  const port = await listen((socket) => held.push(socket));
+  const trace = () => {
+    for (const socket of held.splice(0))
+      socket.pipe(connectTcp(server.port, '127.0.0.1').on('error', () => {})).pipe(socket);
+  };
+  await using kv = await connect(`127.0.0.1:${port}`, {
+    ...files,
+    trace,
+    failFast: true,
+    timeoutMs: 15_000,
+  });
+  expect(await kv.set('a', '1')).toMatchObject({ created: true });
+});
+
+it('has room for calls beside more watches than a connection can carry', async () => {
+  await using kv = await connect(`127.0.0.1:${server.port}`, files);
+  const watches = Array.from({ length: 600 }, () => kv.watch({ prefix: 'a' }));
+  await Promise.all(watches.map((watch) => watch.next()));
+  await kv.set('a', '1');
+  expect(await kv.count({})).toMatchObject({ count: 1 });
+  for (const watch of watches) expect((await watch.next()).value).toMatchObject({ revision: 1 });
+});
+
+it('takes renewed certificate files of the same user, and keeps its watches', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  await using kv = await connect(`127.0.0.1:${server.port}`, files);
+  const nextConnection = async () => {
+    vi.advanceTimersByTime(1000);
+    await kv.count({});
+    return server.calls.findLast(({ method }) => method.endsWith('Range'))?.peer;
+  };
+  const watch = kv.watch({ prefix: 'a' });
+  await watch.next();
+  const first = await nextConnection();
+  await issue('root', ['cert']);
+  expect(await nextConnection()).toBe(first);
+  await issue('somebody', ['cert', 'key']);
+  expect(await nextConnection()).toBe(first);
+  await issue('root', ['cert', 'key']);
+  expect(await nextConnection()).not.toBe(first);
+  await kv.set('a', '1');
+  expect((await watch.next()).value).toMatchObject({ revision: 1 });
+});
+
+async function issue(user: string, parts: readonly (keyof typeof files)[]): Promise<void> {
+  const identity = await server.authority.client(user);
+  for (const part of parts) await writeFile(files[part], identity[part]);
+}
+
+async function listen(accept: (socket: Socket) => void): Promise<number> {
+  const listener = createServer((socket) => accept(socket.on('error', () => {})));
+  await once(listener.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void listener.close());
+  return (listener.address() as AddressInfo).port;
+}

@@ -222,8 +222,6 @@ export class ModelServer {
     path: string,
     codec: MessageCodec<Request, Response>,
   ): MessageCodec<Request, Response> {
-    const isWrite = path === kvService.set.path || path === kvService.delete.path;
-    if (this.isMoekv && isWrite) return codecOfMoekv(codec);
     if (path !== keysService.pipeline.path) return codec;
     return {
       ...codec,
@@ -248,17 +246,20 @@ export class ModelServer {
       return fate;
     };
     switch (handler.type) {
-      case 'unary':
+      case 'unary': {
+        const isWrite = path === kvService.set.path || path === kvService.delete.path;
+        const { handle } = this.isMoekv && isWrite ? writeOfMoekv(handler) : handler;
         return {
           type: 'unary',
           handle: async (call, message) => {
             const fate = begin(call);
-            if (fate === 'answer') await handler.handle(call, message);
+            if (fate === 'answer') await handle(call, message);
             if (fate === 'die') {
-              await handler.handle(withOwn(call, { sendOnly: () => this.stop() }), message);
+              await handle(withOwn(call, { sendOnly: () => this.stop() }), message);
             }
           },
         };
+      }
       case 'serverStream':
         return {
           type: 'serverStream',
@@ -297,16 +298,18 @@ const unknown: Handler<unknown, unknown> = {
   handle: async (call) => call.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' }),
 };
 
+type UnaryHandler = Extract<Handler<unknown, unknown>, { type: 'unary' }>;
+
 /** mökv reads key and value of a write, and answers only that it is done. */
-function codecOfMoekv<Request, Response>(
-  codec: MessageCodec<Request, Response>,
-): MessageCodec<Request, Response> {
+function writeOfMoekv({ handle }: UnaryHandler): UnaryHandler {
   return {
-    deserialize: (bytes) => {
-      const { key, value } = api.SetRequest.decode(bytes);
-      return codec.deserialize(Buffer.from(api.SetRequest.encode({ key, value }).finish()));
+    type: 'unary',
+    handle: (call, message) => {
+      if (message instanceof MokvError) return handle(call, message);
+      const { key, value } = api.SetRequest.decode(message);
+      const sendOnly = () => call.sendOnly(kvService.set.responseSerialize({ ok: true }));
+      return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
     },
-    serialize: () => Buffer.from(api.SetResponse.encode({ ok: true }).finish()),
   };
 }
 
