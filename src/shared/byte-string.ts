@@ -1,4 +1,4 @@
-import { isAscii } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 
 const limits = {
   /** Texts up to this length are checked character by character. */
@@ -29,7 +29,11 @@ export function bytesOf(byteString: ByteString): Buffer {
   return Buffer.from(byteString, 'latin1');
 }
 
-/** Decodes bytes that are known to be UTF-8. */
+export function isText(byteString: ByteString): boolean {
+  return isShortAscii(byteString) || isUtf8(bytesOf(byteString));
+}
+
+/** Decodes UTF-8. Other bytes become U+FFFD. */
 export function textOf(byteString: ByteString): string {
   if (isShortAscii(byteString)) return byteString;
   const bytes = bytesOf(byteString);

@@ -18,8 +18,9 @@ export interface ClusterIdentity {
  *  1  The rules of release 0.1.0, whose clusters have no id.
  *  2  The cluster has an id.
  *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
+ *  4  What etcd's API needs (kv/command-versions.ts). The history is replicated, and leases run by elapsed time.
  */
-export const clusterVersions = { first: 1, withId: 2, guarded: 3, current: 3 } as const;
+export const clusterVersions = { first: 1, withId: 2, guarded: 3, etcd: 4, current: 4 } as const;
 
 const idLength = 16;
 const idPattern = /^[0-9a-f]{16}$/;

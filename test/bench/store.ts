@@ -111,14 +111,14 @@ for (const batchSize of [1, 100, 500]) {
   const entries = [...batches('set', overwrites, batchSize, 200_000)];
   report(`overwrite, batches of ${batchSize}`, 200_000, timed(applied(store, entries)));
 }
-const held = store.view();
+const held = store.state();
 const entries = [...batches('set', overwrites, 100, 200_000)];
 report('overwrite while a view is held', 200_000, timed(applied(store, entries)));
 
 const chunks: Uint8Array[] = [];
-const encoded = timed(encodeSnapshot(held.state));
+const encoded = timed(encodeSnapshot(held));
 report('snapshot, a key', keyCount, encoded);
-for (const chunk of encodeSnapshot(held.state)) chunks.push(chunk);
+for (const chunk of encodeSnapshot(held)) chunks.push(chunk);
 const reader = new SnapshotReader(held.appliedIndex);
 report('restore, a key', keyCount, timed(restored(reader, chunks)));
 let copy: Store | undefined;
@@ -129,7 +129,7 @@ const finished = timed(
   })(),
 );
 report('restore, its end, a key', keyCount, finished);
-if (copy?.view().appliedHash !== held.appliedHash) throw new Error('restored wrongly');
+if (copy?.appliedHash !== held.appliedHash) throw new Error('restored wrongly');
 const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
 process.stdout.write(`${store.keys} keys, ${store.bytes} bytes, snapshot ${bytes} bytes\n`);
 

@@ -155,6 +155,9 @@ export namespace api {
 
         /** Item leaseId */
         leaseId?: (number|null);
+
+        /** Item rawKey */
+        rawKey?: (Uint8Array|null);
     }
 
     /** Represents an Item. */
@@ -186,6 +189,9 @@ export namespace api {
 
         /** Item leaseId. */
         public leaseId: number;
+
+        /** Item rawKey. */
+        public rawKey?: (Uint8Array|null);
 
         /**
          * Creates a new Item instance using the specified properties.
@@ -7283,6 +7289,9 @@ export namespace mokv {
 
             /** Round commands */
             commands?: (mokv.v1.ICommand[]|null);
+
+            /** Round elapsedMs */
+            elapsedMs?: (number|null);
         }
 
         /** Represents a Round. */
@@ -7299,6 +7308,9 @@ export namespace mokv {
 
             /** Round commands. */
             public commands: mokv.v1.ICommand[];
+
+            /** Round elapsedMs. */
+            public elapsedMs: number;
 
             /**
              * Creates a new Round instance using the specified properties.
@@ -7362,6 +7374,12 @@ export namespace mokv {
             /** Command finishRestore */
             finishRestore?: (mokv.v1.IFinishRestoreCommand|null);
 
+            /** Command compact */
+            compact?: (number|null);
+
+            /** Command firstRevision */
+            firstRevision?: (boolean|null);
+
             /** Command request */
             request?: (mokv.v1.IRequestKey|null);
         }
@@ -7408,11 +7426,17 @@ export namespace mokv {
             /** Command finishRestore. */
             public finishRestore?: (mokv.v1.IFinishRestoreCommand|null);
 
+            /** Command compact. */
+            public compact?: (number|null);
+
+            /** Command firstRevision. */
+            public firstRevision?: (boolean|null);
+
             /** Command request. */
             public request?: (mokv.v1.IRequestKey|null);
 
             /** Command kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore");
+            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -7592,6 +7616,15 @@ export namespace mokv {
 
             /** SetCommand returnPrevious */
             returnPrevious?: (boolean|null);
+
+            /** SetCommand leaseAlias */
+            leaseAlias?: (string|null);
+
+            /** SetCommand keepValue */
+            keepValue?: (boolean|null);
+
+            /** SetCommand mustExist */
+            mustExist?: (boolean|null);
         }
 
         /** Represents a SetCommand. */
@@ -7623,6 +7656,15 @@ export namespace mokv {
 
             /** SetCommand returnPrevious. */
             public returnPrevious: boolean;
+
+            /** SetCommand leaseAlias. */
+            public leaseAlias: string;
+
+            /** SetCommand keepValue. */
+            public keepValue: boolean;
+
+            /** SetCommand mustExist. */
+            public mustExist: boolean;
 
             /**
              * Creates a new SetCommand instance using the specified properties.
@@ -7715,6 +7757,9 @@ export namespace mokv {
 
             /** DeleteRangeCommand end */
             end?: (Uint8Array|null);
+
+            /** DeleteRangeCommand returnPrevious */
+            returnPrevious?: (boolean|null);
         }
 
         /** Represents a DeleteRangeCommand. */
@@ -7731,6 +7776,9 @@ export namespace mokv {
 
             /** DeleteRangeCommand end. */
             public end?: (Uint8Array|null);
+
+            /** DeleteRangeCommand returnPrevious. */
+            public returnPrevious: boolean;
 
             /**
              * Creates a new DeleteRangeCommand instance using the specified properties.
@@ -7892,6 +7940,12 @@ export namespace mokv {
 
             /** TxnCompare value */
             value?: (Uint8Array|null);
+
+            /** TxnCompare lease */
+            lease?: (string|null);
+
+            /** TxnCompare end */
+            end?: (Uint8Array|null);
         }
 
         /** Represents a TxnCompare. */
@@ -7921,8 +7975,14 @@ export namespace mokv {
             /** TxnCompare value. */
             public value?: (Uint8Array|null);
 
+            /** TxnCompare lease. */
+            public lease?: (string|null);
+
+            /** TxnCompare end. */
+            public end?: (Uint8Array|null);
+
             /** TxnCompare target. */
-            public target?: ("modRevision"|"createRevision"|"version"|"value");
+            public target?: ("modRevision"|"createRevision"|"version"|"value"|"lease");
 
             /**
              * Creates a new TxnCompare instance using the specified properties.
@@ -7967,6 +8027,12 @@ export namespace mokv {
 
             /** TxnOperation touch */
             touch?: (mokv.v1.ITouchCommand|null);
+
+            /** TxnOperation range */
+            range?: (mokv.v1.ITxnRange|null);
+
+            /** TxnOperation txn */
+            txn?: (mokv.v1.ITxnCommand|null);
         }
 
         /** Represents a TxnOperation. */
@@ -7993,8 +8059,14 @@ export namespace mokv {
             /** TxnOperation touch. */
             public touch?: (mokv.v1.ITouchCommand|null);
 
+            /** TxnOperation range. */
+            public range?: (mokv.v1.ITxnRange|null);
+
+            /** TxnOperation txn. */
+            public txn?: (mokv.v1.ITxnCommand|null);
+
             /** TxnOperation kind. */
-            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch");
+            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"range"|"txn");
 
             /**
              * Creates a new TxnOperation instance using the specified properties.
@@ -8022,6 +8094,63 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnOperation;
         }
 
+        /** Properties of a TxnRange. */
+        interface ITxnRange {
+
+            /** TxnRange start */
+            start?: (Uint8Array|null);
+
+            /** TxnRange end */
+            end?: (Uint8Array|null);
+
+            /** TxnRange revision */
+            revision?: (number|null);
+        }
+
+        /** Represents a TxnRange. */
+        class TxnRange implements ITxnRange {
+
+            /**
+             * Constructs a new TxnRange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ITxnRange);
+
+            /** TxnRange start. */
+            public start: Uint8Array;
+
+            /** TxnRange end. */
+            public end?: (Uint8Array|null);
+
+            /** TxnRange revision. */
+            public revision: number;
+
+            /**
+             * Creates a new TxnRange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TxnRange instance
+             */
+            public static create(properties?: mokv.v1.ITxnRange): mokv.v1.TxnRange;
+
+            /**
+             * Encodes the specified TxnRange message. Does not implicitly {@link mokv.v1.TxnRange.verify|verify} messages.
+             * @param message TxnRange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ITxnRange, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnRange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns TxnRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TxnRange;
+        }
+
         /** Properties of a GrantLeaseCommand. */
         interface IGrantLeaseCommand {
 
@@ -8030,6 +8159,12 @@ export namespace mokv {
 
             /** GrantLeaseCommand owner */
             owner?: (Uint8Array|null);
+
+            /** GrantLeaseCommand leaseId */
+            leaseId?: (number|null);
+
+            /** GrantLeaseCommand leaseAlias */
+            leaseAlias?: (string|null);
         }
 
         /** Represents a GrantLeaseCommand. */
@@ -8046,6 +8181,12 @@ export namespace mokv {
 
             /** GrantLeaseCommand owner. */
             public owner: Uint8Array;
+
+            /** GrantLeaseCommand leaseId. */
+            public leaseId: number;
+
+            /** GrantLeaseCommand leaseAlias. */
+            public leaseAlias: string;
 
             /**
              * Creates a new GrantLeaseCommand instance using the specified properties.
@@ -8397,6 +8538,15 @@ export namespace mokv {
             /** SnapshotRecord leaseId */
             leaseId?: (number|null);
 
+            /** SnapshotRecord leaseAlias */
+            leaseAlias?: (string|null);
+
+            /** SnapshotRecord eventRevision */
+            eventRevision?: (number|null);
+
+            /** SnapshotRecord expired */
+            expired?: (boolean|null);
+
             /** SnapshotRecord header */
             header?: (mokv.v1.ISnapshotHeader|null);
 
@@ -8439,6 +8589,15 @@ export namespace mokv {
 
             /** SnapshotRecord leaseId. */
             public leaseId: number;
+
+            /** SnapshotRecord leaseAlias. */
+            public leaseAlias: string;
+
+            /** SnapshotRecord eventRevision. */
+            public eventRevision: number;
+
+            /** SnapshotRecord expired. */
+            public expired: boolean;
 
             /** SnapshotRecord header. */
             public header?: (mokv.v1.ISnapshotHeader|null);
@@ -8516,6 +8675,18 @@ export namespace mokv {
 
             /** SnapshotHeader clusterVersion */
             clusterVersion?: (number|null);
+
+            /** SnapshotHeader leaseClockMs */
+            leaseClockMs?: (number|null);
+
+            /** SnapshotHeader historyRevisions */
+            historyRevisions?: (number|null);
+
+            /** SnapshotHeader events */
+            events?: (number|null);
+
+            /** SnapshotHeader compaction */
+            compaction?: (number|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -8563,6 +8734,18 @@ export namespace mokv {
             /** SnapshotHeader clusterVersion. */
             public clusterVersion: number;
 
+            /** SnapshotHeader leaseClockMs. */
+            public leaseClockMs: number;
+
+            /** SnapshotHeader historyRevisions. */
+            public historyRevisions: number;
+
+            /** SnapshotHeader events. */
+            public events: number;
+
+            /** SnapshotHeader compaction. */
+            public compaction: number;
+
             /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @param [properties] Properties to set
@@ -8603,6 +8786,9 @@ export namespace mokv {
 
             /** SnapshotLease expiresAtMs */
             expiresAtMs?: (number|null);
+
+            /** SnapshotLease alias */
+            alias?: (string|null);
         }
 
         /** Represents a SnapshotLease. */
@@ -8625,6 +8811,9 @@ export namespace mokv {
 
             /** SnapshotLease expiresAtMs. */
             public expiresAtMs: number;
+
+            /** SnapshotLease alias. */
+            public alias: string;
 
             /**
              * Creates a new SnapshotLease instance using the specified properties.

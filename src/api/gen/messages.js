@@ -371,6 +371,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [version] Item version
          * @property {number|null} [expiresAtMs] Item expiresAtMs
          * @property {number|null} [leaseId] Item leaseId
+         * @property {Uint8Array|null} [rawKey] Item rawKey
          */
 
         /**
@@ -444,12 +445,26 @@ export const api = $root.api = (() => {
          */
         Item.prototype.leaseId = 0;
 
+        /**
+         * Item rawKey.
+         * @member {Uint8Array|null|undefined} rawKey
+         * @memberof api.Item
+         * @instance
+         */
+        Item.prototype.rawKey = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         Object.defineProperty(Item.prototype, "_expiresAtMs", {
             get: $util.oneOfGetter($oneOfFields = ["expiresAtMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        Object.defineProperty(Item.prototype, "_rawKey", {
+            get: $util.oneOfGetter($oneOfFields = ["rawKey"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -495,6 +510,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.expiresAtMs);
             if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
                 writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.leaseId);
+            if (message.rawKey != null && Object.hasOwnProperty.call(message, "rawKey"))
+                writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.rawKey);
             return writer;
         };
 
@@ -558,6 +575,10 @@ export const api = $root.api = (() => {
                     }
                 case 7: {
                         message.leaseId = reader.uint64();
+                        break;
+                    }
+                case 8: {
+                        message.rawKey = reader.bytes();
                         break;
                     }
                 default:
@@ -19370,6 +19391,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IRound
              * @property {number|null} [timeMs] Round timeMs
              * @property {Array.<mokv.v1.ICommand>|null} [commands] Round commands
+             * @property {number|null} [elapsedMs] Round elapsedMs
              */
 
             /**
@@ -19405,6 +19427,14 @@ export const mokv = $root.mokv = (() => {
             Round.prototype.commands = $util.emptyArray;
 
             /**
+             * Round elapsedMs.
+             * @member {number} elapsedMs
+             * @memberof mokv.v1.Round
+             * @instance
+             */
+            Round.prototype.elapsedMs = 0;
+
+            /**
              * Creates a new Round instance using the specified properties.
              * @function create
              * @memberof mokv.v1.Round
@@ -19437,6 +19467,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.commands != null && message.commands.length)
                     for (let i = 0; i < message.commands.length; ++i)
                         $root.mokv.v1.Command.encode(message.commands[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.elapsedMs != null && Object.hasOwnProperty.call(message, "elapsedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.elapsedMs);
                 return writer;
             };
 
@@ -19484,6 +19516,10 @@ export const mokv = $root.mokv = (() => {
                             message.commands.push($root.mokv.v1.Command.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 3: {
+                            message.elapsedMs = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -19517,6 +19553,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IExpireCommand|null} [expire] Command expire
              * @property {mokv.v1.IStageRestoreCommand|null} [stageRestore] Command stageRestore
              * @property {mokv.v1.IFinishRestoreCommand|null} [finishRestore] Command finishRestore
+             * @property {number|null} [compact] Command compact
+             * @property {boolean|null} [firstRevision] Command firstRevision
              * @property {mokv.v1.IRequestKey|null} [request] Command request
              */
 
@@ -19624,6 +19662,22 @@ export const mokv = $root.mokv = (() => {
             Command.prototype.finishRestore = null;
 
             /**
+             * Command compact.
+             * @member {number|null|undefined} compact
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.compact = null;
+
+            /**
+             * Command firstRevision.
+             * @member {boolean|null|undefined} firstRevision
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.firstRevision = null;
+
+            /**
              * Command request.
              * @member {mokv.v1.IRequestKey|null|undefined} request
              * @memberof mokv.v1.Command
@@ -19636,12 +19690,12 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * Command kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|undefined} kind
              * @memberof mokv.v1.Command
              * @instance
              */
             Object.defineProperty(Command.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -19695,6 +19749,10 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.StageRestoreCommand.encode(message.stageRestore, writer.uint32(/* id 10, wireType 2 =*/82).fork(), q + 1).ldelim();
                 if (message.finishRestore != null && Object.hasOwnProperty.call(message, "finishRestore"))
                     $root.mokv.v1.FinishRestoreCommand.encode(message.finishRestore, writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                if (message.compact != null && Object.hasOwnProperty.call(message, "compact"))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.compact);
+                if (message.firstRevision != null && Object.hasOwnProperty.call(message, "firstRevision"))
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.firstRevision);
                 if (message.request != null && Object.hasOwnProperty.call(message, "request"))
                     $root.mokv.v1.RequestKey.encode(message.request, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
                 return writer;
@@ -19776,6 +19834,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 11: {
                             message.finishRestore = $root.mokv.v1.FinishRestoreCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 12: {
+                            message.compact = reader.uint64();
+                            break;
+                        }
+                    case 13: {
+                            message.firstRevision = reader.bool();
                             break;
                         }
                     case 16: {
@@ -20153,6 +20219,9 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [keepTtl] SetCommand keepTtl
              * @property {number|null} [leaseId] SetCommand leaseId
              * @property {boolean|null} [returnPrevious] SetCommand returnPrevious
+             * @property {string|null} [leaseAlias] SetCommand leaseAlias
+             * @property {boolean|null} [keepValue] SetCommand keepValue
+             * @property {boolean|null} [mustExist] SetCommand mustExist
              */
 
             /**
@@ -20227,6 +20296,30 @@ export const mokv = $root.mokv = (() => {
             SetCommand.prototype.returnPrevious = false;
 
             /**
+             * SetCommand leaseAlias.
+             * @member {string} leaseAlias
+             * @memberof mokv.v1.SetCommand
+             * @instance
+             */
+            SetCommand.prototype.leaseAlias = "";
+
+            /**
+             * SetCommand keepValue.
+             * @member {boolean} keepValue
+             * @memberof mokv.v1.SetCommand
+             * @instance
+             */
+            SetCommand.prototype.keepValue = false;
+
+            /**
+             * SetCommand mustExist.
+             * @member {boolean} mustExist
+             * @memberof mokv.v1.SetCommand
+             * @instance
+             */
+            SetCommand.prototype.mustExist = false;
+
+            /**
              * Creates a new SetCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SetCommand
@@ -20268,6 +20361,12 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.leaseId);
                 if (message.returnPrevious != null && Object.hasOwnProperty.call(message, "returnPrevious"))
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.returnPrevious);
+                if (message.leaseAlias != null && Object.hasOwnProperty.call(message, "leaseAlias"))
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.leaseAlias);
+                if (message.keepValue != null && Object.hasOwnProperty.call(message, "keepValue"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.keepValue);
+                if (message.mustExist != null && Object.hasOwnProperty.call(message, "mustExist"))
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.mustExist);
                 return writer;
             };
 
@@ -20331,6 +20430,18 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 7: {
                             message.returnPrevious = reader.bool();
+                            break;
+                        }
+                    case 8: {
+                            message.leaseAlias = reader.string();
+                            break;
+                        }
+                    case 9: {
+                            message.keepValue = reader.bool();
+                            break;
+                        }
+                    case 10: {
+                            message.mustExist = reader.bool();
                             break;
                         }
                     default:
@@ -20506,6 +20617,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IDeleteRangeCommand
              * @property {Uint8Array|null} [start] DeleteRangeCommand start
              * @property {Uint8Array|null} [end] DeleteRangeCommand end
+             * @property {boolean|null} [returnPrevious] DeleteRangeCommand returnPrevious
              */
 
             /**
@@ -20538,6 +20650,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             DeleteRangeCommand.prototype.end = null;
+
+            /**
+             * DeleteRangeCommand returnPrevious.
+             * @member {boolean} returnPrevious
+             * @memberof mokv.v1.DeleteRangeCommand
+             * @instance
+             */
+            DeleteRangeCommand.prototype.returnPrevious = false;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -20580,6 +20700,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.start);
                 if (message.end != null && Object.hasOwnProperty.call(message, "end"))
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.end);
+                if (message.returnPrevious != null && Object.hasOwnProperty.call(message, "returnPrevious"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.returnPrevious);
                 return writer;
             };
 
@@ -20623,6 +20745,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.end = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.returnPrevious = reader.bool();
                             break;
                         }
                     default:
@@ -20963,6 +21089,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [createRevision] TxnCompare createRevision
              * @property {number|null} [version] TxnCompare version
              * @property {Uint8Array|null} [value] TxnCompare value
+             * @property {string|null} [lease] TxnCompare lease
+             * @property {Uint8Array|null} [end] TxnCompare end
              */
 
             /**
@@ -21028,17 +21156,39 @@ export const mokv = $root.mokv = (() => {
              */
             TxnCompare.prototype.value = null;
 
+            /**
+             * TxnCompare lease.
+             * @member {string|null|undefined} lease
+             * @memberof mokv.v1.TxnCompare
+             * @instance
+             */
+            TxnCompare.prototype.lease = null;
+
+            /**
+             * TxnCompare end.
+             * @member {Uint8Array|null|undefined} end
+             * @memberof mokv.v1.TxnCompare
+             * @instance
+             */
+            TxnCompare.prototype.end = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * TxnCompare target.
-             * @member {"modRevision"|"createRevision"|"version"|"value"|undefined} target
+             * @member {"modRevision"|"createRevision"|"version"|"value"|"lease"|undefined} target
              * @memberof mokv.v1.TxnCompare
              * @instance
              */
             Object.defineProperty(TxnCompare.prototype, "target", {
-                get: $util.oneOfGetter($oneOfFields = ["modRevision", "createRevision", "version", "value"]),
+                get: $util.oneOfGetter($oneOfFields = ["modRevision", "createRevision", "version", "value", "lease"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(TxnCompare.prototype, "_end", {
+                get: $util.oneOfGetter($oneOfFields = ["end"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21082,6 +21232,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.version);
                 if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                     writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.value);
+                if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.lease);
+                if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                    writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.end);
                 return writer;
             };
 
@@ -21143,6 +21297,14 @@ export const mokv = $root.mokv = (() => {
                             message.value = reader.bytes();
                             break;
                         }
+                    case 7: {
+                            message.lease = reader.string();
+                            break;
+                        }
+                    case 8: {
+                            message.end = reader.bytes();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -21170,6 +21332,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IDeleteCommand|null} ["delete"] TxnOperation delete
              * @property {mokv.v1.IDeleteRangeCommand|null} [deleteRange] TxnOperation deleteRange
              * @property {mokv.v1.ITouchCommand|null} [touch] TxnOperation touch
+             * @property {mokv.v1.ITxnRange|null} [range] TxnOperation range
+             * @property {mokv.v1.ITxnCommand|null} [txn] TxnOperation txn
              */
 
             /**
@@ -21227,17 +21391,33 @@ export const mokv = $root.mokv = (() => {
              */
             TxnOperation.prototype.touch = null;
 
+            /**
+             * TxnOperation range.
+             * @member {mokv.v1.ITxnRange|null|undefined} range
+             * @memberof mokv.v1.TxnOperation
+             * @instance
+             */
+            TxnOperation.prototype.range = null;
+
+            /**
+             * TxnOperation txn.
+             * @member {mokv.v1.ITxnCommand|null|undefined} txn
+             * @memberof mokv.v1.TxnOperation
+             * @instance
+             */
+            TxnOperation.prototype.txn = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * TxnOperation kind.
-             * @member {"get"|"set"|"delete"|"deleteRange"|"touch"|undefined} kind
+             * @member {"get"|"set"|"delete"|"deleteRange"|"touch"|"range"|"txn"|undefined} kind
              * @memberof mokv.v1.TxnOperation
              * @instance
              */
             Object.defineProperty(TxnOperation.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deleteRange", "touch"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deleteRange", "touch", "range", "txn"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21279,6 +21459,10 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.DeleteRangeCommand.encode(message.deleteRange, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 if (message.touch != null && Object.hasOwnProperty.call(message, "touch"))
                     $root.mokv.v1.TouchCommand.encode(message.touch, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                if (message.range != null && Object.hasOwnProperty.call(message, "range"))
+                    $root.mokv.v1.TxnRange.encode(message.range, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.txn != null && Object.hasOwnProperty.call(message, "txn"))
+                    $root.mokv.v1.TxnCommand.encode(message.txn, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -21336,6 +21520,14 @@ export const mokv = $root.mokv = (() => {
                             message.touch = $root.mokv.v1.TouchCommand.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 6: {
+                            message.range = $root.mokv.v1.TxnRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 7: {
+                            message.txn = $root.mokv.v1.TxnCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -21352,6 +21544,164 @@ export const mokv = $root.mokv = (() => {
             return TxnOperation;
         })();
 
+        v1.TxnRange = (function() {
+
+            /**
+             * Properties of a TxnRange.
+             * @memberof mokv.v1
+             * @interface ITxnRange
+             * @property {Uint8Array|null} [start] TxnRange start
+             * @property {Uint8Array|null} [end] TxnRange end
+             * @property {number|null} [revision] TxnRange revision
+             */
+
+            /**
+             * Constructs a new TxnRange.
+             * @memberof mokv.v1
+             * @classdesc Represents a TxnRange.
+             * @implements ITxnRange
+             * @constructor
+             * @param {mokv.v1.ITxnRange=} [properties] Properties to set
+             */
+            function TxnRange(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * TxnRange start.
+             * @member {Uint8Array} start
+             * @memberof mokv.v1.TxnRange
+             * @instance
+             */
+            TxnRange.prototype.start = $util.newBuffer([]);
+
+            /**
+             * TxnRange end.
+             * @member {Uint8Array|null|undefined} end
+             * @memberof mokv.v1.TxnRange
+             * @instance
+             */
+            TxnRange.prototype.end = null;
+
+            /**
+             * TxnRange revision.
+             * @member {number} revision
+             * @memberof mokv.v1.TxnRange
+             * @instance
+             */
+            TxnRange.prototype.revision = 0;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(TxnRange.prototype, "_end", {
+                get: $util.oneOfGetter($oneOfFields = ["end"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new TxnRange instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.TxnRange
+             * @static
+             * @param {mokv.v1.ITxnRange=} [properties] Properties to set
+             * @returns {mokv.v1.TxnRange} TxnRange instance
+             */
+            TxnRange.create = function create(properties) {
+                return new TxnRange(properties);
+            };
+
+            /**
+             * Encodes the specified TxnRange message. Does not implicitly {@link mokv.v1.TxnRange.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.TxnRange
+             * @static
+             * @param {mokv.v1.ITxnRange} message TxnRange message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TxnRange.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.start);
+                if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.end);
+                if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                return writer;
+            };
+
+            /**
+             * Decodes a TxnRange message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.TxnRange
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.TxnRange} TxnRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TxnRange.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.TxnRange();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.start = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.end = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.revision = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return TxnRange;
+        })();
+
         v1.GrantLeaseCommand = (function() {
 
             /**
@@ -21360,6 +21710,8 @@ export const mokv = $root.mokv = (() => {
              * @interface IGrantLeaseCommand
              * @property {number|null} [ttlMs] GrantLeaseCommand ttlMs
              * @property {Uint8Array|null} [owner] GrantLeaseCommand owner
+             * @property {number|null} [leaseId] GrantLeaseCommand leaseId
+             * @property {string|null} [leaseAlias] GrantLeaseCommand leaseAlias
              */
 
             /**
@@ -21394,6 +21746,22 @@ export const mokv = $root.mokv = (() => {
             GrantLeaseCommand.prototype.owner = $util.newBuffer([]);
 
             /**
+             * GrantLeaseCommand leaseId.
+             * @member {number} leaseId
+             * @memberof mokv.v1.GrantLeaseCommand
+             * @instance
+             */
+            GrantLeaseCommand.prototype.leaseId = 0;
+
+            /**
+             * GrantLeaseCommand leaseAlias.
+             * @member {string} leaseAlias
+             * @memberof mokv.v1.GrantLeaseCommand
+             * @instance
+             */
+            GrantLeaseCommand.prototype.leaseAlias = "";
+
+            /**
              * Creates a new GrantLeaseCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.GrantLeaseCommand
@@ -21425,6 +21793,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.ttlMs);
                 if (message.owner != null && Object.hasOwnProperty.call(message, "owner"))
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.owner);
+                if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.leaseId);
+                if (message.leaseAlias != null && Object.hasOwnProperty.call(message, "leaseAlias"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.leaseAlias);
                 return writer;
             };
 
@@ -21468,6 +21840,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.owner = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.leaseId = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.leaseAlias = reader.string();
                             break;
                         }
                     default:
@@ -22292,6 +22672,9 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [version] SnapshotRecord version
              * @property {number|null} [expiresAtMs] SnapshotRecord expiresAtMs
              * @property {number|null} [leaseId] SnapshotRecord leaseId
+             * @property {string|null} [leaseAlias] SnapshotRecord leaseAlias
+             * @property {number|null} [eventRevision] SnapshotRecord eventRevision
+             * @property {boolean|null} [expired] SnapshotRecord expired
              * @property {mokv.v1.ISnapshotHeader|null} [header] SnapshotRecord header
              * @property {mokv.v1.ISnapshotLease|null} [lease] SnapshotRecord lease
              * @property {mokv.v1.ISnapshotClient|null} [client] SnapshotRecord client
@@ -22370,6 +22753,30 @@ export const mokv = $root.mokv = (() => {
             SnapshotRecord.prototype.leaseId = 0;
 
             /**
+             * SnapshotRecord leaseAlias.
+             * @member {string} leaseAlias
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.leaseAlias = "";
+
+            /**
+             * SnapshotRecord eventRevision.
+             * @member {number} eventRevision
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.eventRevision = 0;
+
+            /**
+             * SnapshotRecord expired.
+             * @member {boolean} expired
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.expired = false;
+
+            /**
              * SnapshotRecord header.
              * @member {mokv.v1.ISnapshotHeader|null|undefined} header
              * @memberof mokv.v1.SnapshotRecord
@@ -22443,6 +22850,12 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 19, wireType 0 =*/152).uint64(message.expiresAtMs);
                 if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
                     writer.uint32(/* id 20, wireType 0 =*/160).uint64(message.leaseId);
+                if (message.leaseAlias != null && Object.hasOwnProperty.call(message, "leaseAlias"))
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.leaseAlias);
+                if (message.eventRevision != null && Object.hasOwnProperty.call(message, "eventRevision"))
+                    writer.uint32(/* id 22, wireType 0 =*/176).uint64(message.eventRevision);
+                if (message.expired != null && Object.hasOwnProperty.call(message, "expired"))
+                    writer.uint32(/* id 23, wireType 0 =*/184).bool(message.expired);
                 if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                     $root.mokv.v1.SnapshotHeader.encode(message.header, writer.uint32(/* id 32, wireType 2 =*/258).fork(), q + 1).ldelim();
                 if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
@@ -22516,6 +22929,18 @@ export const mokv = $root.mokv = (() => {
                             message.leaseId = reader.uint64();
                             break;
                         }
+                    case 21: {
+                            message.leaseAlias = reader.string();
+                            break;
+                        }
+                    case 22: {
+                            message.eventRevision = reader.uint64();
+                            break;
+                        }
+                    case 23: {
+                            message.expired = reader.bool();
+                            break;
+                        }
                     case 32: {
                             message.header = $root.mokv.v1.SnapshotHeader.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
@@ -22566,6 +22991,10 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [restoreId] SnapshotHeader restoreId
              * @property {string|null} [clusterId] SnapshotHeader clusterId
              * @property {number|null} [clusterVersion] SnapshotHeader clusterVersion
+             * @property {number|null} [leaseClockMs] SnapshotHeader leaseClockMs
+             * @property {number|null} [historyRevisions] SnapshotHeader historyRevisions
+             * @property {number|null} [events] SnapshotHeader events
+             * @property {number|null} [compaction] SnapshotHeader compaction
              */
 
             /**
@@ -22680,6 +23109,38 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.clusterVersion = 0;
 
             /**
+             * SnapshotHeader leaseClockMs.
+             * @member {number} leaseClockMs
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.leaseClockMs = 0;
+
+            /**
+             * SnapshotHeader historyRevisions.
+             * @member {number} historyRevisions
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.historyRevisions = 0;
+
+            /**
+             * SnapshotHeader events.
+             * @member {number} events
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.events = 0;
+
+            /**
+             * SnapshotHeader compaction.
+             * @member {number} compaction
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.compaction = 0;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -22731,6 +23192,14 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.clusterId);
                 if (message.clusterVersion != null && Object.hasOwnProperty.call(message, "clusterVersion"))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.clusterVersion);
+                if (message.leaseClockMs != null && Object.hasOwnProperty.call(message, "leaseClockMs"))
+                    writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.leaseClockMs);
+                if (message.historyRevisions != null && Object.hasOwnProperty.call(message, "historyRevisions"))
+                    writer.uint32(/* id 14, wireType 0 =*/112).uint32(message.historyRevisions);
+                if (message.events != null && Object.hasOwnProperty.call(message, "events"))
+                    writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.events);
+                if (message.compaction != null && Object.hasOwnProperty.call(message, "compaction"))
+                    writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.compaction);
                 return writer;
             };
 
@@ -22816,6 +23285,22 @@ export const mokv = $root.mokv = (() => {
                             message.clusterVersion = reader.uint32();
                             break;
                         }
+                    case 13: {
+                            message.leaseClockMs = reader.uint64();
+                            break;
+                        }
+                    case 14: {
+                            message.historyRevisions = reader.uint32();
+                            break;
+                        }
+                    case 15: {
+                            message.events = reader.uint64();
+                            break;
+                        }
+                    case 16: {
+                            message.compaction = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -22842,6 +23327,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [owner] SnapshotLease owner
              * @property {number|null} [ttlMs] SnapshotLease ttlMs
              * @property {number|null} [expiresAtMs] SnapshotLease expiresAtMs
+             * @property {string|null} [alias] SnapshotLease alias
              */
 
             /**
@@ -22892,6 +23378,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotLease.prototype.expiresAtMs = 0;
 
             /**
+             * SnapshotLease alias.
+             * @member {string} alias
+             * @memberof mokv.v1.SnapshotLease
+             * @instance
+             */
+            SnapshotLease.prototype.alias = "";
+
+            /**
              * Creates a new SnapshotLease instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotLease
@@ -22927,6 +23421,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.ttlMs);
                 if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.expiresAtMs);
+                if (message.alias != null && Object.hasOwnProperty.call(message, "alias"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.alias);
                 return writer;
             };
 
@@ -22978,6 +23474,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.expiresAtMs = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.alias = reader.string();
                             break;
                         }
                     default:

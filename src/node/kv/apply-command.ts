@@ -1,26 +1,18 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { invariant } from '../../shared/invariant.ts';
-import type {
-  CommandOutcome,
-  LoggedCommand,
-  LoggedOf,
-  Refused,
-  TransactionOperation,
-  TransactionResult,
-} from './command.ts';
-import { compareHolds } from './condition.ts';
+import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import { byteOrder } from './ordered-map.ts';
+import { type Past, transact } from './transaction.ts';
 
 /** A command that works on keys and leases. */
 type KeyspaceCommand = Exclude<
   LoggedCommand,
-  { type: 'rejected' | 'stageRestore' | 'finishRestore' }
+  { type: 'rejected' | 'stageRestore' | 'finishRestore' | 'compact' }
 >;
 
 /** Does what the command asks for; the caller commits it. */
-export function applyCommand(keys: Keyspace, command: KeyspaceCommand): CommandOutcome {
+export function applyCommand(keys: Keyspace, past: Past, command: KeyspaceCommand): CommandOutcome {
   switch (command.type) {
     case 'set':
     case 'delete':
@@ -28,7 +20,7 @@ export function applyCommand(keys: Keyspace, command: KeyspaceCommand): CommandO
     case 'touch':
       return keys.write(command);
     case 'txn':
-      return transact(keys, command);
+      return transact(keys, past, command);
     case 'grantLease':
       return grantLease(keys, command);
     case 'keepLease':
@@ -37,47 +29,32 @@ export function applyCommand(keys: Keyspace, command: KeyspaceCommand): CommandO
       return revokeLease(keys, command.leaseId);
     case 'expire':
       return expire(keys, command.keysMax);
+    case 'firstRevision':
+      if (keys.revision === 0) keys.takeRevision();
+      return { type: 'done', revision: keys.revision };
   }
 }
 
-/** When the first key or lease expires; undefined when none does. */
-export function nextExpiryMs({ firstExpiry, leases }: Keyspace): number | undefined {
-  const nextMs = Math.min(firstExpiry?.timeMs ?? never, leases.firstExpiryMs);
-  return nextMs === never ? undefined : nextMs;
-}
-
-function transact(keys: Keyspace, { compares, success, failure }: LoggedOf<'txn'>): CommandOutcome {
-  const succeeded = compares.every((compare) => compareHolds(compare, keys.get(compare.key)));
-  const operations = succeeded ? success : failure;
-  if (!operations.every((operation) => hasLeaseOf(keys, operation))) return noLease;
-  const results = operations.map((operation) => operate(keys, operation));
-  keys.mergeEvents();
-  return { type: 'txn', revision: keys.revision, succeeded, results };
-}
-
-function hasLeaseOf({ leases }: Keyspace, operation: TransactionOperation<ByteString>): boolean {
-  if (operation.type !== 'set' || operation.leaseId === undefined) return true;
-  return leases.has(operation.leaseId);
-}
-
-/** Each operation sees what those before it did. */
-function operate(keys: Keyspace, operation: TransactionOperation<ByteString>): TransactionResult {
-  if (operation.type === 'get') return { type: 'get', item: keys.get(operation.key) };
-  const outcome = keys.write(operation);
-  invariant(outcome.type !== 'conditionFailed', 'operations of transactions have no condition');
-  return outcome;
-}
-
-function grantLease(keys: Keyspace, { ttlMs, owner }: LoggedOf<'grantLease'>): CommandOutcome {
-  const leaseId = keys.leases.grant({ owner, ttlMs, expiresAtMs: keys.expiryAfter(ttlMs) });
-  return { type: 'lease', revision: keys.revision, leaseId, ttlMs };
+function grantLease(keys: Keyspace, command: LoggedOf<'grantLease'>): CommandOutcome {
+  const { leases } = keys;
+  const { ttlMs, owner, leaseId: chosen, leaseAlias: alias } = command;
+  if ([chosen, alias].some((name) => name && leases.term(name))) return { type: 'leaseExists' };
+  const id = chosen ?? leases.nextId();
+  leases.grant({
+    id,
+    owner,
+    ttlMs,
+    expiresAtMs: keys.leaseExpiryAfter(ttlMs),
+    ...(alias && { alias }),
+  });
+  return { type: 'lease', revision: keys.revision, leaseId: id, ttlMs };
 }
 
 function keepLease(keys: Keyspace, leaseId: number): CommandOutcome {
   const lease = keys.leases.get(leaseId);
   if (lease === undefined) return noLease;
   const { ttlMs } = lease;
-  keys.leases.keep(lease, keys.expiryAfter(ttlMs));
+  keys.leases.keep(lease, keys.leaseExpiryAfter(ttlMs));
   return { type: 'lease', revision: keys.revision, leaseId, ttlMs };
 }
 
@@ -109,10 +86,15 @@ function expire(keys: Keyspace, keysMax: number): CommandOutcome {
 }
 
 /** The key or lease that expired first; at the same time keys come before leases. */
-function firstExpired({ firstExpiry, leases, timeMs }: Keyspace): ByteString | Lease | undefined {
-  const keyMs = firstExpiry?.timeMs ?? never;
-  const leaseMs = leases.firstExpiryMs;
-  if (Math.min(keyMs, leaseMs) > timeMs) return undefined;
+function firstExpired({
+  firstExpiry,
+  leases,
+  timeMs,
+  leaseClockMs,
+}: Keyspace): ByteString | Lease | undefined {
+  const keyMs = (firstExpiry?.timeMs ?? never) - timeMs;
+  const leaseMs = leases.firstExpiryMs - leaseClockMs;
+  if (Math.min(keyMs, leaseMs) > 0) return undefined;
   return keyMs <= leaseMs ? firstExpiry?.id : leases.firstExpiring;
 }
 

@@ -18,8 +18,8 @@ const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
 const formats = { set: 0, delete: 1, batch: 2 } as const;
 
 /** The tags of a mokv.v1.Round. */
-const batchTags = { timeMs: 0x08, command: 0x12 } as const;
-const batchFields = { timeMs: 1, command: 2 } as const;
+const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18 } as const;
+const batchFields = { timeMs: 1, command: 2, elapsedMs: 3 } as const;
 
 /** An entry has a batch of commands, or a single one, which is all that nodes of mökv can read. */
 export type CommandFormat = 'batch' | 'single';
@@ -28,6 +28,8 @@ export type CommandFormat = 'batch' | 'single';
 export interface LoggedBatch {
   /** The leader's clock when it proposed the batch, Unix milliseconds; 0 for the formats of mökv. */
   readonly timeMs: number;
+  /** Since the leader's batch before, by its monotonic clock. */
+  readonly elapsedMs?: number;
   readonly commands: readonly LoggedCommand[];
 }
 
@@ -54,19 +56,25 @@ export function encodeCommands(
   format: CommandFormat,
   commands: readonly Command[],
   timeMs: number,
+  elapsedMs = 0,
 ): Uint8Array {
-  if (format === 'batch') return encodeBatch(timeMs, commands);
+  if (format === 'batch') return encodeBatch(timeMs, commands, elapsedMs);
   const [command, ...others] = commands;
   invariant(command !== undefined && others.length === 0, 'nodes of mökv read single commands');
   return encodeSingle(command);
 }
 
 /** The data of an entry with commands that are applied in this order. `timeMs` is the leader's clock. */
-export function encodeBatch(timeMs: number, commands: readonly Command[]): Uint8Array {
+export function encodeBatch(
+  timeMs: number,
+  commands: readonly Command[],
+  elapsedMs = 0,
+): Uint8Array {
   const messages = commands.map(encodedUnlessPlain);
   const sizes = commands.map((command, position) => encodedBytes(command, messages[position]));
   const bytes = sizes.reduce((sum, size) => sum + lengthDelimitedBytes(size), 2);
-  const data = memoryOfEntry(bytes + varintBytes(timeMs));
+  const elapsedBytes = elapsedMs > 0 ? 1 + varintBytes(elapsedMs) : 0;
+  const data = memoryOfEntry(bytes + varintBytes(timeMs) + elapsedBytes);
   data[0] = formats.batch;
   data[1] = batchTags.timeMs;
   let at = writeVarint(data, 2, timeMs);
@@ -78,6 +86,10 @@ export function encodeBatch(timeMs: number, commands: readonly Command[]): Uint8
       data.set(message, at);
       at += message.length;
     } else if (isPlainSet(command)) at = writePlainSet(data, at, command);
+  }
+  if (elapsedMs > 0) {
+    data[at] = batchTags.elapsedMs;
+    at = writeVarint(data, at + 1, elapsedMs);
   }
   invariant(at === data.length, 'a batch fills its bytes');
   return data;
@@ -161,11 +173,15 @@ function decodeBatch(body: Buffer): LoggedBatch {
   const plainSets = new PlainSetReader(body);
   const commands: LoggedCommand[] = [];
   let timeMs = 0;
+  let elapsedMs = 0;
   while (reader.pos < reader.len) {
     const tag = reader.uint32();
     switch (tag >>> 3) {
       case batchFields.timeMs:
         timeMs = Number(reader.uint64());
+        break;
+      case batchFields.elapsedMs:
+        elapsedMs = Number(reader.uint64());
         break;
       case batchFields.command: {
         const bytes = reader.uint32();
@@ -179,7 +195,7 @@ function decodeBatch(body: Buffer): LoggedBatch {
         reader.skipType(tag & 7);
     }
   }
-  return { timeMs, commands };
+  return elapsedMs > 0 ? { timeMs, elapsedMs, commands } : { timeMs, commands };
 }
 
 function single(command: LoggedCommand): LoggedBatch {

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import type { mokv } from '../../api/gen/messages.js';
 import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -12,14 +11,19 @@ import type {
   LoggedRequest,
   SetWrite,
   TouchWrite,
+  Transaction,
   TransactionOperation,
   Write,
 } from './command.ts';
+import { isOfEtcd } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
+import { isAlias, type LeaseName } from './leases.ts';
 
 // Makes the message of a command for the log, mokv.v1.Command, and reads it again.
 
 type Bytes = Uint8Array | null | undefined;
+type Ends = Pick<DeleteRangeWrite, 'start' | 'end'>;
+type EndsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
 type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 'touch'>;
 
 /**
@@ -32,15 +36,13 @@ export const revisionMax = 2 ** 52;
 export function messageOfCommand(command: Command): mokv.v1.ICommand {
   switch (command.type) {
     case 'txn':
-      return {
-        txn: {
-          compares: command.compares.map((compare) => ({ ...compare, key: bytesOf(compare.key) })),
-          success: command.success.map(messageOfOperation),
-          failure: command.failure.map(messageOfOperation),
-        },
-      };
+      return { txn: messageOfTransaction(command) };
     case 'grantLease':
-      return { grantLease: { ttlMs: command.ttlMs, owner: bytesOf(command.owner) } };
+      return { grantLease: { ...command, owner: bytesOf(command.owner) } };
+    case 'compact':
+      return { compact: command.revision };
+    case 'firstRevision':
+      return { firstRevision: true };
     case 'keepLease':
       return { keepLease: { leaseId: command.leaseId } };
     case 'revokeLease':
@@ -60,8 +62,29 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
   }
 }
 
+function messageOfTransaction({ compares, success, failure }: Transaction): mokv.v1.ITxnCommand {
+  return {
+    compares: compares.map((compare) => ({ ...compare, key: bytesOf(compare.key) })),
+    success: success.map(messageOfOperation),
+    failure: failure.map(messageOfOperation),
+  };
+}
+
 function messageOfOperation(operation: TransactionOperation): mokv.v1.ITxnOperation {
-  return operation.type === 'get' ? { get: bytesOf(operation.key) } : messageOfWrite(operation);
+  switch (operation.type) {
+    case 'get':
+      return { get: bytesOf(operation.key) };
+    case 'range':
+      return { range: { revision: operation.revision, ...messageOfEnds(operation) } };
+    case 'txn':
+      return { txn: messageOfTransaction(operation) };
+    default:
+      return messageOfWrite(operation);
+  }
+}
+
+function messageOfEnds({ start, end }: Ends): EndsMessage {
+  return { start: bytesOf(start), end: end === undefined ? null : bytesOf(end) };
 }
 
 function messageOfWrite(write: Write): WriteMessage {
@@ -76,11 +99,10 @@ function messageOfWrite(write: Write): WriteMessage {
       const { type: _, key, ...options } = write;
       return { delete: { key: bytesOf(key), ...options } };
     }
-    case 'deleteRange': {
-      const { start, end } = write;
-      const message = { start: bytesOf(start) };
-      return { deleteRange: end === undefined ? message : { ...message, end: bytesOf(end) } };
-    }
+    case 'deleteRange':
+      return {
+        deleteRange: { returnPrevious: write.returnPrevious ?? null, ...messageOfEnds(write) },
+      };
     case 'touch': {
       const { type: _, key, ...options } = write;
       return { touch: { key: bytesOf(key), ...options } };
@@ -95,7 +117,9 @@ function messageOfWrite(write: Write): WriteMessage {
 export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
-    return message.request ? { ...command, request: readRequest(message.request) } : command;
+    if (!message.request) return command;
+    if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
+    return { ...command, request: readRequest(message.request) };
   } catch (error) {
     if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
     throw error;
@@ -108,15 +132,28 @@ function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 
   if (write !== undefined) return write;
   if (txn) return readTransaction(txn);
   if (stageRestore) return readStageRestore(stageRestore);
-  if (grantLease) {
-    if (!grantLease.ttlMs) throw broken('a lease without a time to live');
-    return { type: 'grantLease', ttlMs: grantLease.ttlMs, owner: readBytes(grantLease.owner) };
-  }
+  if (grantLease) return readGrantLease(grantLease);
   if (keepLease) return { type: 'keepLease', leaseId: keepLease.leaseId ?? 0 };
   if (revokeLease) return { type: 'revokeLease', leaseId: revokeLease.leaseId ?? 0 };
   if (expire) return { type: 'expire', keysMax: expire.keysMax ?? 0 };
   if (finishRestore) return readFinishRestore(finishRestore);
+  if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
+  if (message.firstRevision) return { type: 'firstRevision' };
   throw broken('a command of no known kind');
+}
+
+function readGrantLease(message: mokv.v1.IGrantLeaseCommand): LoggedOf<'grantLease'> {
+  const { ttlMs, owner } = message;
+  if (!ttlMs) throw broken('a lease without a time to live');
+  return { type: 'grantLease', ttlMs, owner: readBytes(owner), ...readLeaseName(message) };
+}
+
+function readLeaseName({
+  leaseId,
+  leaseAlias,
+}: Pick<mokv.v1.ISetCommand, keyof LeaseName>): LeaseName {
+  if (leaseAlias && !isAlias(leaseAlias)) throw broken('an alias of a lease that is no number');
+  return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
 }
 
 function readWrite(message: WriteMessage): Write<ByteString> | undefined {
@@ -127,7 +164,7 @@ function readWrite(message: WriteMessage): Write<ByteString> | undefined {
 }
 
 function readSet(message: mokv.v1.ISetCommand): SetWrite<ByteString> {
-  const { ttlMs, leaseId } = message;
+  const { ttlMs } = message;
   return {
     type: 'set',
     key: readKey(message.key),
@@ -135,7 +172,9 @@ function readSet(message: mokv.v1.ISetCommand): SetWrite<ByteString> {
     ...readCondition(message.condition),
     ...(ttlMs ? { ttlMs } : {}),
     ...(message.keepTtl ? { keepTtl: true } : {}),
-    ...(leaseId ? { leaseId } : {}),
+    ...(message.keepValue ? { keepValue: true } : {}),
+    ...(message.mustExist ? { mustExist: true } : {}),
+    ...readLeaseName(message),
     ...(message.returnPrevious ? { returnPrevious: true } : {}),
   };
 }
@@ -149,14 +188,21 @@ function readDelete(message: mokv.v1.IDeleteCommand): DeleteWrite {
   };
 }
 
-function readDeleteRange({ start, end }: mokv.v1.IDeleteRangeCommand): DeleteRangeWrite {
+function readDeleteRange(message: mokv.v1.IDeleteRangeCommand): DeleteRangeWrite {
+  return {
+    type: 'deleteRange',
+    ...readEnds(message),
+    ...(message.returnPrevious ? { returnPrevious: true } : {}),
+  };
+}
+
+function readEnds({ start, end }: EndsMessage): Ends {
   // The end of a range can be the longest key with one byte more.
   const bytesMax = limits.keyBytesMax + 1;
   if ((start?.length ?? 0) > bytesMax || (end?.length ?? 0) > bytesMax) {
     throw broken('a range with an end longer than any key');
   }
   return {
-    type: 'deleteRange',
     start: readBytes(start),
     end: end === null || end === undefined ? undefined : readBytes(end),
   };
@@ -190,12 +236,14 @@ function readCompare(message: mokv.v1.ITxnCompare): Compare {
 }
 
 function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<ByteString> {
-  const { set, delete: deletion, touch, get } = message;
+  const { set, delete: deletion, touch, get, range, txn } = message;
   if (set?.condition ?? deletion?.condition ?? touch?.condition) {
     throw broken('a condition inside a transaction');
   }
   const write = readWrite(message);
   if (write !== undefined) return write;
+  if (range) return { type: 'range', revision: range.revision ?? 0, ...readEnds(range) };
+  if (txn) return readTransaction(txn);
   if (!get) throw broken('an operation of no known kind');
   return { type: 'get', key: readKey(get) };
 }
@@ -238,7 +286,6 @@ function readKey(key: Bytes): ByteString {
   if (key.length > limits.keyBytesMax) {
     throw broken(`a key of ${key.length} bytes, above ${limits.keyBytesMax}`);
   }
-  if (!isUtf8(key)) throw broken('a key that is not UTF-8');
   return byteStringOf(key);
 }
 

@@ -1,6 +1,7 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import type { Compare, Condition } from './condition.ts';
-import type { Item } from './items.ts';
+import type { Item, ItemEntry } from './items.ts';
+import type { LeaseName } from './leases.ts';
 
 /** A change that a client or the leader asks for, already checked against shared/size-limits.ts. */
 export type Command = Change<Uint8Array> & { readonly request?: RequestKey };
@@ -37,11 +38,20 @@ export interface LoggedRequest extends RequestKey {
 type Change<Value> =
   | Write<Value>
   | Transaction<Value>
-  | { readonly type: 'grantLease'; readonly ttlMs: number; readonly owner: ByteString }
+  /** Without an id the lease gets the next free one. */
+  | ({
+      readonly type: 'grantLease';
+      readonly ttlMs: number;
+      readonly owner: ByteString;
+    } & LeaseName)
   | { readonly type: 'keepLease'; readonly leaseId: number }
   | { readonly type: 'revokeLease'; readonly leaseId: number }
   /** Deletes at most so many keys whose time is over at the time of the batch; only the leader proposes it. */
   | { readonly type: 'expire'; readonly keysMax: number }
+  /** Forgets the history before this revision. */
+  | { readonly type: 'compact'; readonly revision: number }
+  /** Takes a store from revision 0 to 1, at which an empty etcd is. */
+  | { readonly type: 'firstRevision' }
   | {
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
@@ -61,7 +71,7 @@ export type Write<Value = Uint8Array> =
   | DeleteRangeWrite
   | TouchWrite;
 
-export interface SetWrite<Value = Uint8Array> {
+export interface SetWrite<Value = Uint8Array> extends LeaseName {
   readonly type: 'set';
   readonly key: ByteString;
   readonly value: Value;
@@ -69,7 +79,9 @@ export interface SetWrite<Value = Uint8Array> {
   /** Without it the key does not expire. */
   readonly ttlMs?: number;
   readonly keepTtl?: boolean;
-  readonly leaseId?: number;
+  readonly keepValue?: boolean;
+  /** Without the key the write is refused, and with it the whole transaction. */
+  readonly mustExist?: boolean;
   readonly returnPrevious?: boolean;
 }
 
@@ -85,6 +97,7 @@ export interface DeleteRangeWrite {
   readonly start: ByteString;
   /** Exclusive; undefined: to the last key. */
   readonly end: ByteString | undefined;
+  readonly returnPrevious?: boolean;
 }
 
 /** Changes when a key expires, and its revision. */
@@ -106,7 +119,21 @@ export interface Transaction<Value = Uint8Array> {
 
 export type TransactionOperation<Value = Uint8Array> =
   | Write<Value>
-  | { readonly type: 'get'; readonly key: ByteString };
+  | { readonly type: 'get'; readonly key: ByteString }
+  | RangeRead
+  | Transaction<Value>;
+
+export interface RangeRead extends Pick<DeleteRangeWrite, 'start' | 'end'> {
+  readonly type: 'range';
+  /** 0: the present one. */
+  readonly revision: number;
+}
+
+/** A transaction that changes nothing, and need not pass the log. */
+export interface Query extends Transaction<never> {
+  readonly success: readonly (RangeRead | Query)[];
+  readonly failure: readonly (RangeRead | Query)[];
+}
 
 export interface StagedKey<Value = Uint8Array> {
   readonly key: ByteString;
@@ -132,7 +159,12 @@ export type WriteOutcome =
       readonly existed: boolean;
       readonly previous?: Item;
     }
-  | { readonly type: 'deleteRange'; readonly revision: number; readonly deleted: number }
+  | {
+      readonly type: 'deleteRange';
+      readonly revision: number;
+      readonly deleted: number;
+      readonly previous?: readonly ItemEntry[];
+    }
   | { readonly type: 'touch'; readonly revision: number; readonly expiresAtMs: number };
 
 export interface TransactionOutcome {
@@ -146,6 +178,9 @@ export interface TransactionOutcome {
 export type TransactionResult =
   | WriteOutcome
   | { readonly type: 'get'; readonly item: Item | undefined }
+  /** The entries come from a view when somebody reads them, once. Only the node that answers does. */
+  | { readonly type: 'range'; readonly revision: number; readonly entries: Iterable<ItemEntry> }
+  | TransactionOutcome
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' };
 
 type OtherOutcome =
@@ -157,6 +192,7 @@ type OtherOutcome =
     }
   | { readonly type: 'revoked'; readonly revision: number; readonly deleted: number }
   | { readonly type: 'expired'; readonly revision: number; readonly deleted: number }
+  | { readonly type: 'done'; readonly revision: number }
   | { readonly type: 'staged'; readonly keys: number }
   | { readonly type: 'restored'; readonly revision: number; readonly keys: number };
 
@@ -170,6 +206,8 @@ export type Refused =
       readonly current: Item | undefined;
     }
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' }
+  | { readonly type: 'leaseExists' }
+  | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
   /** The request key was used for another command. */
   | { readonly type: 'requestReused' }
   /** The request was answered so long ago that the answer is forgotten. */

@@ -1,6 +1,7 @@
 import { mokv } from '../../api/gen/messages.js';
 import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
 import type { Item } from './items.ts';
+import { isAlias, wideLeaseId } from './leases.ts';
 import { byteOrder } from './ordered-map.ts';
 
 const { Relation } = mokv.v1.Compare;
@@ -46,12 +47,13 @@ export function compareHolds(compare: Compare, item: Item | undefined): boolean 
 
 /** How the item stands to what it is compared with: below 0, 0 or above 0. */
 function orderOfTarget(compare: Compare, item: Item | undefined): number | undefined {
-  const { value, modRevision, createRevision, version } = compare;
+  const { value, modRevision, createRevision, version, lease } = compare;
   // An absent key has no value. NaN is not equal to 0, and neither above nor below it.
   if (isGiven(value)) return item === undefined ? Number.NaN : orderOf(item.value, value);
   if (isGiven(modRevision)) return (item?.modRevision ?? 0) - modRevision;
   if (isGiven(createRevision)) return (item?.createRevision ?? 0) - createRevision;
   if (isGiven(version)) return (item?.version ?? 0) - version;
+  if (isGiven(lease) && isAlias(lease)) return Number(wideLeaseId(item) - BigInt(lease));
   return undefined;
 }
 

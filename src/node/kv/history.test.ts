@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
-import { RecentChanges, type RevisionChange } from './history.ts';
+import { noHistory, RecentChanges, type RevisionChange } from './history.ts';
 
 describe('recent changes', () => {
   it('are all those after the revision at which they begin', () => {
-    const changes = new RecentChanges(7);
+    const changes = new RecentChanges(noHistory(7));
     expect([...changes.since(8)]).toEqual([]);
     for (const revision of [8, 9, 10]) changes.add(change(revision, 1));
     expect(changes.compactedRevision).toBe(7);
@@ -14,7 +14,7 @@ describe('recent changes', () => {
   });
 
   it('are those of the last 100,000 revisions, however often the ring goes round', () => {
-    const changes = new RecentChanges(7);
+    const changes = new RecentChanges(noHistory(7));
     for (let revision = 8; revision <= 250_007; revision += 1) changes.add(change(revision, 1));
     expect(changes.compactedRevision).toBe(150_007);
     const revisions = revisionsOf(changes, 0);
@@ -23,14 +23,14 @@ describe('recent changes', () => {
   });
 
   it('hold fewer of them when each changed very many keys, however small these are', () => {
-    const changes = new RecentChanges(0);
+    const changes = new RecentChanges(noHistory(0));
     const events = new Array(4000).fill(change(1, 0).events[0]);
     for (let revision = 1; revision <= 100; revision += 1) changes.add({ revision, events });
     expect(revisionsOf(changes, 0)).toHaveLength(83);
   });
 
   it('hold at most 64 MiB, of what was before too', () => {
-    const changes = new RecentChanges(0);
+    const changes = new RecentChanges(noHistory(0));
     for (let revision = 1; revision <= 65; revision += 1) {
       changes.add(change(revision, 512 * 1024 - 1 - 200, 512 * 1024));
     }
@@ -39,7 +39,7 @@ describe('recent changes', () => {
   });
 
   it('forget even the last one when it is larger than all may be', () => {
-    const changes = new RecentChanges(0);
+    const changes = new RecentChanges(noHistory(0));
     changes.add(change(1, 10));
     changes.add(change(2, 64 * 1024 * 1024));
     expect([changes.compactedRevision, revisionsOf(changes, 0)]).toEqual([2, []]);

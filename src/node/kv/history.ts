@@ -17,17 +17,27 @@ export interface KeyEvent {
   readonly expired: boolean;
 }
 
-/**
- * The changes that a store remembers. They are not replicated state: one node may remember more than another, and
- * a restart from a snapshot forgets all of them.
- */
+/** The changes that a store remembers (docs/decisions.md, "The history is replicated state"). */
 export interface History {
   /** The changes of all revisions above this one are known. */
   readonly compactedRevision: number;
+  /** The revision of the last command `compact`; 0: there was none. */
+  readonly compaction: number;
   /** The changes from this revision on, oldest first. The caller checks that it is above compactedRevision. */
   since(revision: number): Iterable<RevisionChange>;
 }
 
+/** The part of the history that all nodes have, at one moment. */
+export interface HistoryState extends Omit<History, 'since'> {
+  /** One for each revision above `compactedRevision`. */
+  readonly changes: readonly Events[];
+}
+
+export function noHistory(revision: number): HistoryState {
+  return { compactedRevision: revision, compaction: 0, changes: [] };
+}
+
+/** These are rules of the state machine: other numbers need another cluster version. */
 const limits = {
   revisionsMax: 100_000,
   /** Of all events. */
@@ -35,6 +45,8 @@ const limits = {
   /** What an event takes beside keys and values, about. */
   eventBytes: 200,
 } as const;
+
+export const { revisionsMax } = limits;
 
 /**
  * The changes of the last revisions, as many as the limits allow, in a ring: revisions are consecutive, so each
@@ -48,12 +60,31 @@ export class RecentChanges implements History {
   #compactedRevision: number;
   #revision: number;
   #bytes = 0;
+  #compaction: number;
+  /** Other nodes may not know the changes up to this revision. */
+  #unsharedRevision = 0;
 
-  /** Begins after this revision. */
-  constructor(compactedRevision: number) {
+  constructor({ compactedRevision, compaction, changes }: HistoryState) {
     this.#origin = compactedRevision;
     this.#compactedRevision = compactedRevision;
     this.#revision = compactedRevision;
+    this.#compaction = compaction;
+    for (const events of changes)
+      this.add({ revision: this.#revision + 1, events: eventsOf(events) });
+  }
+
+  get compaction(): number {
+    return this.#compaction;
+  }
+
+  /** The memory of all events, about. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Every node knows the changes above this revision. What a command does depends on no others. */
+  get sharedRevision(): number {
+    return Math.max(this.#compactedRevision, this.#unsharedRevision);
   }
 
   get compactedRevision(): number {
@@ -65,7 +96,7 @@ export class RecentChanges implements History {
     const last = this.#revision;
     for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
       const events = this.#ring[this.#placeOf(at)] ?? forgotten;
-      yield { revision: at, events: 'key' in events ? [events] : events };
+      yield { revision: at, events: eventsOf(events) };
     }
   }
 
@@ -83,6 +114,27 @@ export class RecentChanges implements History {
     this.#bytesOfRing[place] = bytes;
     this.#bytes += bytes;
     while (this.#bytes > limits.bytesMax) this.#forgetOldest();
+  }
+
+  /** Keeps the change of this revision, so that a watch can begin there, and the later ones. */
+  compact(revision: number): void {
+    this.#compaction = revision;
+    while (this.#compactedRevision < revision - 1) this.#forgetOldest();
+  }
+
+  /** Notes that other nodes may lack the changes so far, because their snapshots had none. */
+  shareFromHere(): void {
+    this.#unsharedRevision = this.#revision;
+  }
+
+  /** Copies one reference for each revision. */
+  state(): HistoryState {
+    const compactedRevision = this.sharedRevision;
+    const changes: Events[] = [];
+    for (let at = compactedRevision + 1; at <= this.#revision; at += 1) {
+      changes.push(this.#ring[this.#placeOf(at)] ?? forgotten);
+    }
+    return { compactedRevision, compaction: this.#compaction, changes };
   }
 
   /** For a change that alone is too large. */
@@ -112,6 +164,10 @@ type Events = KeyEvent | readonly KeyEvent[];
 
 /** Takes the place of events that are forgotten. */
 const forgotten: Events = [];
+
+export function eventsOf(events: Events): readonly KeyEvent[] {
+  return 'key' in events ? [events] : events;
+}
 
 function leanest(events: readonly KeyEvent[]): Events {
   const [first] = events;

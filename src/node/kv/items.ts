@@ -13,7 +13,11 @@ export interface Item {
   readonly expiresAtMs: number;
   /** The lease with which the key expires; 0: none. */
   readonly leaseId: number;
+  /** That of its lease. The history has items of leases that have ended. */
+  readonly leaseAlias?: string;
 }
+
+export type ItemEntry = readonly [ByteString, Item];
 
 /** The place of a key, the same for as long as the key exists. */
 export interface Cell {
@@ -26,9 +30,21 @@ export interface ItemsView {
   readonly size: number;
   get(key: ByteString): Item | undefined;
   /** In byte order of the keys, from `start` (inclusive) when given. */
-  entries(start?: ByteString): Iterable<readonly [ByteString, Item]>;
+  entries(start?: ByteString): Iterable<ItemEntry>;
   /** Against byte order, from the last key before `end` when given. */
-  entriesReversed(end?: ByteString): Iterable<readonly [ByteString, Item]>;
+  entriesReversed(end?: ByteString): Iterable<ItemEntry>;
+}
+
+/** The entries from `start` to before `end`, or to the last one. */
+export function* entriesBetween(
+  view: Pick<ItemsView, 'entries'>,
+  start: ByteString,
+  end: ByteString | undefined,
+): Generator<ItemEntry, void, undefined> {
+  for (const entry of view.entries(start)) {
+    if (end !== undefined && entry[0] >= end) return;
+    yield entry;
+  }
 }
 
 /**
@@ -147,11 +163,11 @@ class TreeView implements ItemsView {
     return cell && this.#itemOf(cell);
   }
 
-  *entries(start?: ByteString): Generator<readonly [ByteString, Item], void, undefined> {
+  *entries(start?: ByteString): Generator<ItemEntry, void, undefined> {
     for (const [key, cell] of this.#order.entries(start, [])) yield [key, this.#itemOf(cell)];
   }
 
-  *entriesReversed(end?: ByteString): Generator<readonly [ByteString, Item], void, undefined> {
+  *entriesReversed(end?: ByteString): Generator<ItemEntry, void, undefined> {
     for (const [key, cell] of this.#order.entriesReversed(end, [], true)) {
       yield [key, this.#itemOf(cell)];
     }

@@ -2,12 +2,20 @@ import type { ByteString } from '../../shared/byte-string.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './command.ts';
 import { conditionHolds } from './condition.ts';
 import type { KeyEvent, RevisionChange } from './history.ts';
-import type { Cell, Item, Items } from './items.ts';
+import type { Cell, Item, ItemEntry, Items, ItemsView } from './items.ts';
 import { Leases } from './leases.ts';
 import { type Timed, TimeOrder } from './ordered-map.ts';
 import type { StateView, StoreState } from './store-state.ts';
 
-type KeyspaceField = 'items' | 'bytes' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs';
+type KeyspaceField =
+  | 'items'
+  | 'bytes'
+  | 'leases'
+  | 'lastLeaseId'
+  | 'revision'
+  | 'timeMs'
+  | 'leaseClockMs';
+type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
 type NotFound = Extract<Refused, { type: 'notFound' }>;
 type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
 
@@ -22,6 +30,7 @@ export class Keyspace {
   #bytes: number;
   #revision: number;
   #timeMs: number;
+  #leaseClockMs: number;
   /** Since the last commit. */
   #events: KeyEvent[] | undefined;
 
@@ -31,6 +40,7 @@ export class Keyspace {
     this.#bytes = state.bytes;
     this.#revision = state.revision;
     this.#timeMs = state.timeMs;
+    this.#leaseClockMs = state.leaseClockMs;
     this.#items.forEach((key, item) => {
       if (isTimed(item)) this.#index(key, item);
     });
@@ -55,6 +65,11 @@ export class Keyspace {
     return this.#timeMs;
   }
 
+  /** The clock that leases run by, in milliseconds. It counts only the time in which the cluster had a leader. */
+  get leaseClockMs(): number {
+    return this.#leaseClockMs;
+  }
+
   /** The key that expires first by a time of its own. */
   get firstExpiry(): Timed<ByteString> | undefined {
     return this.#expiries.first;
@@ -62,6 +77,11 @@ export class Keyspace {
 
   get(key: ByteString): Item | undefined {
     return this.#items.get(key);
+  }
+
+  /** The items as they are, unaffected by later changes. O(1). */
+  items(): ItemsView {
+    return this.#items.view();
   }
 
   /** The state as it is, unaffected by later changes. O(1). */
@@ -73,17 +93,36 @@ export class Keyspace {
       lastLeaseId: this.leases.lastId,
       revision: this.revision,
       timeMs: this.#timeMs,
+      leaseClockMs: this.#leaseClockMs,
     };
   }
 
-  /** The clock never goes back. */
-  advance(timeMs: number): void {
+  /** The clocks never go back. Without `elapsedMs` both are the same, as in the cluster versions before `etcd`. */
+  advance(timeMs: number, elapsedMs: number | undefined): void {
     if (timeMs > this.#timeMs) this.#timeMs = timeMs;
+    this.#leaseClockMs = elapsedMs === undefined ? this.#timeMs : this.leaseExpiryAfter(elapsedMs);
   }
 
-  /** When something expires that lives so long from now on. */
+  /** When a key expires that lives so long from now on. */
   expiryAfter(ttlMs: number): number {
     return Math.min(this.#timeMs + ttlMs, Number.MAX_SAFE_INTEGER);
+  }
+
+  /** The same for a lease, by the lease clock. */
+  leaseExpiryAfter(ttlMs: number): number {
+    return Math.min(this.#leaseClockMs + ttlMs, Number.MAX_SAFE_INTEGER);
+  }
+
+  /** Lets the next commit take a revision even if nothing is written. */
+  takeRevision(): void {
+    this.#events ??= [];
+  }
+
+  /** What a set needs and does not find; undefined when it can be done. */
+  missingFor({ key, leaseId, leaseAlias, mustExist }: LoggedOf<'set'>): NotFound | undefined {
+    const lease = leaseAlias ?? leaseId;
+    if (lease !== undefined && !this.leases.term(lease)) return { type: 'notFound', what: 'lease' };
+    return mustExist && !this.get(key) ? { type: 'notFound', what: 'key' } : undefined;
   }
 
   /** What was written since the last commit; undefined when nothing was. */
@@ -97,7 +136,7 @@ export class Keyspace {
 
   /** Leaves one event for each key that differs from the last commit, in the order of the last changes. */
   mergeEvents(): void {
-    if (this.#events !== undefined) this.#events = merged(this.#events);
+    if (this.#events !== undefined && this.#events.length > 1) this.#events = merged(this.#events);
   }
 
   /** Writes if the condition holds. */
@@ -121,26 +160,31 @@ export class Keyspace {
   }
 
   #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed {
-    const { key, value, condition } = write;
+    const { key, condition } = write;
     const cell = this.#items.cell(key);
     const previous = cell?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#failed(previous);
     }
-    let expiresAtMs = 0;
-    let leaseId = 0;
-    if (write.keepTtl === true && previous !== undefined) ({ expiresAtMs, leaseId } = previous);
-    if (write.ttlMs !== undefined) expiresAtMs = this.expiryAfter(write.ttlMs);
-    if (write.leaseId !== undefined) {
-      if (!this.leases.has(write.leaseId)) return { type: 'notFound', what: 'lease' };
-      leaseId = write.leaseId;
-    }
-    this.#put(key, cell, { value, expiresAtMs, leaseId });
+    const missing = this.missingFor(write);
+    if (missing !== undefined) return missing;
+    this.#put(key, cell, this.#contentOf(write, previous));
     const created = previous === undefined;
     const { revision } = this;
     return write.returnPrevious === true && previous !== undefined
       ? { type: 'set', revision, created, previous }
       : { type: 'set', revision, created };
+  }
+
+  #contentOf(write: LoggedOf<'set'>, previous: Item | undefined): Content {
+    const { ttlMs, leaseId, leaseAlias } = write;
+    const kept = write.keepTtl ? previous : undefined;
+    const lease = leaseAlias === undefined ? leaseId : this.leases.term(leaseAlias)?.id;
+    return {
+      value: write.keepValue && previous ? previous.value : write.value,
+      expiresAtMs: ttlMs === undefined ? (kept?.expiresAtMs ?? 0) : this.expiryAfter(ttlMs),
+      leaseId: lease ?? kept?.leaseId ?? 0,
+    };
   }
 
   #delete(write: LoggedOf<'delete'>): WriteOutcome | ConditionFailed {
@@ -157,10 +201,15 @@ export class Keyspace {
       : { type: 'delete', revision, existed: true };
   }
 
-  #deleteRange({ start, end }: LoggedOf<'deleteRange'>): WriteOutcome {
+  #deleteRange({ start, end, returnPrevious }: LoggedOf<'deleteRange'>): WriteOutcome {
     const keysBefore = this.size;
-    this.#items.removeRange(start, end, (cell) => this.#removed(cell, false));
-    return { type: 'deleteRange', revision: this.revision, deleted: keysBefore - this.size };
+    const previous: ItemEntry[] | undefined = returnPrevious ? [] : undefined;
+    this.#items.removeRange(start, end, (cell) => {
+      previous?.push([cell.key, cell.item]);
+      this.#removed(cell, false);
+    });
+    const deleted = keysBefore - this.size;
+    return { type: 'deleteRange', revision: this.revision, deleted, ...(previous && { previous }) };
   }
 
   #touch({ key, condition, ttlMs }: LoggedOf<'touch'>): WriteOutcome | NotFound | ConditionFailed {
@@ -180,14 +229,10 @@ export class Keyspace {
     return { type: 'conditionFailed', revision: this.revision, current };
   }
 
-  #put(
-    key: ByteString,
-    cell: Cell | undefined,
-    { value, expiresAtMs, leaseId }: Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>,
-  ): void {
+  #put(key: ByteString, cell: Cell | undefined, { value, expiresAtMs, leaseId }: Content): void {
     const previous = cell?.item;
     const revision = this.#revision + 1;
-    const item: Item = {
+    let item: Item = {
       value,
       createRevision: previous === undefined ? revision : previous.createRevision,
       modRevision: revision,
@@ -195,6 +240,8 @@ export class Keyspace {
       expiresAtMs,
       leaseId,
     };
+    const leaseAlias = leaseId === 0 ? undefined : this.leases.term(leaseId)?.alias;
+    if (leaseAlias !== undefined) item = { ...item, leaseAlias };
     // The string of the command is another copy of a key that is stored already, and must not be kept.
     const stored = cell?.key ?? key;
     if (cell === undefined || previous === undefined) {

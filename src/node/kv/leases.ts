@@ -4,13 +4,30 @@ import { numberOrder, type OrderedMap, orderedMap, TimeOrder } from './ordered-m
 /** Keys that expire together unless somebody keeps them alive. */
 export interface Lease {
   readonly id: number;
+  /** The id that a client of etcd chose, in decimal digits, if mokv's own API cannot carry it in a number. */
+  readonly alias?: string;
   /** The user that was granted it. */
   readonly owner: ByteString;
   readonly ttlMs: number;
-  /** By the clock of the state machine, Unix milliseconds. */
+  /** By the lease clock (keyspace.ts). */
   readonly expiresAtMs: number;
   /** Not a copy: later writes show in it. */
   readonly keys: ReadonlyKeysOfLease;
+}
+
+/** How a command or an item names a lease. The alias counts where it has both. */
+export interface LeaseName {
+  readonly leaseId?: number;
+  readonly leaseAlias?: string;
+}
+
+export function isAlias(text: string): boolean {
+  return /^-?\d{1,19}$/.test(text);
+}
+
+/** The id of 64 bits by which the clients of etcd know a lease; 0 for none. */
+export function wideLeaseId(name: LeaseName | undefined): bigint {
+  return BigInt(name?.leaseAlias ?? name?.leaseId ?? 0);
 }
 
 /** A lease without its keys, as it is stored: each key stores which lease it has. */
@@ -31,19 +48,17 @@ export class Leases {
   readonly #terms: LeaseTerms;
   readonly #keys = new Map<number, KeysOfLease>();
   readonly #expiries = new TimeOrder<number>();
+  readonly #idOfAlias = new Map<string, number>();
   #lastId: number;
   #bytes = 0;
 
   constructor(terms: LeaseTerms, lastId: number) {
     this.#terms = terms;
     this.#lastId = lastId;
-    for (const { id, expiresAtMs, owner } of terms.values()) {
-      this.#expiries.add(expiresAtMs, id);
-      this.#bytes += leaseBytes + owner.length;
-    }
+    for (const term of terms.values()) this.#index(term);
   }
 
-  /** Of the lease that was granted last. */
+  /** The last one that the store chose. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -63,13 +78,15 @@ export class Leases {
     return this.#expiries.first?.timeMs ?? Number.POSITIVE_INFINITY;
   }
 
-  has(id: number): boolean {
-    return this.#terms.has(id);
+  /** By id or alias. */
+  term(name: number | string): LeaseTerm | undefined {
+    return this.#terms.get(typeof name === 'number' ? name : (this.#idOfAlias.get(name) ?? 0));
   }
 
-  get(id: number): Lease | undefined {
-    const term = this.#terms.get(id);
-    return term && { ...term, keys: this.#keys.get(id) ?? noKeys };
+  /** By id or alias. */
+  get(name: number | string): Lease | undefined {
+    const term = this.term(name);
+    return term && { ...term, keys: this.#keys.get(term.id) ?? noKeys };
   }
 
   /** By id, as they are when the first one is taken. */
@@ -84,22 +101,29 @@ export class Leases {
     return this.#terms.clone();
   }
 
-  /** Returns the id of the new lease. */
-  grant(term: Omit<LeaseTerm, 'id'>): number {
-    this.#lastId += 1;
-    this.#set({ id: this.#lastId, ...term });
-    this.#bytes += leaseBytes + term.owner.length;
+  /** Counts on, past the ids that clients have chosen. */
+  nextId(): number {
+    do this.#lastId += 1;
+    while (this.#terms.has(this.#lastId));
     return this.#lastId;
+  }
+
+  /** Its id and alias must be free. */
+  grant(term: LeaseTerm): void {
+    this.#terms.set(term.id, term);
+    this.#index(term);
   }
 
   /** Keeps the lease until another time. */
   keep({ keys: _, ...term }: Lease, expiresAtMs: number): void {
     this.#expiries.delete(term.expiresAtMs, term.id);
-    this.#set({ ...term, expiresAtMs });
+    this.#terms.set(term.id, { ...term, expiresAtMs });
+    this.#expiries.add(expiresAtMs, term.id);
   }
 
   /** Its keys are to be deleted before. */
-  delete({ id, expiresAtMs, owner }: Lease): void {
+  delete({ id, alias, expiresAtMs, owner }: Lease): void {
+    if (alias !== undefined) this.#idOfAlias.delete(alias);
     this.#terms.delete(id);
     this.#expiries.delete(expiresAtMs, id);
     this.#bytes -= leaseBytes + owner.length;
@@ -120,9 +144,10 @@ export class Leases {
     if (keys?.size === 0) this.#keys.delete(id);
   }
 
-  #set(term: LeaseTerm): void {
-    this.#terms.set(term.id, term);
-    this.#expiries.add(term.expiresAtMs, term.id);
+  #index({ id, alias, expiresAtMs, owner }: LeaseTerm): void {
+    if (alias !== undefined) this.#idOfAlias.set(alias, id);
+    this.#expiries.add(expiresAtMs, id);
+    this.#bytes += leaseBytes + owner.length;
   }
 }
 

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import type { ByteString } from '../../shared/byte-string.ts';
 import {
   FieldReader,
@@ -9,6 +8,7 @@ import {
 } from '../../shared/protobuf-fields.ts';
 import { limits } from '../../shared/size-limits.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';
+import { isOfEtcd } from './command-versions.ts';
 import { emptyHash, extendHash } from './running-hash.ts';
 
 // Most commands are sets of a key and a value without any option. They are written and read here with the same bytes
@@ -37,7 +37,8 @@ export function isPlainSet(command: Command): command is PlainSet {
     command.ttlMs === undefined &&
     command.keepTtl !== true &&
     command.leaseId === undefined &&
-    command.returnPrevious !== true
+    command.returnPrevious !== true &&
+    !isOfEtcd(command)
   );
 }
 
@@ -146,13 +147,8 @@ export class PlainSetReader {
   }
 
   #isKey(end: number): boolean {
-    const { buffer, at: start } = this.#fields;
-    const length = end - start;
-    if (length === 0 || length > limits.keyBytesMax) return false;
-    for (let at = start; at < end; at += 1) {
-      if ((buffer[at] ?? 0) > 127) return isUtf8(buffer.subarray(start, end));
-    }
-    return true;
+    const length = end - this.#fields.at;
+    return length > 0 && length <= limits.keyBytesMax;
   }
 
   #take(end: number): ByteString {

@@ -43,14 +43,14 @@ describe('raised revisions', () => {
 
   it('are refused where they would be no safe numbers', () => {
     const store = new Store({ ...emptyState(), revision: 2 ** 52 });
-    expect(() => raiseRevisions(store.view().state)).toThrow('leaves no room for new ones');
+    expect(() => raiseRevisions(store.state())).toThrow('leaves no room for new ones');
   });
 });
 
 /** Passes the state through a snapshot, as a node that starts does. */
 function raisedOf(store: Store): Store {
   const reader = new SnapshotReader(store.appliedIndex);
-  for (const chunk of encodeSnapshot(raiseRevisions(store.view().state))) reader.push(chunk);
+  for (const chunk of encodeSnapshot(raiseRevisions(store.state()))) reader.push(chunk);
   return reader.finish();
 }
 

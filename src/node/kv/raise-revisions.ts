@@ -1,6 +1,7 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { revisionMax } from './command-message.ts';
+import { noHistory } from './history.ts';
 import type { Item, ItemsView } from './items.ts';
 import type { StateView } from './store-state.ts';
 
@@ -21,7 +22,12 @@ export function raiseRevisions(state: StateView): StateView {
       hint: "take the keys out with 'mokv data export', and import them into an empty cluster",
     });
   }
-  return { ...state, revision: revision + by, items: raisedItems(items, by) };
+  return {
+    ...state,
+    revision: revision + by,
+    items: raisedItems(items, by),
+    history: noHistory(revision + by),
+  };
 }
 
 /** The lowest revision that a key has. It counts in the raise, so that several raises do not add up. */

@@ -1,6 +1,7 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { FieldReader, writeByteString, writeVarint } from '../../shared/protobuf-fields.ts';
 import type { Item } from './items.ts';
+import type { Undo } from './snapshot-history.ts';
 
 /*
  * Writes and reads a key with its item as a mokv.v1.SnapshotRecord, with the same bytes as generated code but without
@@ -17,13 +18,16 @@ const tags = {
   version: 0x90,
   expiresAtMs: 0x98,
   leaseId: 0xa0,
+  leaseAlias: 0xaa,
+  eventRevision: 0xb0,
+  expired: 0xb8,
 } as const;
 const tagEnd = 0x01;
 
-/** Two lengths of up to 5 bytes, five numbers of up to 8, and all tags. */
-const overheadBytes = 64;
+/** Two lengths of up to 5 bytes, six numbers of up to 8, an alias, a flag, and all tags. */
+const overheadBytes = 100;
 
-/** The most bytes that writeKeyRecord takes. */
+/** The most bytes that writeKeyRecord and writeEventFields take. */
 export function keyRecordBytesMax(key: ByteString, { value }: Item): number {
   return overheadBytes + key.length + value.length;
 }
@@ -38,14 +42,23 @@ export function writeKeyRecord(chunk: Buffer, at: number, key: ByteString, item:
   end = writeNumber(chunk, end, tags.version, version);
   // proto3 has no bytes for a 0.
   if (expiresAtMs > 0) end = writeNumber(chunk, end, tags.expiresAtMs, expiresAtMs);
-  return leaseId > 0 ? writeNumber(chunk, end, tags.leaseId, leaseId) : end;
+  if (leaseId > 0) end = writeNumber(chunk, end, tags.leaseId, leaseId);
+  if (item.leaseAlias === undefined) return end;
+  end = writeNumber(chunk, end, tags.leaseAlias, item.leaseAlias.length);
+  return end + chunk.write(item.leaseAlias, end, 'latin1');
+}
+
+/** Makes an event of the record that ends at `at`, and returns where it ends then. */
+export function writeEventFields(chunk: Buffer, at: number, { revision, expired }: Undo): number {
+  const end = writeNumber(chunk, at, tags.eventRevision, revision);
+  return expired ? writeNumber(chunk, end, tags.expired, 1) : end;
 }
 
 export interface KeyRecord extends Item {
   readonly key: ByteString;
 }
 
-/** Reads what writeKeyRecord writes. Returns undefined for any other record; generated code reads it then. */
+/** Reads a key without an alias. Returns undefined for any other record; generated code reads it then. */
 export function readKeyRecord(record: Buffer): KeyRecord | undefined {
   const fields = new FieldReader(record);
   const key = readBytes(fields, tags.key);

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { byteStringOf, bytesOf } from '../../shared/byte-string.ts';
+import { invariant } from '../../shared/invariant.ts';
 import type { CommandOutcome, TransactionOutcome, TransactionResult } from './command.ts';
 import type { Item } from './items.ts';
 
@@ -41,9 +42,12 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     }
     case 'notFound':
       return { notFound: outcome.what };
+    case 'done':
+    case 'leaseExists':
+    case 'noRevision':
     case 'requestReused':
     case 'requestForgotten':
-      // Sessions do not remember that a request could not be answered.
+      // Sessions remember neither the outcomes of etcd's API nor that a request could not be answered.
       return {};
   }
 }
@@ -73,6 +77,7 @@ function messageOfTransaction(outcome: TransactionOutcome): mokv.v1.IRememberedT
 }
 
 function messageOfResult(result: TransactionResult): mokv.v1.IRememberedResult {
+  invariant(result.type !== 'range', "no session remembers an outcome of etcd's API");
   if (result.type !== 'get') return { write: messageOfOutcome(result) };
   return result.item === undefined ? { absent: true } : { get: messageOfItem(result.item) };
 }
@@ -94,7 +99,7 @@ function resultOf({
 
 function writeOf(
   message: Message,
-): Exclude<TransactionResult, { readonly type: 'get' }> | undefined {
+): Exclude<TransactionResult, { readonly type: 'get' | 'range' }> | undefined {
   const revision = message.revision ?? 0;
   const previous = message.previous ? { previous: itemOf(message.previous) } : {};
   if (isGiven(message.set)) return { type: 'set', revision, created: message.set, ...previous };

@@ -1,20 +1,21 @@
-import { isUtf8 } from 'node:buffer';
 import { mokv } from '../../api/gen/messages.js';
 import { RecordSplitter } from '../../api/record-splitter.ts';
 import { StrictReader } from '../../api/strict-reader.ts';
-import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from './client-sessions.ts';
+import { unknownItem } from './command-versions.ts';
+import { revisionsMax } from './history.ts';
 import { type Item, Items } from './items.ts';
 import { noLeases } from './leases.ts';
-import { emptyHash } from './running-hash.ts';
+import { UndoReader } from './snapshot-history.ts';
 import { type KeyRecord, readKeyRecord } from './snapshot-item.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
-import { faultOfFormat } from './snapshot-writer.ts';
+import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 import { stagedItem } from './staged-restore.ts';
 import { Store } from './store.ts';
-import { emptyState, type StoreState } from './store-state.ts';
+import type { StoreState } from './store-state.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
@@ -29,6 +30,7 @@ export class SnapshotReader {
   readonly #leases = noLeases();
   readonly #sessions = new ClientSessions();
   readonly #staged = new Items();
+  readonly #events = new UndoReader(this.#items);
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
   #bytes = 0;
@@ -64,8 +66,10 @@ export class SnapshotReader {
     const keys = this.#items.size;
     const header = this.#header ?? headerOfMigration(keys);
     this.#checkCounts(header, where);
+    const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
     return new Store({
       ...header.state,
+      history: { ...header.history, changes },
       items: this.#items,
       bytes: this.#bytes,
       appliedIndex: this.#appliedIndex,
@@ -82,7 +86,8 @@ export class SnapshotReader {
       throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
     }
     const same = leases === counts.leases && clients === counts.clients && staged === counts.staged;
-    if (!same) throw corrupt(`it ends ${where}, its header announces more or less`);
+    if (!same || this.#events.size !== counts.events)
+      throw corrupt(`it ends ${where}, its header announces more or less`);
   }
 
   #acceptRecord(part: Buffer): void {
@@ -111,7 +116,18 @@ export class SnapshotReader {
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
     else if (staged) this.#addStaged(staged);
+    else if (record.eventRevision > 0) this.#addEvent(record, header);
     else this.#addOwn(keyRecordOf(record), header);
+  }
+
+  #addEvent(record: mokv.v1.SnapshotRecord, { state, history }: Header): void {
+    const { eventRevision: revision, expired } = record;
+    const { key, ...item } = keyRecordOf(record);
+    const previous = item.version === 0 ? undefined : item;
+    const isInHistory = history.compactedRevision < revision && revision <= state.revision;
+    if (!(isInHistory && this.#events.add({ revision, key, previous, expired }))) {
+      throw corrupt(`record ${this.#records} is an impossible event`);
+    }
   }
 
   #addOwn({ key, ...item }: KeyRecord, { state }: Header): void {
@@ -121,9 +137,15 @@ export class SnapshotReader {
     this.#add(key, item);
   }
 
-  #addLease({ id, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
+  #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
     if (!id || !ttlMs || !expiresAtMs) throw corrupt(`record ${this.#records} is no lease`);
-    const term = { id, ttlMs, expiresAtMs, owner: byteStringOf(owner ?? noBytes) };
+    const term = {
+      id,
+      ttlMs,
+      expiresAtMs,
+      owner: byteStringOf(owner ?? noBytes),
+      ...(alias && { alias }),
+    };
     const added = this.#leases.set(id, term, false);
     if (!added) throw corrupt(`record ${this.#records} repeats a lease`);
   }
@@ -154,7 +176,9 @@ export class SnapshotReader {
   }
 
   #add(key: ByteString, item: Item): void {
-    const flaw = flawOf(key, item.value);
+    const { value } = item;
+    // A snapshot without a header is one of mökv, whose clusters follow the first version.
+    const flaw = flawOf(key, value) ?? (this.#header ? undefined : unknownItem({ key, value }));
     if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
     if (this.#header && this.#lastKey !== undefined && key <= this.#lastKey) {
       throw corrupt(`record ${this.#records} is out of order`);
@@ -173,8 +197,9 @@ export class SnapshotReader {
 interface Header {
   readonly state: Pick<
     StoreState,
-    'revision' | 'appliedHash' | 'timeMs' | 'lastLeaseId' | 'restoreId' | 'cluster'
+    'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'restoreId' | 'cluster'
   >;
+  readonly history: Omit<StoreState['history'], 'changes'>;
   readonly counts: Counts;
 }
 
@@ -183,6 +208,7 @@ interface Counts {
   readonly leases: number;
   readonly clients: number;
   readonly staged: number;
+  readonly events: number;
 }
 
 interface Client extends ClientSession {
@@ -204,9 +230,7 @@ const itemOfMigration = {
 } as const;
 
 function headerOfMigration(keys: number): Header {
-  const { appliedHash, timeMs, lastLeaseId, restoreId, cluster } = emptyState();
-  const state = { revision: keys, appliedHash, timeMs, lastLeaseId, restoreId, cluster };
-  return { state, counts: { keys, leases: 0, clients: 0, staged: 0 } };
+  return decodedHeader({ format: snapshotFormats.first, revision: keys, keys });
 }
 
 function decodedRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
@@ -217,26 +241,32 @@ function decodedRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
   }
 }
 
-function decodedHeader(header: mokv.v1.ISnapshotHeader): Header {
-  const fault = faultOfFormat(header.format ?? 0);
+function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
+  const header = new mokv.v1.SnapshotHeader(fields);
+  const {
+    format,
+    revision,
+    timeMs,
+    historyRevisions,
+    clusterId: id,
+    clusterVersion: version,
+  } = header;
+  const fault = faultOfFormat(format);
   if (fault !== undefined) throw corrupt(fault);
-  const { clusterId: id, clusterVersion: version } = header;
+  if (historyRevisions > Math.min(revision, revisionsMax)) throw corrupt('its history is too long');
   return {
     state: {
-      revision: header.revision ?? 0,
-      appliedHash: header.appliedHash ?? emptyHash,
-      timeMs: header.timeMs ?? 0,
-      lastLeaseId: header.lastLeaseId ?? 0,
-      restoreId: byteStringOf(header.restoreId ?? noBytes),
+      revision,
+      appliedHash: header.appliedHash,
+      timeMs,
+      leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
+      lastLeaseId: header.lastLeaseId,
+      restoreId: byteStringOf(header.restoreId),
       // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.
       cluster: id && version ? { id, version } : undefined,
     },
-    counts: {
-      keys: header.keys ?? 0,
-      leases: header.leases ?? 0,
-      clients: header.clients ?? 0,
-      staged: header.staged ?? 0,
-    },
+    history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },
+    counts: header,
   };
 }
 
@@ -252,9 +282,14 @@ function requestOfRecord(
 }
 
 function keyRecordOf(record: mokv.v1.SnapshotRecord): KeyRecord {
-  const { createRevision, modRevision, version, expiresAtMs, leaseId } = record;
+  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
-  return { key: byteStringOf(record.key), value: byteStringOf(record.value), ...numbers };
+  return {
+    key: byteStringOf(record.key),
+    value: byteStringOf(record.value),
+    ...numbers,
+    ...(leaseAlias && { leaseAlias }),
+  };
 }
 
 function isPossible({ createRevision, modRevision, version }: Item, revision: number): boolean {
@@ -270,15 +305,8 @@ function isPossible({ createRevision, modRevision, version }: Item, revision: nu
 function flawOf(key: ByteString, value: ByteString): string | undefined {
   if (key.length === 0) return 'no key';
   if (key.length > storeLimits.keyBytesMax) return `a key of ${key.length} bytes`;
-  if (!isPlainText(key) && !isUtf8(bytesOf(key))) return 'a key that is not UTF-8';
   if (value.length > storeLimits.valueBytesMax) return `a value of ${value.length} bytes`;
   return undefined;
-}
-
-/** Most keys are ASCII, which takes less time to check than UTF-8. */
-function isPlainText(key: ByteString): boolean {
-  for (let at = 0; at < key.length; at += 1) if (key.charCodeAt(at) > 0x7f) return false;
-  return true;
 }
 
 function corrupt(what: string, cause?: unknown): MokvError {

@@ -1,9 +1,11 @@
 import { mokv } from '../../api/gen/messages.js';
 import { lengthBytes } from '../../api/record-splitter.ts';
-import { type ByteString, bytesOf } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { AnsweredRequest, ClientSession } from './client-sessions.ts';
 import type { Item } from './items.ts';
-import { keyRecordBytesMax, writeKeyRecord } from './snapshot-item.ts';
+import { countEvents, type Undo, undoLogOf } from './snapshot-history.ts';
+import { keyRecordBytesMax, writeEventFields, writeKeyRecord } from './snapshot-item.ts';
 import { messageOfOutcome } from './snapshot-outcome.ts';
 import type { StateView, StoreView } from './store-state.ts';
 
@@ -19,18 +21,18 @@ const limits = {
 } as const;
 
 /**
- * The second format has a cluster identity. Programs that do not know it refuse the format, because they could not
- * follow the log either.
+ * The second format has a cluster identity, and the third what the cluster version `etcd` adds. Programs that do not
+ * know a format refuse it, because they could not follow the log either.
  */
-const snapshotFormats = { first: 1, withCluster: 2 } as const;
+export const snapshotFormats = { first: 1, withCluster: 2, withHistory: 3 } as const;
 
 /** Why this program cannot read snapshots of a format; undefined when it can. */
 export function faultOfFormat(format: number): string | undefined {
-  if (format >= snapshotFormats.first && format <= snapshotFormats.withCluster) return undefined;
-  return `its format is ${format}, this version reads up to ${snapshotFormats.withCluster}`;
+  if (format >= snapshotFormats.first && format <= snapshotFormats.withHistory) return undefined;
+  return `its format is ${format}, this version reads up to ${snapshotFormats.withHistory}`;
 }
 
-/** A snapshot has a header, every key in byte order, and then leases, sessions and staged keys. */
+/** A snapshot has a header, every key in byte order, and then leases, sessions, staged keys and the history. */
 export function* encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
   const chunks = new Chunks();
   chunks.add({ header: headerOf(state) });
@@ -38,6 +40,10 @@ export function* encodeSnapshot(state: StateView): Generator<Uint8Array, void, u
   for (const message of upkeepOf(state)) {
     chunks.add(message);
     yield* chunks.full();
+  }
+  for (const undo of undoLogOf(state.history)) {
+    chunks.addEvent(undo);
+    if (chunks.areFull) yield* chunks.full();
   }
   yield* chunks.last();
 }
@@ -70,7 +76,8 @@ function* itemChunks(
 }
 
 function* withoutLeases(view: StoreView): Generator<readonly [ByteString, Item]> {
-  for (const [key, item] of view.entries()) yield [key, { ...item, leaseId: 0 }];
+  for (const [key, { leaseAlias: _, ...item }] of view.entries())
+    yield [key, { ...item, leaseId: 0 }];
 }
 
 /**
@@ -96,6 +103,13 @@ class Chunks {
   addItem(key: ByteString, item: Item): void {
     this.#reserve(keyRecordBytesMax(key, item));
     this.#end(writeKeyRecord(this.#chunk, this.#used + lengthBytes, key, item));
+  }
+
+  addEvent(undo: Undo): void {
+    const { key, previous = noItem } = undo;
+    this.#reserve(keyRecordBytesMax(key, previous));
+    const end = writeKeyRecord(this.#chunk, this.#used + lengthBytes, key, previous);
+    this.#end(writeEventFields(this.#chunk, end, undo));
   }
 
   *full(): Generator<Uint8Array, void, undefined> {
@@ -128,6 +142,15 @@ class Chunks {
   }
 }
 
+const noItem: Item = {
+  value: byteStringOfText(''),
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  expiresAtMs: 0,
+  leaseId: 0,
+};
+
 function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
   for (const { owner, ...numbers } of state.leases.values()) {
     yield { lease: { owner: bytesOf(owner), ...numbers } };
@@ -142,7 +165,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
   const { revision, appliedHash, timeMs, lastLeaseId, items, leases, sessions, staged, cluster } =
     state;
   return {
-    format: cluster === undefined ? snapshotFormats.first : snapshotFormats.withCluster,
+    ...formatOf(state),
     revision,
     keys: items.size,
     appliedHash,
@@ -153,6 +176,19 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
     staged: staged.size,
     restoreId: bytesOf(state.restoreId),
     ...(cluster === undefined ? {} : { clusterId: cluster.id, clusterVersion: cluster.version }),
+  };
+}
+
+/** The oldest format that holds the state, with the fields that only this one has. */
+function formatOf({ cluster, leaseClockMs, history }: StateView): mokv.v1.ISnapshotHeader {
+  if (cluster === undefined) return { format: snapshotFormats.first };
+  if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
+  return {
+    format: snapshotFormats.withHistory,
+    leaseClockMs,
+    historyRevisions: history.changes.length,
+    events: countEvents(history),
+    compaction: history.compaction,
   };
 }
 

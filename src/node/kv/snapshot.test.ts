@@ -73,7 +73,7 @@ describe('a snapshot', () => {
     const expected = contentOf(store.view());
     const { appliedIndex } = store;
     const reader = new SnapshotReader(appliedIndex);
-    for (const chunk of encodeSnapshot(store.view().state)) {
+    for (const chunk of encodeSnapshot(store.state())) {
       reader.push(chunk);
       applyBatches(store, [manyKeys(2000, 3)]);
     }
@@ -234,7 +234,7 @@ function manyKeys(count: number, valueBytes: number): Command[] {
 }
 
 function chunksOf(store: Store): Uint8Array[] {
-  return [...encodeSnapshot(store.view().state)];
+  return [...encodeSnapshot(store.state())];
 }
 
 function snapshotOf(store: Store): Buffer {

@@ -1,6 +1,7 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
+import { type HistoryState, noHistory } from './history.ts';
 import { Items, type ItemsView } from './items.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { emptyHash } from './running-hash.ts';
@@ -17,7 +18,10 @@ export interface StoreState {
   readonly cluster: ClusterIdentity | undefined;
   /** The clock of the state machine: the highest time of a batch so far, Unix milliseconds. */
   readonly timeMs: number;
-  /** Of the last lease that was granted. */
+  /** The clock that leases run by (keyspace.ts). */
+  readonly leaseClockMs: number;
+  readonly history: HistoryState;
+  /** The last id that the store chose for a lease. */
   readonly lastLeaseId: number;
   readonly leases: LeaseTerms;
   readonly sessions: ClientSessions;
@@ -44,11 +48,6 @@ export interface StoreView extends Omit<ItemsView, 'size'> {
   readonly cluster: ClusterIdentity | undefined;
 }
 
-/** A view of the present store. Only this one has the whole state. */
-export interface CurrentView extends StoreView {
-  readonly state: StateView;
-}
-
 export function emptyState(): StoreState {
   return {
     items: new Items(),
@@ -58,6 +57,8 @@ export function emptyState(): StoreState {
     appliedHash: emptyHash,
     cluster: undefined,
     timeMs: 0,
+    leaseClockMs: 0,
+    history: noHistory(0),
     lastLeaseId: 0,
     leases: noLeases(),
     sessions: new ClientSessions(),

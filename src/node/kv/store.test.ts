@@ -99,14 +99,12 @@ describe('a store', () => {
         const store = new Store();
         applyTimed(store, before);
         const reader = new SnapshotReader(store.appliedIndex);
-        for (const chunk of encodeSnapshot(store.view().state)) reader.push(chunk);
+        for (const chunk of encodeSnapshot(store.state())) reader.push(chunk);
         const restarted = reader.finish();
         // Repeats requests that were answered before the snapshot, too.
         const rest = [...after, ...before];
         expect(applyTimed(restarted, rest)).toEqual(applyTimed(store, rest));
-        expect([...encodeSnapshot(restarted.view().state)]).toEqual([
-          ...encodeSnapshot(store.view().state),
-        ]);
+        expect([...encodeSnapshot(restarted.state())]).toEqual([...encodeSnapshot(store.state())]);
         expect(restarted.nextExpiryMs).toBe(store.nextExpiryMs);
         expect([...restarted.leases()]).toEqual([...store.leases()]);
       }),

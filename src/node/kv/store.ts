@@ -6,30 +6,27 @@ import {
   identityAfter,
 } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { applyCommand, nextExpiryMs } from './apply-command.ts';
+import { applyCommand } from './apply-command.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type {
   CommandOutcome,
   LoggedCommand,
   LoggedOf,
   LoggedRequest,
+  Query,
   RequestKey,
 } from './command.ts';
 import { decodeCommands } from './command-codec.ts';
-import { type History, RecentChanges, type RevisionChange } from './history.ts';
+import { unknownIn } from './command-versions.ts';
+import { type History, noHistory, RecentChanges, type RevisionChange } from './history.ts';
 import type { Item } from './items.ts';
 import { Keyspace } from './keyspace.ts';
 import { type Lease, noLeases } from './leases.ts';
 import { PastViews } from './past-views.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
-import {
-  type CurrentView,
-  emptyState,
-  type StateView,
-  type StoreState,
-  type StoreView,
-} from './store-state.ts';
+import { emptyState, type StateView, type StoreState, type StoreView } from './store-state.ts';
+import { type Past, transact } from './transaction.ts';
 
 /** What one entry of the log did. */
 export interface AppliedEntry {
@@ -62,7 +59,7 @@ export class Store {
   /** The store changes this state, so nothing else may use it. */
   constructor(state: StoreState = emptyState()) {
     this.#keys = new Keyspace(state);
-    this.#history = new RecentChanges(state.revision);
+    this.#history = new RecentChanges(state.history);
     this.#sessions = state.sessions;
     this.#staged = new StagedRestore(state.restoreId, state.staged);
     this.#appliedIndex = state.appliedIndex;
@@ -93,6 +90,11 @@ export class Store {
     return this.#keys.timeMs;
   }
 
+  /** The clock that leases run by, at the last batch. */
+  get leaseClockMs(): number {
+    return this.#keys.leaseClockMs;
+  }
+
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
@@ -112,17 +114,40 @@ export class Store {
     return this.#history;
   }
 
-  /** When the first key or lease expires, Unix milliseconds; undefined when none does. */
+  /** Until the cluster has an identity it follows the first version. */
+  get clusterVersion(): number {
+    return this.#cluster?.version ?? clusterVersions.first;
+  }
+
+  /** The memory of the history, about. */
+  get historyBytes(): number {
+    return this.#history.bytes;
+  }
+
+  /** The time of the first batch at which something has expired, Unix milliseconds; undefined when nothing will. */
   get nextExpiryMs(): number | undefined {
-    return nextExpiryMs(this.#keys);
+    const { firstExpiry, leases } = this.#keys;
+    const never = Number.POSITIVE_INFINITY;
+    const nextMs = Math.min(
+      firstExpiry?.timeMs ?? never,
+      this.#hasEtcdRules ? never : leases.firstExpiryMs,
+    );
+    return nextMs === never ? undefined : nextMs;
+  }
+
+  /** The time that must elapse until the first lease expires; undefined when none runs by elapsed time. */
+  get firstLeaseLeftMs(): number | undefined {
+    const leftMs = this.#keys.leases.firstExpiryMs - this.#keys.leaseClockMs;
+    return this.#hasEtcdRules && Number.isFinite(leftMs) ? leftMs : undefined;
   }
 
   get(key: ByteString): Item | undefined {
     return this.#keys.get(key);
   }
 
-  lease(id: number): Lease | undefined {
-    return this.#keys.leases.get(id);
+  /** By id or alias. */
+  lease(name: number | string): Lease | undefined {
+    return this.#keys.leases.get(name);
   }
 
   /** By id. */
@@ -142,8 +167,8 @@ export class Store {
   apply(entry: { readonly index: number; readonly data: Uint8Array }): AppliedEntry {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
-    const { timeMs, commands } = decodeCommands(entry.data);
-    this.#keys.advance(timeMs);
+    const { timeMs, elapsedMs = 0, commands } = decodeCommands(entry.data);
+    this.#keys.advance(timeMs, this.#hasEtcdRules ? elapsedMs : undefined);
     this.#changes = [];
     this.#restored = false;
     const outcomes = commands.map((command) => this.#answer(command));
@@ -155,6 +180,7 @@ export class Store {
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);
     this.#appliedHash = extendHash(this.#appliedHash, entry.index, entry.data);
+    if (!this.#hasEtcdRules) this.#history.shareFromHere();
     this.#cluster = identityAfter(this.#cluster, decodeClusterIdentity(entry.data));
   }
 
@@ -168,20 +194,36 @@ export class Store {
   }
 
   /** The store as it is, unaffected by later writes. O(1). */
-  view(): CurrentView {
-    const state = this.#state();
-    const { appliedIndex, revision, items } = state;
+  view(): StoreView {
+    const items = this.#keys.items();
     return {
-      appliedIndex,
-      revision,
+      appliedIndex: this.#appliedIndex,
+      revision: this.revision,
       keys: items.size,
-      appliedHash: BigInt(state.appliedHash),
-      cluster: state.cluster,
+      appliedHash: BigInt(this.#appliedHash),
+      cluster: this.#cluster,
       get: (key) => items.get(key),
       entries: (start) => items.entries(start),
       entriesReversed: (end) => items.entriesReversed(end),
-      state,
     };
+  }
+
+  /** All that a snapshot holds, unaffected by later writes. */
+  state(): StateView {
+    return {
+      ...this.#keys.view(),
+      appliedIndex: this.#appliedIndex,
+      appliedHash: this.#appliedHash,
+      cluster: this.#cluster,
+      history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
+      sessions: this.#sessions.view(),
+      staged: this.#staged.view(),
+      restoreId: this.#staged.restoreId,
+    };
+  }
+
+  query(query: Query): CommandOutcome {
+    return transact(this.#keys, this.#sharedPast, query);
   }
 
   /**
@@ -193,8 +235,21 @@ export class Store {
     return this.#past.at(revision, this.view(), this.#history);
   }
 
+  get #hasEtcdRules(): boolean {
+    return this.clusterVersion >= clusterVersions.etcd;
+  }
+
+  readonly #sharedPast: Past = (revision) => {
+    const { sharedRevision, compaction } = this.#history;
+    if (revision < Math.max(sharedRevision, compaction))
+      return { type: 'noRevision', why: 'compacted' };
+    return this.viewAt(revision) ?? { type: 'noRevision', why: 'future' };
+  };
+
   #answer(command: LoggedCommand): CommandOutcome {
     if (command.type === 'rejected') return command;
+    const unknown = unknownIn(this.clusterVersion, command);
+    if (unknown !== undefined) return { type: 'rejected', reason: unknown };
     return command.request === undefined
       ? this.#execute(command)
       : this.#answerOnce(command, command.request);
@@ -204,8 +259,7 @@ export class Store {
     command: Exclude<LoggedCommand, { type: 'rejected' }>,
     request: LoggedRequest,
   ): CommandOutcome {
-    const clusterVersion = this.#cluster?.version ?? clusterVersions.first;
-    const moment = { timeMs: this.#keys.timeMs, clusterVersion };
+    const moment = { timeMs: this.#keys.timeMs, clusterVersion: this.clusterVersion };
     const answer = this.#sessions.answerTo(request, moment);
     if (answer !== undefined) return answer;
     const outcome = this.#execute(command);
@@ -219,12 +273,23 @@ export class Store {
         return { type: 'staged', keys: this.#staged.add(command) };
       case 'finishRestore':
         return this.#finishRestore(command);
+      case 'compact':
+        return this.#compact(command.revision);
       default: {
-        const outcome = applyCommand(this.#keys, command);
+        const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
         return outcome;
       }
     }
+  }
+
+  /** It is no failure that the limits of the history have dropped the revision already. */
+  #compact(revision: number): CommandOutcome {
+    const { compaction } = this.#history;
+    if (revision > this.revision) return { type: 'noRevision', why: 'future' };
+    if (compaction > 0 && revision <= compaction) return { type: 'noRevision', why: 'compacted' };
+    this.#history.compact(revision);
+    return { type: 'done', revision: this.revision };
   }
 
   #finishRestore({ restoreId, keys, revision }: LoggedOf<'finishRestore'>): CommandOutcome {
@@ -239,7 +304,7 @@ export class Store {
       leases: noLeases(),
       revision: restoredRevision,
     });
-    this.#history = new RecentChanges(restoredRevision);
+    this.#history = new RecentChanges(noHistory(restoredRevision));
     this.#changes = [];
     this.#restored = true;
     return { type: 'restored', revision: restoredRevision, keys };
@@ -249,17 +314,5 @@ export class Store {
     if (change === undefined) return;
     this.#history.add(change);
     this.#changes.push(change);
-  }
-
-  #state(): StateView {
-    return {
-      ...this.#keys.view(),
-      appliedIndex: this.#appliedIndex,
-      appliedHash: this.#appliedHash,
-      cluster: this.#cluster,
-      sessions: this.#sessions.view(),
-      staged: this.#staged.view(),
-      restoreId: this.#staged.restoreId,
-    };
   }
 }

@@ -39,7 +39,7 @@ export function planRecovery(data: DiskContents, address: string, random: Random
       configurationIndex: index,
       cluster,
     },
-    state: { ...raiseRevisions(store.view().state), cluster },
+    state: { ...raiseRevisions(store.state()), cluster },
   };
 }
 

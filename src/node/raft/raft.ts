@@ -1,3 +1,4 @@
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock } from './clock.ts';
@@ -309,6 +310,11 @@ export class Raft {
   /** The same as in `status()`, which costs more. */
   get clusterId(): string | undefined {
     return knownCluster(this.#state)?.id;
+  }
+
+  /** The last committed one. */
+  get clusterVersion(): number {
+    return knownCluster(this.#state)?.version ?? clusterVersions.first;
   }
 
   status(now: number): RaftStatus {

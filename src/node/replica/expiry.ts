@@ -4,6 +4,8 @@ import type { Store } from '../kv/store.ts';
 const limits = {
   /** How many keys one command deletes. Applying it takes about a millisecond (3 to 5 ms for 1,000 keys). */
   keysMax: 300,
+  /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
+  checkpointMs: 2000,
 } as const;
 
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
@@ -15,17 +17,40 @@ export class Expiry {
    * the command is applied or lost. The state machine judges by the time in the batch, so a wrong clock deletes keys
    * too early or too late, but on all nodes alike.
    */
-  due(store: Store, timeMs: number): Command | undefined {
-    const { nextExpiryMs } = store;
-    if (this.#isProposed || nextExpiryMs === undefined || nextExpiryMs > timeMs) {
-      return undefined;
-    }
+  due(store: Store, timeMs: number, elapsedMs: number): Command | undefined {
+    const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;
+    const isDue =
+      (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
+      (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
+    if (this.#isProposed || !isDue) return undefined;
     this.#isProposed = true;
     return { type: 'expire', keysMax: limits.keysMax };
   }
 
   settled(): void {
     this.#isProposed = false;
+  }
+}
+
+/**
+ * The time that a leader has not yet written to the log. No two leaders count the same time, so the sum in the log is
+ * never more than has really elapsed, and no lease ends early.
+ */
+export class ElapsedTime {
+  #term = 0;
+  #since = 0;
+
+  /** Whole milliseconds. `now` is monotonic, and this node leads in `term`. */
+  at(now: number, term: number): number {
+    if (term !== this.#term) {
+      this.#term = term;
+      this.#since = now;
+    }
+    return Math.max(0, Math.floor(now - this.#since));
+  }
+
+  logged(elapsedMs: number): void {
+    this.#since += elapsedMs;
   }
 }
 

@@ -3,6 +3,7 @@ import { invariant } from '../../shared/invariant.ts';
 import { leaderChange, notLeader } from '../../shared/leader-errors.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/command-codec.ts';
+import { unknownIn } from '../kv/command-versions.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
 import type { Done } from './ports.ts';
 
@@ -53,6 +54,19 @@ export class Proposals {
       return;
     }
     this.#waiting.push({ command, done });
+  }
+
+  /** Whether a waiting command needs a later cluster version. */
+  needMoreThan(version: number): boolean {
+    return this.#waiting.some(({ command }) => unknownIn(version, command) !== undefined);
+  }
+
+  refuseUnknownIn(version: number): void {
+    for (const waiting of this.#waiting.splice(0)) {
+      const unknown = unknownIn(version, waiting.command);
+      if (unknown === undefined) this.#waiting.push(waiting);
+      else waiting.done(notYet(unknown), undefined);
+    }
   }
 
   /**
@@ -186,6 +200,12 @@ function notForEverybody(): MokvError {
   });
 }
 
+function notYet(unknown: string): MokvError {
+  return new MokvError('UNIMPLEMENTED', `not every member of the cluster can take ${unknown}`, {
+    hint: "nothing was written; run this version of mokv on all members, 'mokv status' shows theirs",
+  });
+}
+
 /** Another entry is committed at the index, so the proposed one can never be. */
 function overtaken(): MokvError {
   return new MokvError('UNAVAILABLE', 'leadership was lost and the write was not applied', {
@@ -203,37 +223,27 @@ function outcomeUnknown(): MokvError {
 }
 
 /** About how many bytes a command takes in the log. It only decides where to cut batches. */
-function commandBytes(command: Command): number {
+function commandBytes(command: Command | TransactionOperation): number {
   switch (command.type) {
+    case 'set':
+      return command.key.length + command.value.length;
+    case 'deleteRange':
+    case 'range':
+      return command.start.length + (command.end?.length ?? 0);
     case 'txn': {
       const { compares, success, failure } = command;
-      const compared = sum(compares, ({ key, value }) => key.length + (value?.length ?? 8));
-      return compared + sum(success, operationBytes) + sum(failure, operationBytes);
+      const compared = sum(
+        compares,
+        ({ key, end, value }) => key.length + (end?.length ?? 0) + (value?.length ?? 8),
+      );
+      return compared + sum([...success, ...failure], (operation) => 8 + commandBytes(operation));
     }
     case 'stageRestore':
       return sum(command.keys, ({ key, value }) => key.length + value.length);
     case 'grantLease':
       return command.owner.length;
-    case 'keepLease':
-    case 'revokeLease':
-    case 'expire':
-    case 'finishRestore':
-      return 0;
     default:
-      return operationBytes(command);
-  }
-}
-
-function operationBytes(operation: TransactionOperation): number {
-  switch (operation.type) {
-    case 'set':
-      return operation.key.length + operation.value.length;
-    case 'deleteRange':
-      return operation.start.length + (operation.end?.length ?? 0);
-    case 'get':
-    case 'delete':
-    case 'touch':
-      return operation.key.length;
+      return 'key' in command ? command.key.length : 0;
   }
 }
 

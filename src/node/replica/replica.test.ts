@@ -258,7 +258,7 @@ describe('a replica among three', () => {
       store.advanceTo(1);
       for (let at = 2; at <= index; at += 1) store.apply(setEntry(at, 'k', `${at}`));
       const snapshot = { index, term: 2, configuration, configurationIndex: 1 };
-      harness.saveSnapshot(snapshot, [...encodeSnapshot(store.view().state)]);
+      harness.saveSnapshot(snapshot, [...encodeSnapshot(store.state())]);
       harness.replica.receive({ ...envelope, type: 'installSnapshot', rpcId: index, snapshot });
       harness.turn();
       harness.finishWrite();
@@ -283,7 +283,7 @@ describe('a replica among three', () => {
     harness.replica.receive({ ...envelope, type: 'readIndexResponse', rpcId, index: 3 });
     harness.settle();
     expect(answers).toEqual([]);
-    harness.saveSnapshot(snapshot, [...encodeSnapshot(store.view().state)]);
+    harness.saveSnapshot(snapshot, [...encodeSnapshot(store.state())]);
     harness.replica.receive({ ...envelope, type: 'installSnapshot', rpcId: 9, snapshot });
     harness.settle();
     expect(answers).toEqual(['read']);
@@ -296,7 +296,7 @@ describe('a replica among three', () => {
     store.apply(setEntry(3, 'old', '2'));
     const servers = harness.replica.status().configuration;
     const snapshot = { index: 3, term: 2, configuration: servers, configurationIndex: 1 };
-    harness.saveSnapshot(snapshot, [...encodeSnapshot(store.view().state)]);
+    harness.saveSnapshot(snapshot, [...encodeSnapshot(store.state())]);
     harness.replica.receive({ ...envelope, type: 'installSnapshot', rpcId: 9, snapshot });
     harness.settle();
     append(3, [setEntry(4, 'new', '3')], 4);

@@ -1,6 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
 import type { Command, CommandOutcome } from '../kv/command.ts';
-import { encodeCommands } from '../kv/command-codec.ts';
+import { type CommandFormat, encodeCommands } from '../kv/command-codec.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
@@ -13,7 +13,7 @@ import type { Leader, Output, Proposed, Refusal } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
-import { BatchClock, Expiry } from './expiry.ts';
+import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 import { Proposals, stopping } from './proposals.ts';
 import { Reads } from './reads.ts';
@@ -55,6 +55,7 @@ export class Replica {
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
   readonly #clock = new BatchClock();
+  readonly #elapsed = new ElapsedTime();
   readonly #hashes = new AppliedHashes();
   readonly #snapshots: Snapshots;
   readonly #formats: CommandFormats;
@@ -99,6 +100,11 @@ export class Replica {
 
   get term(): number {
     return this.#raft.term;
+  }
+
+  /** The time since the last batch that this node proposed; 0 unless it leads. */
+  get elapsedMs(): number {
+    return this.#raft.isLeader ? this.#elapsed.at(this.#ports.now(), this.term) : 0;
   }
 
   isMember(id: ServerId): boolean {
@@ -279,18 +285,31 @@ export class Replica {
   #propose(now: number): void {
     if (this.#writeStarted !== undefined || !this.#proposals.hasWaiting) return;
     const format = this.#formats.next;
-    for (const waiting of this.#proposals.takeBatches(format)) {
+    for (const waiting of this.#nextBatches(format)) {
       const commands = waiting.map(({ command }) => command);
-      const data = encodeCommands(format, commands, this.#timeMs());
+      const { elapsedMs } = this;
+      const data = encodeCommands(format, commands, this.#timeMs(), elapsedMs);
       const answer = this.#raft.propose([data], now);
-      if (answer.type === 'proposed') this.#proposals.proposed(answer, waiting);
-      else this.#proposals.refused(waiting, answer);
+      if (answer.type === 'proposed') {
+        this.#elapsed.logged(elapsedMs);
+        this.#proposals.proposed(answer, waiting);
+      } else this.#proposals.refused(waiting, answer);
     }
+  }
+
+  #nextBatches(format: CommandFormat): ReturnType<Proposals['takeBatches']> {
+    const { isLeader, clusterVersion, configuration } = this.#raft;
+    if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
+      // A leader that is alone raises the version after its first batch, which may be an empty one.
+      if (configuration.servers.length === 1) return [[]];
+      this.#proposals.refuseUnknownIn(clusterVersion);
+    }
+    return this.#proposals.takeBatches(format);
   }
 
   #expire(): void {
     if (!this.#raft.isLeader) return;
-    const command = this.#expiry.due(this.#store, this.#timeMs());
+    const command = this.#expiry.due(this.#store, this.#timeMs(), this.elapsedMs);
     if (command !== undefined) this.propose(command, () => this.#expiry.settled());
   }
 

@@ -81,18 +81,18 @@ export class Snapshots {
   }
 
   #save(raft: Raft, store: Store, done: Done<number>): void {
-    const view = store.view();
+    const state = store.state();
     const meta: SnapshotMeta = {
-      index: view.appliedIndex,
+      index: state.appliedIndex,
       term: this.#appliedTerm,
-      ...raft.configurationAt(view.appliedIndex),
-      ...(view.state.cluster === undefined ? {} : { cluster: view.state.cluster }),
+      ...raft.configurationAt(state.appliedIndex),
+      ...(state.cluster === undefined ? {} : { cluster: state.cluster }),
     };
     const started = this.#ports.now();
     this.#saving = true;
     this.#bytesSince = 0;
     this.#entriesSince = 0;
-    this.#ports.disk.saveSnapshot(meta, encodeSnapshot(view.state), (error) => {
+    this.#ports.disk.saveSnapshot(meta, encodeSnapshot(state), (error) => {
       this.#saving = false;
       if (error !== undefined) {
         done(error, undefined);
@@ -107,9 +107,9 @@ export class Snapshots {
   #due(store: Store): boolean {
     const { logBytesMin, logBytesMax, logEntriesMax } = this.#limits;
     if (this.#entriesSince >= logEntriesMax) return true;
-    // Writing a snapshot costs time in proportion to the store, and waiting costs the memory of the log.
+    // Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory.
     const small = Math.min(costs.logPerStore * store.bytes, costs.smallLogBytesMax);
-    const enough = Math.max(store.bytes, small, logBytesMin);
+    const enough = Math.max(store.bytes + store.historyBytes, small, logBytesMin);
     return this.#bytesSince >= Math.min(enough, logBytesMax);
   }
 }

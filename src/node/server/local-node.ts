@@ -1,5 +1,5 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import type { Command, CommandOutcome, RequestKey } from '../kv/command.ts';
+import type { Command, CommandOutcome, Query, RequestKey } from '../kv/command.ts';
 import type { History, RevisionChange } from '../kv/history.ts';
 import type { Item } from '../kv/items.ts';
 import type { Lease } from '../kv/leases.ts';
@@ -30,6 +30,12 @@ export interface LocalNode {
   readonly revision: number;
   /** When its last batch was proposed, by the clock of that leader, Unix milliseconds; 0: none was. */
   readonly lastBatchMs: number;
+  /** The clock that leases run by, at that batch. */
+  readonly leaseClockMs: number;
+  /** The time since the last batch that this node proposed; 0 unless it leads. */
+  readonly elapsedMs: number;
+  /** The rules that the store follows. */
+  readonly clusterVersion: number;
   /** Bytes of the keys and values in it. */
   readonly storeBytes: number;
   get(key: ByteString): Item | undefined;
@@ -41,7 +47,10 @@ export interface LocalNode {
   readonly history: History;
   /** Until the returned function is called. The listener must not throw and not take long. */
   followChanges(listener: ChangeListener): () => void;
-  lease(id: number): Lease | undefined;
+  /** Asks the store as it stands. */
+  query(query: Query): CommandOutcome;
+  /** By id or alias. */
+  lease(name: number | string): Lease | undefined;
   leases(): Iterable<Lease>;
   /** What was answered to a request, if it is remembered. */
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined;

@@ -31,6 +31,15 @@ export function localNodeOf(
     get lastBatchMs() {
       return replica.store.timeMs;
     },
+    get leaseClockMs() {
+      return replica.store.leaseClockMs;
+    },
+    get elapsedMs() {
+      return replica.elapsedMs;
+    },
+    get clusterVersion() {
+      return replica.store.clusterVersion;
+    },
     get storeBytes() {
       return replica.store.bytes;
     },
@@ -43,7 +52,8 @@ export function localNodeOf(
     view: () => replica.store.view(),
     viewAt: (revision) => replica.store.viewAt(revision),
     followChanges: (listener) => changes.follow(listener),
-    lease: (leaseId) => replica.store.lease(leaseId),
+    query: (query) => replica.store.query(query),
+    lease: (name) => replica.store.lease(name),
     leases: () => replica.store.leases(),
     outcomeOf: (request) => replica.store.outcomeOf(request),
     status: () => ({

@@ -35,6 +35,7 @@ export class ModelStore extends FakeNode {
     const known = super.history;
     return {
       compactedRevision: Math.max(known.compactedRevision, this.compactedRevision),
+      compaction: known.compaction,
       since: (revision) => known.since(revision),
     };
   }

@@ -13,11 +13,12 @@ import { KeysOfLease, type Lease } from '../../../src/node/kv/leases.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../src/shared/byte-string.ts';
+import { clusterVersions, encodeClusterIdentity } from '../../../src/shared/cluster-identity.ts';
 
 const { Relation } = mokv.v1.Compare;
 
 type CommandOf<Type extends Command['type']> = Extract<Command, { type: Type }>;
-type Written = Exclude<TransactionResult, { type: 'get' }>;
+type Written = Exclude<TransactionResult, { type: 'get' | 'range' }>;
 type Ttl = Pick<Item, 'expiresAtMs' | 'leaseId'>;
 
 /**
@@ -152,6 +153,9 @@ export class StoreModel {
         const deleted = this.#endLease(command.leaseId);
         return { type: 'revoked', revision: this.#after, deleted };
       }
+      case 'compact':
+      case 'firstRevision':
+        throw new Error("the model of etcd's commands is etcd, in test/interop");
       case 'expire':
         return this.#expire(command.keysMax);
       case 'stageRestore':
@@ -249,6 +253,7 @@ export class StoreModel {
   }
 
   #operate(operation: TransactionOperation): TransactionResult {
+    if (operation.type === 'range' || operation.type === 'txn') throw new Error('not modelled');
     return operation.type === 'get'
       ? { type: 'get', item: this.items.get(operation.key) }
       : this.#write(operation);
@@ -361,4 +366,11 @@ function matches({ key: _, relation, ...target }: Compare, item: Item | undefine
     [Relation.GREATER, [1]],
   ]);
   return orders.get(relation ?? Relation.EQUAL)?.includes(order) ?? false;
+}
+
+/** Applies the entry that switches to the current cluster version. */
+export function raiseVersion(store: Store): Store {
+  const data = encodeClusterIdentity({ id: '0123456789abcdef', version: clusterVersions.current });
+  store.applyCluster({ index: store.appliedIndex + 1, data });
+  return store;
 }

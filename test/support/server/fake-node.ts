@@ -1,5 +1,6 @@
-import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/command.ts';
+import type { Command, CommandOutcome, Query, RequestKey } from '../../../src/node/kv/command.ts';
 import { encodeBatch } from '../../../src/node/kv/command-codec.ts';
+import { unknownIn } from '../../../src/node/kv/command-versions.ts';
 import type { History } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
@@ -10,6 +11,7 @@ import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { raiseVersion } from '../kv/store-model.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
@@ -25,6 +27,8 @@ export class FakeNode implements LocalNode {
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */
   timeMs = 1_800_000_000_000;
+  /** What the next batch adds to the lease clock. */
+  elapsedMs = 0;
   /** Replaces what a proposal does. */
   proposal: (command: Command) => Promise<CommandOutcome> = async (command) => this.apply(command);
   readonly listeners = new Set<ChangeListener>();
@@ -43,6 +47,8 @@ export class FakeNode implements LocalNode {
   }
 
   apply(command: Command): CommandOutcome {
+    // A node that is alone raises the version for a command that needs it.
+    if (unknownIn(this.clusterVersion, command)) raiseVersion(this.#store);
     const [outcome] = this.applyBatch([command]);
     if (outcome === undefined) throw new Error('a command without an outcome');
     return outcome;
@@ -50,7 +56,8 @@ export class FakeNode implements LocalNode {
 
   applyBatch(commands: readonly Command[]): readonly CommandOutcome[] {
     const index = this.#store.appliedIndex + 1;
-    const data = encodeBatch(this.timeMs, commands);
+    const data = encodeBatch(this.timeMs, commands, this.elapsedMs);
+    this.elapsedMs = 0;
     const { outcomes, changes, restored } = this.#store.apply({ index, data });
     for (const listener of this.listeners) {
       if (restored) listener.restored();
@@ -91,6 +98,14 @@ export class FakeNode implements LocalNode {
     return this.#store.timeMs;
   }
 
+  get leaseClockMs(): number {
+    return this.#store.leaseClockMs;
+  }
+
+  get clusterVersion(): number {
+    return this.#store.clusterVersion;
+  }
+
   get storeBytes(): number {
     return this.#store.bytes;
   }
@@ -116,8 +131,12 @@ export class FakeNode implements LocalNode {
     return () => this.listeners.delete(listener);
   }
 
-  lease(id: number): Lease | undefined {
-    return this.#store.lease(id);
+  query(query: Query): CommandOutcome {
+    return this.#store.query(query);
+  }
+
+  lease(name: number | string): Lease | undefined {
+    return this.#store.lease(name);
   }
 
   leases(): Iterable<Lease> {

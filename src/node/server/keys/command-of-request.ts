@@ -229,7 +229,7 @@ function checkTransactionSize({ compares, success, failure }: Transaction): void
   let bytes = 0;
   for (const { key, value } of compares) bytes += key.length + (value?.length ?? 0);
   for (const operation of [...success, ...failure]) {
-    if (operation.type === 'deleteRange') continue;
+    if (!('key' in operation)) continue;
     bytes += operation.key.length + (operation.type === 'set' ? operation.value.length : 0);
   }
   if (bytes > sharedLimits.txnBytesMax) {

@@ -2,6 +2,7 @@ import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, SetWrite } from '../../kv/command.ts';
 import type { Lease } from '../../kv/leases.ts';
+import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { boundsOfKey } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
@@ -50,16 +51,17 @@ export class LeaseRights {
   refusalOf(user: string, command: Command): MokvError | undefined {
     if (command.type === 'set') return this.#refusalOfSet(user, command);
     if (command.type !== 'txn') return undefined;
-    for (const operation of [...command.success, ...command.failure]) {
+    for (const operation of operationsOf(command)) {
       const refusal = operation.type === 'set' ? this.#refusalOfSet(user, operation) : undefined;
       if (refusal !== undefined) return refusal;
     }
     return undefined;
   }
 
-  #refusalOfSet(user: string, { key, leaseId }: SetWrite): MokvError | undefined {
-    if (leaseId === undefined) return undefined;
-    const lease = this.#node.lease(leaseId);
+  #refusalOfSet(user: string, { key, leaseId, leaseAlias }: SetWrite): MokvError | undefined {
+    const name = leaseAlias ?? leaseId;
+    if (name === undefined) return undefined;
+    const lease = this.#node.lease(name);
     // The state machine refuses a lease that does not exist.
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;

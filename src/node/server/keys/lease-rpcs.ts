@@ -146,7 +146,7 @@ async function visibleLeases(context: KeyContext, user: string): Promise<mokv.v1
   const visible: mokv.v1.ILease[] = [];
   const slices = new TimeSlices();
   for (const lease of context.node.leases()) {
-    if (maySee(context, user, lease)) visible.push(leaseMessage(lease));
+    if (maySee(context, user, lease)) visible.push(leaseMessage(context, lease));
     if (visible.length >= limits.listMax) break;
     if (slices.isOver()) await slices.next();
   }
@@ -155,20 +155,22 @@ async function visibleLeases(context: KeyContext, user: string): Promise<mokv.v1
 
 /** Has only the keys that the caller may read, in byte order. */
 async function leaseWithKeys(
-  { authorization }: KeyContext,
+  context: KeyContext,
   user: string,
   lease: Lease,
 ): Promise<mokv.v1.ILease> {
   const readable: ByteString[] = [];
   const slices = new TimeSlices();
   for (const key of lease.keys) {
-    if (authorization.policy.mayKey(user, 'consume', textOf(key))) readable.push(key);
+    if (context.authorization.policy.mayKey(user, 'consume', textOf(key))) readable.push(key);
     if (readable.length >= limits.listMax) break;
     if (slices.isOver()) await slices.next();
   }
-  return { ...leaseMessage(lease), keys: readable.sort(byteOrder).map(textOf) };
+  return { ...leaseMessage(context, lease), keys: readable.sort(byteOrder).map(textOf) };
 }
 
-function leaseMessage({ id, owner, ttlMs, expiresAtMs, keys }: Lease): mokv.v1.ILease {
+function leaseMessage({ node }: KeyContext, lease: Lease): mokv.v1.ILease {
+  const { id, owner, ttlMs, keys } = lease;
+  const expiresAtMs = node.lastBatchMs + lease.expiresAtMs - node.leaseClockMs;
   return { id, owner: textOf(owner), ttlMs, expiresAtMs, keysCount: keys.size };
 }

@@ -296,8 +296,8 @@ function scopeOfTransaction({ compares, success, failure }: Transaction): WriteS
   const keys = new Set(compares.map(({ key }) => key));
   const ranges: KeyBounds[] = [];
   for (const operation of [...success, ...failure]) {
-    if (operation.type !== 'deleteRange') keys.add(operation.key);
-    else ranges.push({ lo: operation.start, hi: operation.end });
+    if ('key' in operation) keys.add(operation.key);
+    else if ('start' in operation) ranges.push({ lo: operation.start, hi: operation.end });
   }
   return { keys: [...keys], ranges };
 }

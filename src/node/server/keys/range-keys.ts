@@ -1,11 +1,11 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
-import type { Item } from '../../kv/items.ts';
+import { entriesBetween, type Item, type ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { boundsOf, type KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { TimeSlices } from '../time-slices.ts';
-import { itemMessage, keyMessage } from './response-of-outcome.ts';
+import { entryMessage, itemMessage, keyMessage } from './response-of-outcome.ts';
 import type { Age } from './store-reads.ts';
 
 const limits = {
@@ -14,8 +14,6 @@ const limits = {
   /** What a key takes in a message beside its bytes, about. */
   itemBytes: 32,
 } as const;
-
-type Entry = readonly [ByteString, Item];
 
 /** What a list is made of. */
 export interface ListSource {
@@ -81,21 +79,18 @@ export async function countKeys(view: StoreView, bounds: KeyBounds): Promise<num
 }
 
 /** The items of a range, in byte order of their keys or against it. */
-export function* entriesOf(
+export function entriesOf(
   view: StoreView,
-  { lo, hi }: KeyBounds,
+  bounds: KeyBounds,
   reverse: boolean,
-): Generator<Entry> {
-  if (reverse) {
-    for (const entry of view.entriesReversed(hi)) {
-      if (entry[0] < lo) return;
-      yield entry;
-    }
-  } else {
-    for (const entry of view.entries(lo)) {
-      if (hi !== undefined && entry[0] >= hi) return;
-      yield entry;
-    }
+): Iterable<ItemEntry> {
+  return reverse ? reversedEntries(view, bounds) : entriesBetween(view, bounds.lo, bounds.hi);
+}
+
+function* reversedEntries(view: StoreView, { lo, hi }: KeyBounds): Generator<ItemEntry> {
+  for (const entry of view.entriesReversed(hi)) {
+    if (entry[0] < lo) return;
+    yield entry;
   }
 }
 
@@ -180,7 +175,7 @@ class Page {
 
   #list(key: ByteString, item: Item): void {
     const isKeyOnly = this.#request.keysOnly ?? false;
-    this.#items.push(isKeyOnly ? keyMessage(key, item) : itemMessage(textOf(key), item));
+    this.#items.push(isKeyOnly ? keyMessage(key, item) : entryMessage(key, item));
     this.#bytes += key.length + (isKeyOnly ? 0 : item.value.length) + limits.itemBytes;
   }
 }

@@ -1,7 +1,7 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
-import { type ByteString, bytesOf, textOf } from '../../../shared/byte-string.ts';
+import { type ByteString, bytesOf, isText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { invariant } from '../../../shared/invariant.ts';
+import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { CommandOutcome, Refused, TransactionResult } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
@@ -124,7 +124,10 @@ function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined
   }
 }
 
-function errorOfRefusal(refused: Refused, key: string | undefined): MokvError {
+function errorOfRefusal(
+  refused: Exclude<Refused, { type: 'leaseExists' | 'noRevision' }>,
+  key: string | undefined,
+): MokvError {
   switch (refused.type) {
     case 'rejected':
       return new MokvError('INVALID_ARGUMENT', refused.reason);
@@ -178,6 +181,9 @@ function resultMessage(
         : { get: { ...itemMessage(key, result.item), revision } };
     case 'notFound':
       return { failure: failureOf(errorOfRefusal(result, key)) };
+    case 'range':
+    case 'txn':
+      throw new InvariantViolation("only etcd's API has such operations");
   }
 }
 
@@ -213,9 +219,19 @@ export function itemMessage(key: string, item: Item): api.IItem {
   return message;
 }
 
+/** An item whose key comes from the store, where it may be any bytes. */
+export function entryMessage(key: ByteString, item: Item): api.IItem {
+  return Object.assign(itemMessage('', item), keyFields(key));
+}
+
+export function keyFields(key: ByteString): Pick<api.IItem, 'key' | 'rawKey'> {
+  const text = textOf(key);
+  return text === key || isText(key) ? { key: text } : { key: text, rawKey: bytesOf(key) };
+}
+
 /** An item without its value. */
 export function keyMessage(key: ByteString, item: Item): api.IItem {
-  const { value: _, ...message } = itemMessage(textOf(key), { ...item, value: '' as ByteString });
+  const { value: _, ...message } = entryMessage(key, { ...item, value: '' as ByteString });
   return message;
 }
 

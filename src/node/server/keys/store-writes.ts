@@ -1,5 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, CommandOutcome } from '../../kv/command.ts';
+import { operationsOf } from '../../kv/transaction.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaseRights } from './lease-rights.ts';
@@ -154,7 +155,7 @@ function grows(command: Command): boolean {
     case 'grantLease':
       return true;
     case 'txn':
-      return [...command.success, ...command.failure].some(({ type }) => type === 'set');
+      return operationsOf(command).some(({ type }) => type === 'set');
     default:
       return false;
   }

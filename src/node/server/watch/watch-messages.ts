@@ -1,9 +1,8 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { textOf } from '../../../shared/byte-string.ts';
 import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
 import type { Item } from '../../kv/items.ts';
-import { itemMessage, keyMessage } from '../keys/response-of-outcome.ts';
+import { entryMessage, keyFields, keyMessage } from '../keys/response-of-outcome.ts';
 
 const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
@@ -68,7 +67,7 @@ function eventMessage(event: KeyEvent, revision: number, fields: EventFields): m
   const { key, item, previous, expired } = event;
   const message: mokv.v1.IWatchEvent =
     item === undefined
-      ? { type: Type.DELETE, item: { key: textOf(key), modRevision: revision } }
+      ? { type: Type.DELETE, item: { ...keyFields(key), modRevision: revision } }
       : { item: itemWithFields(key, item, fields) };
   if (fields.previous && previous !== undefined)
     message.previous = itemWithFields(key, previous, fields);
@@ -81,7 +80,7 @@ export function itemWithFields(
   item: Item,
   { keysOnly }: EventFields,
 ): api.IItem {
-  return keysOnly ? keyMessage(key, item) : itemMessage(textOf(key), item);
+  return keysOnly ? keyMessage(key, item) : entryMessage(key, item);
 }
 
 function encoded(message: mokv.v1.IWatchResponse): Buffer {
