@@ -13,10 +13,14 @@ const limits = {
 export type ByteString = string & { readonly __bytes: unique symbol };
 
 export function byteStringOf(bytes: Uint8Array): ByteString {
-  const buffer = Buffer.isBuffer(bytes)
+  return bufferOf(bytes).toString('latin1') as ByteString;
+}
+
+/** The same memory as a Buffer. */
+export function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.isBuffer(bytes)
     ? bytes
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return buffer.toString('latin1') as ByteString;
 }
 
 export function byteStringOfText(text: string): ByteString {

@@ -3229,3 +3229,565 @@ export namespace mvccpb {
         }
     }
 }
+
+/** Namespace v3electionpb. */
+export namespace v3electionpb {
+
+    /** Properties of a LeaderKey. */
+    interface ILeaderKey {
+
+        /** LeaderKey name */
+        name?: (Uint8Array|null);
+
+        /** LeaderKey key */
+        key?: (Uint8Array|null);
+
+        /** LeaderKey rev */
+        rev?: (number|null);
+
+        /** LeaderKey lease */
+        lease?: (bigint|null);
+    }
+
+    /** Represents a LeaderKey. */
+    class LeaderKey implements ILeaderKey {
+
+        /**
+         * Constructs a new LeaderKey.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.ILeaderKey);
+
+        /** LeaderKey name. */
+        public name: Uint8Array;
+
+        /** LeaderKey key. */
+        public key: Uint8Array;
+
+        /** LeaderKey rev. */
+        public rev: number;
+
+        /** LeaderKey lease. */
+        public lease: bigint;
+
+        /**
+         * Encodes the specified LeaderKey message. Does not implicitly {@link v3electionpb.LeaderKey.verify|verify} messages.
+         * @param message LeaderKey message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.ILeaderKey, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaderKey message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaderKey
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderKey;
+    }
+
+    /** Properties of a CampaignRequest. */
+    interface ICampaignRequest {
+
+        /** CampaignRequest name */
+        name?: (Uint8Array|null);
+
+        /** CampaignRequest lease */
+        lease?: (bigint|null);
+
+        /** CampaignRequest value */
+        value?: (Uint8Array|null);
+    }
+
+    /** Represents a CampaignRequest. */
+    class CampaignRequest implements ICampaignRequest {
+
+        /**
+         * Constructs a new CampaignRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.ICampaignRequest);
+
+        /** CampaignRequest name. */
+        public name: Uint8Array;
+
+        /** CampaignRequest lease. */
+        public lease: bigint;
+
+        /** CampaignRequest value. */
+        public value: Uint8Array;
+
+        /**
+         * Encodes the specified CampaignRequest message. Does not implicitly {@link v3electionpb.CampaignRequest.verify|verify} messages.
+         * @param message CampaignRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.ICampaignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CampaignRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns CampaignRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignRequest;
+    }
+
+    /** Properties of a CampaignResponse. */
+    interface ICampaignResponse {
+
+        /** CampaignResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** CampaignResponse leader */
+        leader?: (v3electionpb.ILeaderKey|null);
+    }
+
+    /** Represents a CampaignResponse. */
+    class CampaignResponse implements ICampaignResponse {
+
+        /**
+         * Constructs a new CampaignResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.ICampaignResponse);
+
+        /** CampaignResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** CampaignResponse leader. */
+        public leader?: (v3electionpb.ILeaderKey|null);
+
+        /**
+         * Encodes the specified CampaignResponse message. Does not implicitly {@link v3electionpb.CampaignResponse.verify|verify} messages.
+         * @param message CampaignResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.ICampaignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CampaignResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns CampaignResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.CampaignResponse;
+    }
+
+    /** Properties of a ProclaimRequest. */
+    interface IProclaimRequest {
+
+        /** ProclaimRequest leader */
+        leader?: (v3electionpb.ILeaderKey|null);
+
+        /** ProclaimRequest value */
+        value?: (Uint8Array|null);
+    }
+
+    /** Represents a ProclaimRequest. */
+    class ProclaimRequest implements IProclaimRequest {
+
+        /**
+         * Constructs a new ProclaimRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.IProclaimRequest);
+
+        /** ProclaimRequest leader. */
+        public leader?: (v3electionpb.ILeaderKey|null);
+
+        /** ProclaimRequest value. */
+        public value: Uint8Array;
+
+        /**
+         * Encodes the specified ProclaimRequest message. Does not implicitly {@link v3electionpb.ProclaimRequest.verify|verify} messages.
+         * @param message ProclaimRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.IProclaimRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ProclaimRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ProclaimRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimRequest;
+    }
+
+    /** Properties of a ProclaimResponse. */
+    interface IProclaimResponse {
+
+        /** ProclaimResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a ProclaimResponse. */
+    class ProclaimResponse implements IProclaimResponse {
+
+        /**
+         * Constructs a new ProclaimResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.IProclaimResponse);
+
+        /** ProclaimResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified ProclaimResponse message. Does not implicitly {@link v3electionpb.ProclaimResponse.verify|verify} messages.
+         * @param message ProclaimResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.IProclaimResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ProclaimResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ProclaimResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ProclaimResponse;
+    }
+
+    /** Properties of a LeaderRequest. */
+    interface ILeaderRequest {
+
+        /** LeaderRequest name */
+        name?: (Uint8Array|null);
+    }
+
+    /** Represents a LeaderRequest. */
+    class LeaderRequest implements ILeaderRequest {
+
+        /**
+         * Constructs a new LeaderRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.ILeaderRequest);
+
+        /** LeaderRequest name. */
+        public name: Uint8Array;
+
+        /**
+         * Encodes the specified LeaderRequest message. Does not implicitly {@link v3electionpb.LeaderRequest.verify|verify} messages.
+         * @param message LeaderRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.ILeaderRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaderRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaderRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderRequest;
+    }
+
+    /** Properties of a LeaderResponse. */
+    interface ILeaderResponse {
+
+        /** LeaderResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaderResponse kv */
+        kv?: (mvccpb.IKeyValue|null);
+    }
+
+    /** Represents a LeaderResponse. */
+    class LeaderResponse implements ILeaderResponse {
+
+        /**
+         * Constructs a new LeaderResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.ILeaderResponse);
+
+        /** LeaderResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LeaderResponse kv. */
+        public kv?: (mvccpb.IKeyValue|null);
+
+        /**
+         * Encodes the specified LeaderResponse message. Does not implicitly {@link v3electionpb.LeaderResponse.verify|verify} messages.
+         * @param message LeaderResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.ILeaderResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LeaderResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LeaderResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.LeaderResponse;
+    }
+
+    /** Properties of a ResignRequest. */
+    interface IResignRequest {
+
+        /** ResignRequest leader */
+        leader?: (v3electionpb.ILeaderKey|null);
+    }
+
+    /** Represents a ResignRequest. */
+    class ResignRequest implements IResignRequest {
+
+        /**
+         * Constructs a new ResignRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.IResignRequest);
+
+        /** ResignRequest leader. */
+        public leader?: (v3electionpb.ILeaderKey|null);
+
+        /**
+         * Encodes the specified ResignRequest message. Does not implicitly {@link v3electionpb.ResignRequest.verify|verify} messages.
+         * @param message ResignRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.IResignRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ResignRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ResignRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignRequest;
+    }
+
+    /** Properties of a ResignResponse. */
+    interface IResignResponse {
+
+        /** ResignResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents a ResignResponse. */
+    class ResignResponse implements IResignResponse {
+
+        /**
+         * Constructs a new ResignResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3electionpb.IResignResponse);
+
+        /** ResignResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified ResignResponse message. Does not implicitly {@link v3electionpb.ResignResponse.verify|verify} messages.
+         * @param message ResignResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3electionpb.IResignResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ResignResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns ResignResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3electionpb.ResignResponse;
+    }
+}
+
+/** Namespace v3lockpb. */
+export namespace v3lockpb {
+
+    /** Properties of a LockRequest. */
+    interface ILockRequest {
+
+        /** LockRequest name */
+        name?: (Uint8Array|null);
+
+        /** LockRequest lease */
+        lease?: (bigint|null);
+    }
+
+    /** Represents a LockRequest. */
+    class LockRequest implements ILockRequest {
+
+        /**
+         * Constructs a new LockRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3lockpb.ILockRequest);
+
+        /** LockRequest name. */
+        public name: Uint8Array;
+
+        /** LockRequest lease. */
+        public lease: bigint;
+
+        /**
+         * Encodes the specified LockRequest message. Does not implicitly {@link v3lockpb.LockRequest.verify|verify} messages.
+         * @param message LockRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3lockpb.ILockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LockRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LockRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockRequest;
+    }
+
+    /** Properties of a LockResponse. */
+    interface ILockResponse {
+
+        /** LockResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LockResponse key */
+        key?: (Uint8Array|null);
+    }
+
+    /** Represents a LockResponse. */
+    class LockResponse implements ILockResponse {
+
+        /**
+         * Constructs a new LockResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3lockpb.ILockResponse);
+
+        /** LockResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /** LockResponse key. */
+        public key: Uint8Array;
+
+        /**
+         * Encodes the specified LockResponse message. Does not implicitly {@link v3lockpb.LockResponse.verify|verify} messages.
+         * @param message LockResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3lockpb.ILockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a LockResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns LockResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.LockResponse;
+    }
+
+    /** Properties of an UnlockRequest. */
+    interface IUnlockRequest {
+
+        /** UnlockRequest key */
+        key?: (Uint8Array|null);
+    }
+
+    /** Represents an UnlockRequest. */
+    class UnlockRequest implements IUnlockRequest {
+
+        /**
+         * Constructs a new UnlockRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3lockpb.IUnlockRequest);
+
+        /** UnlockRequest key. */
+        public key: Uint8Array;
+
+        /**
+         * Encodes the specified UnlockRequest message. Does not implicitly {@link v3lockpb.UnlockRequest.verify|verify} messages.
+         * @param message UnlockRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3lockpb.IUnlockRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an UnlockRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns UnlockRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockRequest;
+    }
+
+    /** Properties of an UnlockResponse. */
+    interface IUnlockResponse {
+
+        /** UnlockResponse header */
+        header?: (etcdserverpb.IResponseHeader|null);
+    }
+
+    /** Represents an UnlockResponse. */
+    class UnlockResponse implements IUnlockResponse {
+
+        /**
+         * Constructs a new UnlockResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: v3lockpb.IUnlockResponse);
+
+        /** UnlockResponse header. */
+        public header?: (etcdserverpb.IResponseHeader|null);
+
+        /**
+         * Encodes the specified UnlockResponse message. Does not implicitly {@link v3lockpb.UnlockResponse.verify|verify} messages.
+         * @param message UnlockResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: v3lockpb.IUnlockResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an UnlockResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns UnlockResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): v3lockpb.UnlockResponse;
+    }
+}

@@ -8941,4 +8941,1569 @@ export const mvccpb = $root.mvccpb = (() => {
     return mvccpb;
 })();
 
+export const v3electionpb = $root.v3electionpb = (() => {
+
+    /**
+     * Namespace v3electionpb.
+     * @exports v3electionpb
+     * @namespace
+     */
+    const v3electionpb = {};
+
+    v3electionpb.LeaderKey = (function() {
+
+        /**
+         * Properties of a LeaderKey.
+         * @memberof v3electionpb
+         * @interface ILeaderKey
+         * @property {Uint8Array|null} [name] LeaderKey name
+         * @property {Uint8Array|null} [key] LeaderKey key
+         * @property {number|null} [rev] LeaderKey rev
+         * @property {bigint|null} [lease] LeaderKey lease
+         */
+
+        /**
+         * Constructs a new LeaderKey.
+         * @memberof v3electionpb
+         * @classdesc Represents a LeaderKey.
+         * @implements ILeaderKey
+         * @constructor
+         * @param {v3electionpb.ILeaderKey=} [properties] Properties to set
+         */
+        function LeaderKey(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * LeaderKey name.
+         * @member {Uint8Array} name
+         * @memberof v3electionpb.LeaderKey
+         * @instance
+         */
+        LeaderKey.prototype.name = $util.newBuffer([]);
+
+        /**
+         * LeaderKey key.
+         * @member {Uint8Array} key
+         * @memberof v3electionpb.LeaderKey
+         * @instance
+         */
+        LeaderKey.prototype.key = $util.newBuffer([]);
+
+        /**
+         * LeaderKey rev.
+         * @member {number} rev
+         * @memberof v3electionpb.LeaderKey
+         * @instance
+         */
+        LeaderKey.prototype.rev = 0;
+
+        /**
+         * LeaderKey lease.
+         * @member {bigint} lease
+         * @memberof v3electionpb.LeaderKey
+         * @instance
+         */
+        LeaderKey.prototype.lease = 0n;
+
+        /**
+         * Encodes the specified LeaderKey message. Does not implicitly {@link v3electionpb.LeaderKey.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.LeaderKey
+         * @static
+         * @param {v3electionpb.ILeaderKey} message LeaderKey message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        LeaderKey.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
+            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.key);
+            if (message.rev != null && Object.hasOwnProperty.call(message, "rev"))
+                writer.uint32(/* id 3, wireType 0 =*/24).int64(message.rev);
+            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+                writer.uint32(/* id 4, wireType 0 =*/32).int64(longOf(message.lease));
+            return writer;
+        };
+
+        /**
+         * Decodes a LeaderKey message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.LeaderKey
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.LeaderKey} LeaderKey
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        LeaderKey.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.LeaderKey();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.name = reader.bytes();
+                        break;
+                    }
+                case 2: {
+                        message.key = reader.bytes();
+                        break;
+                    }
+                case 3: {
+                        message.rev = Number(readInt64(reader));
+                        break;
+                    }
+                case 4: {
+                        message.lease = readInt64(reader);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return LeaderKey;
+    })();
+
+    v3electionpb.CampaignRequest = (function() {
+
+        /**
+         * Properties of a CampaignRequest.
+         * @memberof v3electionpb
+         * @interface ICampaignRequest
+         * @property {Uint8Array|null} [name] CampaignRequest name
+         * @property {bigint|null} [lease] CampaignRequest lease
+         * @property {Uint8Array|null} [value] CampaignRequest value
+         */
+
+        /**
+         * Constructs a new CampaignRequest.
+         * @memberof v3electionpb
+         * @classdesc Represents a CampaignRequest.
+         * @implements ICampaignRequest
+         * @constructor
+         * @param {v3electionpb.ICampaignRequest=} [properties] Properties to set
+         */
+        function CampaignRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * CampaignRequest name.
+         * @member {Uint8Array} name
+         * @memberof v3electionpb.CampaignRequest
+         * @instance
+         */
+        CampaignRequest.prototype.name = $util.newBuffer([]);
+
+        /**
+         * CampaignRequest lease.
+         * @member {bigint} lease
+         * @memberof v3electionpb.CampaignRequest
+         * @instance
+         */
+        CampaignRequest.prototype.lease = 0n;
+
+        /**
+         * CampaignRequest value.
+         * @member {Uint8Array} value
+         * @memberof v3electionpb.CampaignRequest
+         * @instance
+         */
+        CampaignRequest.prototype.value = $util.newBuffer([]);
+
+        /**
+         * Encodes the specified CampaignRequest message. Does not implicitly {@link v3electionpb.CampaignRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.CampaignRequest
+         * @static
+         * @param {v3electionpb.ICampaignRequest} message CampaignRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        CampaignRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
+            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.lease));
+            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+                writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.value);
+            return writer;
+        };
+
+        /**
+         * Decodes a CampaignRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.CampaignRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.CampaignRequest} CampaignRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        CampaignRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.CampaignRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.name = reader.bytes();
+                        break;
+                    }
+                case 2: {
+                        message.lease = readInt64(reader);
+                        break;
+                    }
+                case 3: {
+                        message.value = reader.bytes();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return CampaignRequest;
+    })();
+
+    v3electionpb.CampaignResponse = (function() {
+
+        /**
+         * Properties of a CampaignResponse.
+         * @memberof v3electionpb
+         * @interface ICampaignResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] CampaignResponse header
+         * @property {v3electionpb.ILeaderKey|null} [leader] CampaignResponse leader
+         */
+
+        /**
+         * Constructs a new CampaignResponse.
+         * @memberof v3electionpb
+         * @classdesc Represents a CampaignResponse.
+         * @implements ICampaignResponse
+         * @constructor
+         * @param {v3electionpb.ICampaignResponse=} [properties] Properties to set
+         */
+        function CampaignResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * CampaignResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3electionpb.CampaignResponse
+         * @instance
+         */
+        CampaignResponse.prototype.header = null;
+
+        /**
+         * CampaignResponse leader.
+         * @member {v3electionpb.ILeaderKey|null|undefined} leader
+         * @memberof v3electionpb.CampaignResponse
+         * @instance
+         */
+        CampaignResponse.prototype.leader = null;
+
+        /**
+         * Encodes the specified CampaignResponse message. Does not implicitly {@link v3electionpb.CampaignResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.CampaignResponse
+         * @static
+         * @param {v3electionpb.ICampaignResponse} message CampaignResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        CampaignResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a CampaignResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.CampaignResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.CampaignResponse} CampaignResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        CampaignResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.CampaignResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return CampaignResponse;
+    })();
+
+    v3electionpb.ProclaimRequest = (function() {
+
+        /**
+         * Properties of a ProclaimRequest.
+         * @memberof v3electionpb
+         * @interface IProclaimRequest
+         * @property {v3electionpb.ILeaderKey|null} [leader] ProclaimRequest leader
+         * @property {Uint8Array|null} [value] ProclaimRequest value
+         */
+
+        /**
+         * Constructs a new ProclaimRequest.
+         * @memberof v3electionpb
+         * @classdesc Represents a ProclaimRequest.
+         * @implements IProclaimRequest
+         * @constructor
+         * @param {v3electionpb.IProclaimRequest=} [properties] Properties to set
+         */
+        function ProclaimRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * ProclaimRequest leader.
+         * @member {v3electionpb.ILeaderKey|null|undefined} leader
+         * @memberof v3electionpb.ProclaimRequest
+         * @instance
+         */
+        ProclaimRequest.prototype.leader = null;
+
+        /**
+         * ProclaimRequest value.
+         * @member {Uint8Array} value
+         * @memberof v3electionpb.ProclaimRequest
+         * @instance
+         */
+        ProclaimRequest.prototype.value = $util.newBuffer([]);
+
+        /**
+         * Encodes the specified ProclaimRequest message. Does not implicitly {@link v3electionpb.ProclaimRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.ProclaimRequest
+         * @static
+         * @param {v3electionpb.IProclaimRequest} message ProclaimRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        ProclaimRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+                writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
+            return writer;
+        };
+
+        /**
+         * Decodes a ProclaimRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.ProclaimRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.ProclaimRequest} ProclaimRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        ProclaimRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.ProclaimRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.value = reader.bytes();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return ProclaimRequest;
+    })();
+
+    v3electionpb.ProclaimResponse = (function() {
+
+        /**
+         * Properties of a ProclaimResponse.
+         * @memberof v3electionpb
+         * @interface IProclaimResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] ProclaimResponse header
+         */
+
+        /**
+         * Constructs a new ProclaimResponse.
+         * @memberof v3electionpb
+         * @classdesc Represents a ProclaimResponse.
+         * @implements IProclaimResponse
+         * @constructor
+         * @param {v3electionpb.IProclaimResponse=} [properties] Properties to set
+         */
+        function ProclaimResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * ProclaimResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3electionpb.ProclaimResponse
+         * @instance
+         */
+        ProclaimResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified ProclaimResponse message. Does not implicitly {@link v3electionpb.ProclaimResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.ProclaimResponse
+         * @static
+         * @param {v3electionpb.IProclaimResponse} message ProclaimResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        ProclaimResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a ProclaimResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.ProclaimResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.ProclaimResponse} ProclaimResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        ProclaimResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.ProclaimResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return ProclaimResponse;
+    })();
+
+    v3electionpb.LeaderRequest = (function() {
+
+        /**
+         * Properties of a LeaderRequest.
+         * @memberof v3electionpb
+         * @interface ILeaderRequest
+         * @property {Uint8Array|null} [name] LeaderRequest name
+         */
+
+        /**
+         * Constructs a new LeaderRequest.
+         * @memberof v3electionpb
+         * @classdesc Represents a LeaderRequest.
+         * @implements ILeaderRequest
+         * @constructor
+         * @param {v3electionpb.ILeaderRequest=} [properties] Properties to set
+         */
+        function LeaderRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * LeaderRequest name.
+         * @member {Uint8Array} name
+         * @memberof v3electionpb.LeaderRequest
+         * @instance
+         */
+        LeaderRequest.prototype.name = $util.newBuffer([]);
+
+        /**
+         * Encodes the specified LeaderRequest message. Does not implicitly {@link v3electionpb.LeaderRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.LeaderRequest
+         * @static
+         * @param {v3electionpb.ILeaderRequest} message LeaderRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        LeaderRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
+            return writer;
+        };
+
+        /**
+         * Decodes a LeaderRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.LeaderRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.LeaderRequest} LeaderRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        LeaderRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.LeaderRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.name = reader.bytes();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return LeaderRequest;
+    })();
+
+    v3electionpb.LeaderResponse = (function() {
+
+        /**
+         * Properties of a LeaderResponse.
+         * @memberof v3electionpb
+         * @interface ILeaderResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] LeaderResponse header
+         * @property {mvccpb.IKeyValue|null} [kv] LeaderResponse kv
+         */
+
+        /**
+         * Constructs a new LeaderResponse.
+         * @memberof v3electionpb
+         * @classdesc Represents a LeaderResponse.
+         * @implements ILeaderResponse
+         * @constructor
+         * @param {v3electionpb.ILeaderResponse=} [properties] Properties to set
+         */
+        function LeaderResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * LeaderResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3electionpb.LeaderResponse
+         * @instance
+         */
+        LeaderResponse.prototype.header = null;
+
+        /**
+         * LeaderResponse kv.
+         * @member {mvccpb.IKeyValue|null|undefined} kv
+         * @memberof v3electionpb.LeaderResponse
+         * @instance
+         */
+        LeaderResponse.prototype.kv = null;
+
+        /**
+         * Encodes the specified LeaderResponse message. Does not implicitly {@link v3electionpb.LeaderResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.LeaderResponse
+         * @static
+         * @param {v3electionpb.ILeaderResponse} message LeaderResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        LeaderResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.kv != null && Object.hasOwnProperty.call(message, "kv"))
+                $root.mvccpb.KeyValue.encode(message.kv, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a LeaderResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.LeaderResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.LeaderResponse} LeaderResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        LeaderResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.LeaderResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.kv = $root.mvccpb.KeyValue.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return LeaderResponse;
+    })();
+
+    v3electionpb.ResignRequest = (function() {
+
+        /**
+         * Properties of a ResignRequest.
+         * @memberof v3electionpb
+         * @interface IResignRequest
+         * @property {v3electionpb.ILeaderKey|null} [leader] ResignRequest leader
+         */
+
+        /**
+         * Constructs a new ResignRequest.
+         * @memberof v3electionpb
+         * @classdesc Represents a ResignRequest.
+         * @implements IResignRequest
+         * @constructor
+         * @param {v3electionpb.IResignRequest=} [properties] Properties to set
+         */
+        function ResignRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * ResignRequest leader.
+         * @member {v3electionpb.ILeaderKey|null|undefined} leader
+         * @memberof v3electionpb.ResignRequest
+         * @instance
+         */
+        ResignRequest.prototype.leader = null;
+
+        /**
+         * Encodes the specified ResignRequest message. Does not implicitly {@link v3electionpb.ResignRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.ResignRequest
+         * @static
+         * @param {v3electionpb.IResignRequest} message ResignRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        ResignRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.leader != null && Object.hasOwnProperty.call(message, "leader"))
+                $root.v3electionpb.LeaderKey.encode(message.leader, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a ResignRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.ResignRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.ResignRequest} ResignRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        ResignRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.ResignRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.leader = $root.v3electionpb.LeaderKey.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return ResignRequest;
+    })();
+
+    v3electionpb.ResignResponse = (function() {
+
+        /**
+         * Properties of a ResignResponse.
+         * @memberof v3electionpb
+         * @interface IResignResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] ResignResponse header
+         */
+
+        /**
+         * Constructs a new ResignResponse.
+         * @memberof v3electionpb
+         * @classdesc Represents a ResignResponse.
+         * @implements IResignResponse
+         * @constructor
+         * @param {v3electionpb.IResignResponse=} [properties] Properties to set
+         */
+        function ResignResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * ResignResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3electionpb.ResignResponse
+         * @instance
+         */
+        ResignResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified ResignResponse message. Does not implicitly {@link v3electionpb.ResignResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3electionpb.ResignResponse
+         * @static
+         * @param {v3electionpb.IResignResponse} message ResignResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        ResignResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes a ResignResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3electionpb.ResignResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3electionpb.ResignResponse} ResignResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        ResignResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3electionpb.ResignResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return ResignResponse;
+    })();
+
+    return v3electionpb;
+})();
+
+export const v3lockpb = $root.v3lockpb = (() => {
+
+    /**
+     * Namespace v3lockpb.
+     * @exports v3lockpb
+     * @namespace
+     */
+    const v3lockpb = {};
+
+    v3lockpb.LockRequest = (function() {
+
+        /**
+         * Properties of a LockRequest.
+         * @memberof v3lockpb
+         * @interface ILockRequest
+         * @property {Uint8Array|null} [name] LockRequest name
+         * @property {bigint|null} [lease] LockRequest lease
+         */
+
+        /**
+         * Constructs a new LockRequest.
+         * @memberof v3lockpb
+         * @classdesc Represents a LockRequest.
+         * @implements ILockRequest
+         * @constructor
+         * @param {v3lockpb.ILockRequest=} [properties] Properties to set
+         */
+        function LockRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * LockRequest name.
+         * @member {Uint8Array} name
+         * @memberof v3lockpb.LockRequest
+         * @instance
+         */
+        LockRequest.prototype.name = $util.newBuffer([]);
+
+        /**
+         * LockRequest lease.
+         * @member {bigint} lease
+         * @memberof v3lockpb.LockRequest
+         * @instance
+         */
+        LockRequest.prototype.lease = 0n;
+
+        /**
+         * Encodes the specified LockRequest message. Does not implicitly {@link v3lockpb.LockRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3lockpb.LockRequest
+         * @static
+         * @param {v3lockpb.ILockRequest} message LockRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        LockRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.name);
+            if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(longOf(message.lease));
+            return writer;
+        };
+
+        /**
+         * Decodes a LockRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3lockpb.LockRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3lockpb.LockRequest} LockRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        LockRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3lockpb.LockRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.name = reader.bytes();
+                        break;
+                    }
+                case 2: {
+                        message.lease = readInt64(reader);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return LockRequest;
+    })();
+
+    v3lockpb.LockResponse = (function() {
+
+        /**
+         * Properties of a LockResponse.
+         * @memberof v3lockpb
+         * @interface ILockResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] LockResponse header
+         * @property {Uint8Array|null} [key] LockResponse key
+         */
+
+        /**
+         * Constructs a new LockResponse.
+         * @memberof v3lockpb
+         * @classdesc Represents a LockResponse.
+         * @implements ILockResponse
+         * @constructor
+         * @param {v3lockpb.ILockResponse=} [properties] Properties to set
+         */
+        function LockResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * LockResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3lockpb.LockResponse
+         * @instance
+         */
+        LockResponse.prototype.header = null;
+
+        /**
+         * LockResponse key.
+         * @member {Uint8Array} key
+         * @memberof v3lockpb.LockResponse
+         * @instance
+         */
+        LockResponse.prototype.key = $util.newBuffer([]);
+
+        /**
+         * Encodes the specified LockResponse message. Does not implicitly {@link v3lockpb.LockResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3lockpb.LockResponse
+         * @static
+         * @param {v3lockpb.ILockResponse} message LockResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        LockResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.key);
+            return writer;
+        };
+
+        /**
+         * Decodes a LockResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3lockpb.LockResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3lockpb.LockResponse} LockResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        LockResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3lockpb.LockResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 2: {
+                        message.key = reader.bytes();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return LockResponse;
+    })();
+
+    v3lockpb.UnlockRequest = (function() {
+
+        /**
+         * Properties of an UnlockRequest.
+         * @memberof v3lockpb
+         * @interface IUnlockRequest
+         * @property {Uint8Array|null} [key] UnlockRequest key
+         */
+
+        /**
+         * Constructs a new UnlockRequest.
+         * @memberof v3lockpb
+         * @classdesc Represents an UnlockRequest.
+         * @implements IUnlockRequest
+         * @constructor
+         * @param {v3lockpb.IUnlockRequest=} [properties] Properties to set
+         */
+        function UnlockRequest(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * UnlockRequest key.
+         * @member {Uint8Array} key
+         * @memberof v3lockpb.UnlockRequest
+         * @instance
+         */
+        UnlockRequest.prototype.key = $util.newBuffer([]);
+
+        /**
+         * Encodes the specified UnlockRequest message. Does not implicitly {@link v3lockpb.UnlockRequest.verify|verify} messages.
+         * @function encode
+         * @memberof v3lockpb.UnlockRequest
+         * @static
+         * @param {v3lockpb.IUnlockRequest} message UnlockRequest message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        UnlockRequest.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+            return writer;
+        };
+
+        /**
+         * Decodes an UnlockRequest message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3lockpb.UnlockRequest
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3lockpb.UnlockRequest} UnlockRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        UnlockRequest.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3lockpb.UnlockRequest();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.key = reader.bytes();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return UnlockRequest;
+    })();
+
+    v3lockpb.UnlockResponse = (function() {
+
+        /**
+         * Properties of an UnlockResponse.
+         * @memberof v3lockpb
+         * @interface IUnlockResponse
+         * @property {etcdserverpb.IResponseHeader|null} [header] UnlockResponse header
+         */
+
+        /**
+         * Constructs a new UnlockResponse.
+         * @memberof v3lockpb
+         * @classdesc Represents an UnlockResponse.
+         * @implements IUnlockResponse
+         * @constructor
+         * @param {v3lockpb.IUnlockResponse=} [properties] Properties to set
+         */
+        function UnlockResponse(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * UnlockResponse header.
+         * @member {etcdserverpb.IResponseHeader|null|undefined} header
+         * @memberof v3lockpb.UnlockResponse
+         * @instance
+         */
+        UnlockResponse.prototype.header = null;
+
+        /**
+         * Encodes the specified UnlockResponse message. Does not implicitly {@link v3lockpb.UnlockResponse.verify|verify} messages.
+         * @function encode
+         * @memberof v3lockpb.UnlockResponse
+         * @static
+         * @param {v3lockpb.IUnlockResponse} message UnlockResponse message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        UnlockResponse.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.header != null && Object.hasOwnProperty.call(message, "header"))
+                $root.etcdserverpb.ResponseHeader.encode(message.header, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+            return writer;
+        };
+
+        /**
+         * Decodes an UnlockResponse message from the specified reader or buffer.
+         * @function decode
+         * @memberof v3lockpb.UnlockResponse
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {v3lockpb.UnlockResponse} UnlockResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        UnlockResponse.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.v3lockpb.UnlockResponse();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.header = $root.etcdserverpb.ResponseHeader.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return UnlockResponse;
+    })();
+
+    return v3lockpb;
+})();
+
 export { $root as default };

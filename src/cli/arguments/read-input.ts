@@ -11,8 +11,8 @@ import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
 const limits = {
-  /** Fits a value of 1 MiB in JSON even if every byte is escaped. */
-  lineBytesMax: 8 * 1024 * 1024,
+  /** Fits a value of 1.5 MiB in JSON even if every byte is escaped. */
+  lineBytesMax: 10 * 1024 * 1024,
   /** The size of a document that is parsed as a whole. */
   documentBytesMax: 32 * 1024 * 1024,
 } as const;

@@ -146,9 +146,9 @@ describe('a batch', () => {
       { type: 'rejected', reason: 'empty key' },
       { type: 'rejected', reason: 'empty key' },
       { type: 'set', key: 'k', value: '' },
-      { type: 'rejected', reason: 'a key that is not UTF-8' },
+      { type: 'set', key: '\u00c3', value: '' },
       { type: 'rejected', reason: 'a key of 4097 bytes, above 4096' },
-      { type: 'rejected', reason: 'a value of 1048577 bytes, above 1048576' },
+      { type: 'rejected', reason: 'a value of 1572865 bytes, above 1572864' },
       { type: 'set', key: 'k', value: '' },
     ]);
   });
@@ -189,7 +189,6 @@ describe('bytes that are no command', () => {
       '02ffffffffffff',
       'malformed command: index out of range: 6 + 10 > 6',
     ],
-    ['a key that is not UTF-8', '010a01ff', 'a key that is not UTF-8'],
     ['a set without a key', '00', 'empty key'],
   ])('are rejected as a whole: %s', (_, bytes, reason) => {
     expect(decodeCommands(Buffer.from(bytes, 'hex')).commands).toEqual([

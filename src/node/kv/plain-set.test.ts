@@ -85,7 +85,7 @@ describe('PlainSetReader', () => {
 
   it('leaves a set that breaks a rule to it', () => {
     const value = Buffer.from('v');
-    const keys = [Buffer.alloc(0), Buffer.alloc(limits.keyBytesMax + 1, 'k'), Buffer.of(0xff)];
+    const keys = [Buffer.alloc(0), Buffer.alloc(limits.keyBytesMax + 1, 'k')];
     for (const key of keys.map(byteStringOf)) {
       const command = { type: 'set', key, value } as const;
       const bytes = Buffer.alloc(plainSetBytes(command));
@@ -105,8 +105,8 @@ function messageOf(command: Command): mokv.v1.ICommand {
 
 function readByGeneratedCode(body: Buffer | Uint8Array): LoggedBatch {
   try {
-    const { timeMs, commands } = Round.decode(StrictReader.over(Buffer.from(body)));
-    return { timeMs, commands: commands.map(loggedCommand) };
+    const { timeMs, elapsedMs, commands } = Round.decode(StrictReader.over(Buffer.from(body)));
+    return { timeMs, ...(elapsedMs > 0 && { elapsedMs }), commands: commands.map(loggedCommand) };
   } catch (error) {
     const reason = `malformed command: ${error instanceof Error ? error.message : ''}`;
     return { timeMs: 0, commands: [{ type: 'rejected', reason }] };

@@ -146,7 +146,7 @@ describe('a damaged snapshot', () => {
   const tooLarge = Buffer.alloc(limits.valueBytesMax + 1);
 
   it.each([
-    ['its format is 3, this version reads up to 2', [record({ header: { ...header, format: 3 } })]],
+    ['its format is 4, this version reads up to 3', [record({ header: { ...header, format: 4 } })]],
     ['it ends after 1 records, its header announces 1 keys', [one]],
     ['it ends after 2 records, its header announces 2 keys', [two, record(good)]],
     ['it ends after 3 records, its header announces 1 keys', [one, record(good), record(next)]],
@@ -154,8 +154,8 @@ describe('a damaged snapshot', () => {
     ['record 1 is a header, only the first may be one', [record(good), one]],
     ['record 1 has no key', [one, record({ ...good, key: '' })]],
     ['record 1 has a key of 4097 bytes', [one, record({ ...good, key: tooLong })]],
-    ['record 1 has a key that is not UTF-8', [one, record({ ...good, key: '\u00ff' })]],
-    ['record 1 has a value of 1048577 bytes', [one, record({ ...good, value: tooLarge })]],
+    ['record 0 has a key that is not UTF-8', [record({ ...good, key: '\u00ff' })]],
+    ['record 1 has a value of 1572865 bytes', [one, record({ ...good, value: tooLarge })]],
     ['record 2 is out of order', [two, record(next), record(good)]],
     ['record 2 is out of order', [two, record(good), record(good)]],
     ['record 1 repeats a key', [getResponse('a', ''), getResponse('a', '')]],

@@ -54,6 +54,14 @@ const kindOfMethod: Readonly<Record<string, OperationKind | undefined>> = {
   [keysService.grantLease.path]: 'other',
   [keysService.keepLease.path]: 'other',
   [keysService.revokeLease.path]: 'other',
+  '/etcdserverpb.KV/Range': 'get',
+  '/etcdserverpb.KV/RangeStream': 'range',
+  '/etcdserverpb.KV/Put': 'set',
+  '/etcdserverpb.KV/DeleteRange': 'delete',
+  '/etcdserverpb.KV/Txn': 'txn',
+  '/etcdserverpb.Watch/Watch': 'watch',
+  '/etcdserverpb.Lease/LeaseGrant': 'other',
+  '/etcdserverpb.Lease/LeaseRevoke': 'other',
 };
 
 /** A missing key or a failed condition is a normal answer and no error of the node. */

@@ -108,8 +108,9 @@ export async function startServices(
   const served = {
     rpcs: [
       ...kvRpcs(keys),
-      ...keysRpcs(keys, config.limits),
+      ...keysRpcs(keys),
       ...etcdRpcs({
+        leaderCalls: options.forwarding,
         ...options,
         ...keys,
         limits: config.limits,

@@ -116,7 +116,7 @@ export class ModelServer {
       const hasCaughtUp = (): boolean => true;
       const parts = { node: port, authorization, hasCaughtUp, statistics, audit, limits };
       const context = keyContextOf(parts);
-      return [...kvRpcs(context), ...keysRpcs(context, limits)];
+      return [...kvRpcs(context), ...keysRpcs(context)];
     };
     const { path: pipeline } = keysService.pipeline;
     const rpcs = [

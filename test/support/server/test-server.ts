@@ -21,7 +21,8 @@ import { gossipRpcs } from '../../../src/node/server/administration/gossip-servi
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
-import type { CallRecord } from '../../../src/node/server/grpc/call-context.ts';
+import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-context.ts';
+import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
 import type { ServiceLimits } from '../../../src/node/server/grpc/per-user-limits.ts';
@@ -84,6 +85,7 @@ export class TestServer {
   #authorization: Authorization | undefined;
   /** For services that are made before it is opened. */
   readonly #access = lateAuthorization(() => this.authorization);
+  #ownCalls: ForwardedCalls | undefined;
   #server: GrpcServer | undefined;
   #listener: RpcListener | undefined;
   readonly #clients: Client[] = [];
@@ -115,8 +117,14 @@ export class TestServer {
     };
     const rpcs = [
       ...kvRpcs(keys),
-      ...keysRpcs(keys, allLimits),
-      ...etcdRpcs({ ...operators, ...keys, limits: allLimits, scheme: 'https' }),
+      ...keysRpcs(keys),
+      ...etcdRpcs({
+        ...operators,
+        ...keys,
+        limits: allLimits,
+        scheme: 'https',
+        leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
+      }),
       ...clusterRpcs({
         ...{
           ...operators,
@@ -234,19 +242,21 @@ export class TestServer {
     // That a policy has no admin is not what the tests are about.
     log.lines.length = 0;
     const writeLine = accessLog(log);
+    const gate: Gate = {
+      node: this.node,
+      authentication: new Authentication(Date.now),
+      authorization: this.#authorization,
+      audit: this.audit,
+      record: (call) => {
+        this.calls.push(call);
+        writeLine(call);
+      },
+    };
+    this.#ownCalls = new ForwardedCalls(this.rpcs, gate);
     this.#server = startGrpcServer({
       credentials: await this.authority.server(),
       rpcs: this.rpcs,
-      gate: {
-        node: this.node,
-        authentication: new Authentication(Date.now),
-        authorization: this.#authorization,
-        audit: this.audit,
-        record: (call) => {
-          this.calls.push(call);
-          writeLine(call);
-        },
-      },
+      gate,
       log,
     });
     this.#listener = await listenRpc({

@@ -16,7 +16,11 @@ import {
 } from '../../../api/services.ts';
 import { authMethods } from '../etcd/auth-service.ts';
 import { clusterMethods } from '../etcd/cluster-service.ts';
+import { kvMethods } from '../etcd/kv-service.ts';
+import { leaseMethods } from '../etcd/lease-service.ts';
+import { lockMethods } from '../etcd/lock-service.ts';
 import { maintenanceMethods } from '../etcd/maintenance-service.ts';
+import { watchMethod } from '../etcd/watch-service.ts';
 import { reflectionRpcs } from '../grpc/reflection.ts';
 
 const policy = `p, root, *, produce
@@ -125,6 +129,8 @@ const endless = new Set([
   healthService.watch.path,
   gossipService.events.path,
   keysService.watch.path,
+  watchMethod.path,
+  lockMethods.observe.path,
 ]);
 
 const ofAnyUser = (code: string) => [unknown, ...callers.slice(1).map(() => code)];
@@ -150,6 +156,43 @@ const etcdOperations = [
   [authMethods.authenticate, ofAnyUser('FAILED_PRECONDITION')],
   ...authMethods.withoutEffect.map((method) => [method, ofAnyUser(ok)] as const),
   ...authMethods.refused.map((method) => [method, ofAnyUser('UNIMPLEMENTED')] as const),
+] as const;
+
+const ofRoot = (code: string) => [unknown, denied, denied, denied, denied, denied, code, denied];
+const ofReader = (code: string) => ofRoot(code).with(callers.indexOf('reader'), code);
+const ofWriter = (code: string) => ofRoot(code).with(callers.indexOf('writer'), code);
+const key = Buffer.from('app/e');
+const inApp = { key, rangeEnd: Buffer.from('app0') };
+const beyondApp = { key, rangeEnd: Buffer.from('app1') };
+const nested = (operation: object) => ({ failure: [{ requestTxn: { success: [operation] } }] });
+const etcdKeys = [
+  ['range', kvMethods.range, inApp, ofReader(ok)],
+  ['range beyond app/', kvMethods.range, beyondApp, ofRoot(ok)],
+  ['range stream', kvMethods.rangeStream, inApp, ofReader(ok)],
+  ['put', kvMethods.put, { key }, ofWriter(ok)],
+  ['put that reads', kvMethods.put, { key, prevKv: true }, ofRoot(ok)],
+  ['delete', kvMethods.deleteRange, inApp, ofWriter(ok)],
+  ['delete that reads', kvMethods.deleteRange, { ...inApp, prevKv: true }, ofRoot(ok)],
+  ['delete beyond app/', kvMethods.deleteRange, beyondApp, ofRoot(ok)],
+  ['comparison', kvMethods.txn, { compare: [inApp] }, ofReader(ok)],
+  ['comparison beyond app/', kvMethods.txn, { compare: [beyondApp] }, ofRoot(ok)],
+  ['nested put', kvMethods.txn, nested({ requestPut: { key } }), ofWriter(ok)],
+  ['nested range', kvMethods.txn, nested({ requestRange: beyondApp }), ofRoot(ok)],
+  ['compact', kvMethods.compact, { revision: 1 }, ofAdmin(ok)],
+  // Each watch of the stream is checked when it is created (watch-service.test.ts).
+  ['watch stream', watchMethod, {}, [unknown, denied, open, open, denied, denied, open, denied]],
+  ['grant', leaseMethods.grant, {}, ofWriter(ok)],
+  ['revoke', leaseMethods.revoke, {}, ofAnyGrant.map((code) => (code === ok ? absent : code))],
+  ['keep alive', leaseMethods.keepAlive, {}, ofAnyGrant],
+  ['time to live', leaseMethods.timeToLive, {}, ofAnyGrant],
+  ['leases', leaseMethods.leases, {}, ofAnyGrant],
+  ['lock', lockMethods.lock, { name: Buffer.from('app/lock') }, ofRoot(ok)],
+  ['unlock', lockMethods.unlock, { key }, ofWriter(ok)],
+  ['campaign', lockMethods.campaign, { name: key }, ofRoot(ok)],
+  ['leader', lockMethods.leader, { name: key }, ofReader(ok)],
+  ['observe', lockMethods.observe, { name: key }, ofReader(open)],
+  ['proclaim', lockMethods.proclaim, { leader: { key, rev: 1 } }, ofRoot('UNKNOWN')],
+  ['resign', lockMethods.resign, { leader: { key } }, ofRoot(ok)],
 ] as const;
 
 /** One row for each method, with the callers in the order above. Only the key app/a exists. */
@@ -233,6 +276,9 @@ const matrix = [
   ),
   ...etcdOperations.map(([method, codes]) => [method.path, [method, {}], codes] as const),
   ['disarm an alarm', [maintenanceMethods.alarm, { action: 2 }], ofAdmin(ok)],
+  ...etcdKeys.map(
+    ([name, method, request, codes]) => [`etcd ${name}`, [method, request], codes] as const,
+  ),
   ['health check', check, [unknown, ok, ok, ok, ok, ok, ok, ok]],
   ['health watch', watch, [unknown, open, open, open, open, open, open, open]],
   ['reflection', reflect, [unknown, denied, denied, denied, denied, ok, denied, denied]],
@@ -308,7 +354,8 @@ describe('access control', () => {
     const client = server.connect(identityOf(caller));
     if (method.path.includes('reflection')) return openBidi(client, method.path);
     if (method.path === keysService.pipeline.path) return openBidi(client, method.path);
-    if (method.requestStream) return (await sendAll(client, method, [request])).code;
+    if (method.requestStream && !method.responseStream)
+      return (await sendAll(client, method, [request])).code;
     const answer = method.responseStream
       ? await readAll(client, method, request, endless.has(method.path) ? 2500 : 5000)
       : await call(client, method, request);

@@ -86,8 +86,8 @@ describe('a snapshot over the API', () => {
     ['bytes that are no snapshot', 'a record declares', () => withDigest(Buffer.alloc(64, 0xee))],
     [
       'a format of the future',
-      'its format is 3, this version reads up to 2',
-      () => withDigest(recordOf({ header: { format: 3 } })),
+      'its format is 4, this version reads up to 3',
+      () => withDigest(recordOf({ header: { format: 4 } })),
     ],
     ['nothing', 'it ends early', () => withDigest(Buffer.alloc(0))],
   ])('is refused whole with %s', async (_, message, damage) => {

@@ -2,6 +2,8 @@ import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { leaderChange } from '../../../shared/leader-errors.ts';
+import type { CommandOutcome } from '../../kv/command.ts';
+import { expectOutcome } from '../keys/response-of-outcome.ts';
 
 // The clients of etcd tell errors apart by their texts, so these are etcd's to the letter.
 
@@ -10,13 +12,38 @@ export function etcdError(code: ErrorCode, text: string): MokvError {
   return new MokvError(code, `etcdserver: ${text}`);
 }
 
+/** An error of a lock or an election. etcd gives these the status UNKNOWN. */
+export function recipeError(text: string): MokvError {
+  return new MokvError('CONDITION_FAILED', text, { metadata: { reason: 'recipe' } });
+}
+
+export function noRevision(why: 'compacted' | 'future'): MokvError {
+  const state = why === 'future' ? 'is a future revision' : 'has been compacted';
+  return etcdError('COMPACTED', `mvcc: required revision ${state}`);
+}
+
+/** Returns the outcome with the type of its command, and throws any refusal. */
+export function accepted<Type extends CommandOutcome['type']>(
+  outcome: CommandOutcome,
+  type: Type,
+): Extract<CommandOutcome, { type: Type }> {
+  if (outcome.type === 'noRevision') throw noRevision(outcome.why);
+  if (outcome.type === 'leaseExists') throw etcdError('CONDITION_FAILED', 'lease already exists');
+  if (outcome.type === 'notFound' && outcome.what === 'key')
+    throw etcdError('INVALID_ARGUMENT', 'key not found');
+  return expectOutcome(outcome, type);
+}
+
 /** Translates the failures of the parts that all APIs share. Those that etcd does not have keep mokv's words. */
 export function translate(failure: CallStatus): CallStatus {
   const error = errorOfCallStatus(failure);
   const text = etcdTextOf(error);
   if (text === undefined) {
     const details = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
-    return { code: failure.code, details };
+    return {
+      code: error.metadata.reason === 'recipe' ? statusCodes.UNKNOWN : failure.code,
+      details,
+    };
   }
   // To the clients of etcd UNAVAILABLE does not promise that nothing was written.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : failure.code;

@@ -1,11 +1,31 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { api } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
+import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { KeyContext } from '../keys/key-context.ts';
+import { etcdMethod } from './method.ts';
+
+const limits = {
+  /** How long a call waits for a new cluster to reach the version that it needs. */
+  versionMs: 2000,
+} as const;
+
+/** Any call makes the leader ready. This one does nothing else, and every user may make it. */
+export const timeToLiveMethod = etcdMethod(
+  '/etcdserverpb.Lease/LeaseTimeToLive',
+  pb.LeaseTimeToLiveRequest,
+  pb.LeaseTimeToLiveResponse,
+);
 
 /** What the services of etcd's API share. */
 export interface EtcdContext extends KeyContext {
+  readonly leaderCalls: LeaderCalls;
   readonly member: Member;
 }
 
@@ -17,28 +37,75 @@ export function memberIdOf(name: string): bigint {
 /** This node as the clients of etcd see it. */
 export class Member {
   readonly id: bigint;
-  readonly #keys: KeyContext;
+  readonly #context: Omit<EtcdContext, 'member'>;
+  #clusterId: bigint | undefined;
+  /** The highest revision in a response that this node has passed on for the leader. */
+  #relayedRevision = 0;
 
-  constructor(keys: KeyContext) {
-    this.id = memberIdOf(keys.node.id);
-    this.#keys = keys;
+  constructor(context: Omit<EtcdContext, 'member'>) {
+    this.id = memberIdOf(context.node.id);
+    this.#context = context;
   }
 
-  /** Resolves when the cluster can serve etcd's API. */
-  async ready(_call: ServedCall): Promise<void> {
-    await this.#keys.reads.barrier();
+  /** Whether the store has the rules of etcd, and has left revision 0, which to its clients means "none". */
+  get isReady(): boolean {
+    const { revision, clusterVersion } = this.#context.node;
+    return revision > 0 && clusterVersion >= clusterVersions.etcd;
   }
 
-  header(revision: number = this.#keys.node.revision): pb.IResponseHeader {
-    const { clusterId = '0', term } = this.#keys.node;
-    return { clusterId: BigInt(`0x${clusterId}`), memberId: this.id, revision, raftTerm: term };
+  /** Brings about `isReady`. Rejects without a leader, and while a member runs an older program. */
+  async ready({ caller }: ServedCall): Promise<void> {
+    const { node, reads, leaderCalls } = this.#context;
+    if (!this.isReady) await reads.barrier();
+    if (!this.isReady) await this.#untilUpgraded();
+    if (this.isReady) return;
+    if (isLeader(node)) await node.propose({ type: 'firstRevision' });
+    else await callLeader(leaderCalls, timeToLiveMethod, {}, { caller });
+    await reads.barrier();
+  }
+
+  /** Resolves when the store may answer a serializable read, which asks for this revision unless it is 0. */
+  async serializable(call: ServedCall, revision: number): Promise<void> {
+    const { node, reads } = this.#context;
+    if (call.requiresLeader && node.leader === undefined) throw notLeader(undefined);
+    if (revision > node.revision) return reads.barrier();
+    // A member of etcd has applied the writes that it has answered.
+    if (this.#relayedRevision > node.revision) await this.catchUp();
+    await reads.readable({ consistency: api.Consistency.CONSISTENCY_STALE });
+  }
+
+  /** Waits for all acknowledged writes if a leader can be reached. Without one, the store stays as it is. */
+  async catchUp(): Promise<void> {
+    await Promise.allSettled([this.#context.reads.barrier()]);
+  }
+
+  header(revision: number = this.#context.node.revision): pb.IResponseHeader {
+    const { clusterId: digits = '0', term } = this.#context.node;
+    const clusterId = this.#clusterId ?? BigInt(`0x${digits}`);
+    // Until then the id may be one that a bootstrapping node has proposed.
+    if (this.isReady) this.#clusterId = clusterId;
+    return { clusterId, memberId: this.id, revision, raftTerm: term };
   }
 
   /** Puts the header of this member on a response of the leader. It is the first field of every response. */
   readonly relay = (response: Buffer): Buffer => {
     const reader = StrictReader.over(response).skip(1);
     const { revision } = pb.ResponseHeader.decode(reader, reader.uint32());
+    this.#relayedRevision = Math.max(this.#relayedRevision, revision);
     const head = pb.CompactionResponse.encode({ header: this.header(revision) }).finish();
     return Buffer.concat([head, response.subarray(reader.pos)]);
   };
+
+  /** A leader that is alone raises the version only for a command that needs it. */
+  async #untilUpgraded(): Promise<void> {
+    const { node } = this.#context;
+    if (node.status().raft.configuration.servers.length === 1) return;
+    if (
+      await poll(limits.versionMs, () => node.clusterVersion >= clusterVersions.etcd || undefined)
+    )
+      return;
+    throw new MokvError('CONDITION_FAILED', "not every member of the cluster can take etcd's API", {
+      hint: "run this version of mokv on all members, 'mokv status' shows theirs",
+    });
+  }
 }

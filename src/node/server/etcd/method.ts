@@ -1,4 +1,5 @@
 import { type MessageType, type Method, method } from '../../../api/services.ts';
+import { bufferOf } from '../../../shared/byte-string.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
 import { ofType, withBoundedRequest } from '../keys/bounded-decoding.ts';
 import { etcdError, translate } from './errors.ts';
@@ -17,7 +18,9 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
   path: string,
   request: MessageType<RequestShape, Request>,
   response: MessageType<ResponseShape, Response>,
-): Method<RequestShape, Request, ResponseShape | Buffer, Response> & { readonly dialect: Dialect } {
+): Method<RequestShape, Request, ResponseShape | Uint8Array, Response> & {
+  readonly dialect: Dialect;
+} {
   const plain = withBoundedRequest(method(path, request, response), ofType(request));
   return {
     ...plain,
@@ -27,7 +30,7 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
         ? etcdError('INVALID_ARGUMENT', 'request is too large')
         : plain.requestDeserialize(bytes),
     responseSerialize: (message) =>
-      Buffer.isBuffer(message) ? message : plain.responseSerialize(message),
+      message instanceof Uint8Array ? bufferOf(message) : plain.responseSerialize(message),
   };
 }
 

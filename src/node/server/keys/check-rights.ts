@@ -68,7 +68,7 @@ function checkKey({ user, policy }: Rights, action: KeyAction, key: string | nul
   if (!policy.mayKey(user, action, key ?? '')) throw permissionDenied(user, action, key ?? '');
 }
 
-function rangeDenied(
+export function rangeDenied(
   user: string,
   action: KeyAction,
   range: mokv.v1.IKeyRange | null | undefined,

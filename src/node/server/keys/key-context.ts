@@ -26,6 +26,7 @@ export interface KeyContext {
   readonly writes: StoreWrites;
   readonly leases: LeaseRights;
   readonly lists: UserSemaphore;
+  readonly watches: UserSemaphore;
   readonly statistics: Pick<Statistics, 'operationEnded'>;
   readonly audit: AuditRecorder;
 }
@@ -42,5 +43,10 @@ export function keyContextOf(options: KeyServiceOptions): KeyContext {
     writes: new StoreWrites(node, limits, leases),
     leases,
     lists: new UserSemaphore({ what: 'lists', perUserMax: limits.listsPerUserMax }),
+    watches: new UserSemaphore({
+      what: 'watches',
+      perUserMax: limits.watchesPerUserMax,
+      totalMax: limits.watchesMax,
+    }),
   };
 }

@@ -70,7 +70,7 @@ describe('api.KV over mutual TLS', () => {
       call(client, kvService.get, { key: '' }),
       call(client, kvService.delete, { key: `${key}k` }),
       call(client, kvService.set, { key: 'é'.repeat(2049), value: mebibyte }),
-      call(client, kvService.set, { key: 'a', value: Buffer.alloc(1024 * 1024 + 1) }),
+      call(client, kvService.set, { key: 'a', value: Buffer.alloc(1536 * 1024 + 1) }),
       call(client, kvService.set, { key: 'a', value: Buffer.alloc(2 * 1024 * 1024) }),
     ]);
     expect(codes.map(({ code }) => code)).toEqual([

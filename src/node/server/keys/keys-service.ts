@@ -4,7 +4,6 @@ import { keysService, kvService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { boundsOf } from '../access/key-bounds.ts';
 import type { Requirement, UserRequirement } from '../grpc/call-context.ts';
-import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { watchRpc } from '../watch/watch-rpc.ts';
@@ -119,13 +118,13 @@ function serversOf(node: LocalNode): api.IServer[] {
 }
 
 /** The service mokv.v1.KV: what mokv adds to api.KV. */
-export function keysRpcs(context: KeyContext, limits: ServiceLimits): Rpc[] {
+export function keysRpcs(context: KeyContext): Rpc[] {
   return [
     rangeRpc(context),
     deleteRangeRpc(context),
     ...writeRpcs(context),
     ...manyKeysRpcs(context),
-    watchRpc(context, limits),
+    watchRpc(context),
     outcomeRpc(context),
     ...leaseRpcs(context),
   ];

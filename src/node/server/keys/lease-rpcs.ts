@@ -5,7 +5,8 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-
 import { MokvError } from '../../../shared/errors.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
-import { type Rpc, unary } from '../grpc/rpc.ts';
+import type { AuditRule } from '../grpc/call-audit.ts';
+import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { commandFor } from './command-of-request.ts';
 import { type KeyAct, type KeyAuditor, keyAuditor, outcomeOf } from './key-audit.ts';
@@ -54,27 +55,8 @@ export function leaseRpcs(context: KeyContext): Rpc[] {
       method: keysService.revokeLease,
       onLeader: true,
       requires: { type: 'anyGrant' },
-      audit: { type: 'each', refusedOf: (_, outcome) => refusedEnd(outcome) },
-      handle: async ({ leaseId, requestId }, user, { caller }) => {
-        const audit = keyAuditor(context.audit, keysService.revokeLease.path, caller);
-        const lease = await ownLease(context, user, leaseId).catch((error: unknown) => {
-          audit?.(refusedEnd(outcomeOf(error)));
-          throw error;
-        });
-        // A repeated request finds no lease, but the state machine remembers its answer.
-        if (lease === undefined && !requestId) throw leaseNotFound();
-        const command = commandFor(user, requestId, { type: 'revokeLease', leaseId } as const);
-        const record = audit && keysAuditor(context, leaseId, audit);
-        try {
-          const outcome = await writes.propose(user, command);
-          const { revision, deleted } = expectOutcome(outcome, 'revoked');
-          void record?.({ outcome: 'OK', revision });
-          return { revision, deleted };
-        } catch (error) {
-          void record?.({ outcome: outcomeOf(error) });
-          throw error;
-        }
-      },
+      audit: revocationAudit,
+      handle: (request, _, call) => revokeLease(context, call, request),
     }),
     unary({
       method: keysService.leases,
@@ -82,13 +64,47 @@ export function leaseRpcs(context: KeyContext): Rpc[] {
       requires: { type: 'anyGrant' },
       handle: async ({ leaseId }, user) => {
         await context.reads.barrier();
-        if (leaseId === 0) return { leases: await visibleLeases(context, user) };
+        if (leaseId === 0) {
+          const visible = await visibleLeases(context, user, limits.listMax);
+          return { leases: visible.map((lease) => leaseMessage(context, lease)) };
+        }
         const lease = context.node.lease(leaseId);
         if (lease === undefined || !maySee(context, user, lease)) throw leaseNotFound();
-        return { leases: [await leaseWithKeys(context, user, lease)] };
+        const keys = await readableKeys(context, user, lease, limits.listMax);
+        return { leases: [{ ...leaseMessage(context, lease), keys: keys.map(textOf) }] };
       },
     }),
   ];
+}
+
+export const revocationAudit: AuditRule<unknown, unknown> = {
+  type: 'each',
+  refusedOf: (_, outcome) => refusedEnd(outcome),
+};
+
+export async function revokeLease(
+  context: KeyContext,
+  { user, method, caller }: ServedCall,
+  { leaseId, requestId }: Pick<mokv.v1.RevokeLeaseRequest, 'leaseId' | 'requestId'>,
+): Promise<{ revision: number; deleted: number }> {
+  const audit = keyAuditor(context.audit, method, caller);
+  const lease = await ownLease(context, user, leaseId).catch((error: unknown) => {
+    audit?.(refusedEnd(outcomeOf(error)));
+    throw error;
+  });
+  // A repeated request finds no lease, but the state machine remembers its answer.
+  if (lease === undefined && !requestId) throw leaseNotFound();
+  const command = commandFor(user, requestId, { type: 'revokeLease', leaseId } as const);
+  const record = audit && keysAuditor(context, leaseId, audit);
+  try {
+    const outcome = await context.writes.propose(user, command);
+    const { revision, deleted } = expectOutcome(outcome, 'revoked');
+    void record?.({ outcome: 'OK', revision });
+    return { revision, deleted };
+  } catch (error) {
+    void record?.({ outcome: outcomeOf(error) });
+    throw error;
+  }
 }
 
 /** A refused caller learns no keys, so the record has none. */
@@ -138,35 +154,40 @@ async function ownLease(
   return lease;
 }
 
-function maySee({ leases, authorization }: KeyContext, user: string, lease: Lease): boolean {
+export function maySee({ leases, authorization }: KeyContext, user: string, lease: Lease): boolean {
   return leases.isOwn(user, lease) || authorization.policy.mayCluster(user, 'observe');
 }
 
-async function visibleLeases(context: KeyContext, user: string): Promise<mokv.v1.ILease[]> {
-  const visible: mokv.v1.ILease[] = [];
+export async function visibleLeases(
+  context: KeyContext,
+  user: string,
+  leasesMax: number,
+): Promise<Lease[]> {
+  const visible: Lease[] = [];
   const slices = new TimeSlices();
   for (const lease of context.node.leases()) {
-    if (maySee(context, user, lease)) visible.push(leaseMessage(context, lease));
-    if (visible.length >= limits.listMax) break;
+    if (maySee(context, user, lease)) visible.push(lease);
+    if (visible.length >= leasesMax) break;
     if (slices.isOver()) await slices.next();
   }
   return visible;
 }
 
-/** Has only the keys that the caller may read, in byte order. */
-async function leaseWithKeys(
+/** The keys of the lease that the user may read, in byte order. */
+export async function readableKeys(
   context: KeyContext,
   user: string,
   lease: Lease,
-): Promise<mokv.v1.ILease> {
+  keysMax: number,
+): Promise<ByteString[]> {
   const readable: ByteString[] = [];
   const slices = new TimeSlices();
   for (const key of lease.keys) {
     if (context.authorization.policy.mayKey(user, 'consume', textOf(key))) readable.push(key);
-    if (readable.length >= limits.listMax) break;
+    if (readable.length >= keysMax) break;
     if (slices.isOver()) await slices.next();
   }
-  return { ...leaseMessage(context, lease), keys: readable.sort(byteOrder).map(textOf) };
+  return readable.sort(byteOrder);
 }
 
 function leaseMessage({ node }: KeyContext, lease: Lease): mokv.v1.ILease {

@@ -2,7 +2,6 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
-import { type ServiceLimits, UserSemaphore } from '../grpc/per-user-limits.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import { checkSomeOfRange } from '../keys/check-rights.ts';
 import type { KeyContext } from '../keys/key-context.ts';
@@ -16,13 +15,8 @@ const limits = {
 } as const;
 
 /** The RPC Watch of mokv.v1.KV. Its messages arrive encoded, because many watchers share them. */
-export function watchRpc(context: KeyContext, serviceLimits: ServiceLimits): Rpc {
+export function watchRpc(context: KeyContext): Rpc {
   const hub = new WatchHub(context.node, context.authorization);
-  const places = new UserSemaphore({
-    what: 'watches',
-    perUserMax: serviceLimits.watchesPerUserMax,
-    totalMax: serviceLimits.watchesMax,
-  });
   return serverStream<mokv.v1.WatchRequest, Buffer>({
     method: { ...keysService.watch, responseSerialize: (message: Buffer) => message },
     isEndless: true,
@@ -33,7 +27,7 @@ export function watchRpc(context: KeyContext, serviceLimits: ServiceLimits): Rpc
     audit: { type: 'range', operation: 'watch', rangeOf: ({ range }) => range },
     handle: async (request, stream, user) => {
       const bounds = checkedBounds(request);
-      using _place = places.take(user);
+      using _place = context.watches.take(user);
       if (request.fromRevision === 0) await context.reads.barrier();
       const watcher = new Watcher({
         context,

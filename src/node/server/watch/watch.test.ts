@@ -10,6 +10,7 @@ import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { errorOfStatus } from '../../../api/status.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { noHistory } from '../../kv/history.ts';
 import { Store } from '../../kv/store.ts';
 import { emptyState } from '../../kv/store-state.ts';
 
@@ -332,7 +333,7 @@ describe('the number of watches', () => {
 
 /** A node at revision 7 without the changes before it. */
 function restoredStore(): Store {
-  return new Store({ ...emptyState(), revision: 7 });
+  return new Store({ ...emptyState(), revision: 7, history: noHistory(7) });
 }
 
 function eventsOf({ revision, events }: mokv.v1.WatchResponse): string[] {

@@ -1,0 +1,197 @@
+import { setImmediate } from 'node:timers/promises';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { invariant } from '../../../shared/invariant.ts';
+import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
+import { operationsOf } from '../../kv/transaction.ts';
+import type { ResponseStream } from '../grpc/response-stream.ts';
+import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { outcomeOf } from '../keys/key-audit.ts';
+import { accepted, etcdError } from './errors.ts';
+import { auditorOf, checkUse, usesKeys, usesOf } from './key-access.ts';
+import type { EtcdContext } from './member.ts';
+import { etcdMethod } from './method.ts';
+import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
+import { select } from './range.ts';
+import { partsOf, ResponseEncoder, type Result } from './responses.ts';
+
+const limits = {
+  /** A read whose response grows beyond this counts as one of its user's lists. */
+  smallBytesMax: 16 * 1024 * 1024,
+} as const;
+
+export const kvMethods = {
+  range: etcdMethod('/etcdserverpb.KV/Range', pb.RangeRequest, pb.RangeResponse),
+  rangeStream: {
+    ...etcdMethod('/etcdserverpb.KV/RangeStream', pb.RangeRequest, pb.RangeStreamResponse),
+    responseStream: true,
+  },
+  put: etcdMethod('/etcdserverpb.KV/Put', pb.PutRequest, pb.PutResponse),
+  deleteRange: etcdMethod(
+    '/etcdserverpb.KV/DeleteRange',
+    pb.DeleteRangeRequest,
+    pb.DeleteRangeResponse,
+  ),
+  txn: etcdMethod('/etcdserverpb.KV/Txn', pb.TxnRequest, pb.TxnResponse),
+  compact: etcdMethod('/etcdserverpb.KV/Compact', pb.CompactionRequest, pb.CompactionResponse),
+};
+
+type Operation = Extract<TransactionOperation, { type: Result['type'] }>;
+
+/** The service etcdserverpb.KV. */
+export function kvRpcs(context: EtcdContext): Rpc[] {
+  const { member, writes } = context;
+  const { relay } = member;
+  return [
+    unary({
+      method: kvMethods.range,
+      ...{ onLeader: 'ifNeeded', relay, ...usesKeys('list') },
+      handle: (requestRange, _, call) =>
+        answer(context, call, { requestRange }, rangeOf(requestRange)),
+    }),
+    serverStream({
+      method: kvMethods.rangeStream,
+      ...usesKeys('list'),
+      handle: (request, stream, _, call) => streamRange(context, call, request, stream),
+    }),
+    unary({
+      method: kvMethods.put,
+      ...{ onLeader: true, relay, ...usesKeys('set') },
+      handle: (requestPut, _, call) => answer(context, call, { requestPut }, setOf(requestPut)),
+    }),
+    unary({
+      method: kvMethods.deleteRange,
+      ...{ onLeader: true, relay, ...usesKeys('deleteRange') },
+      handle: (request, _, call) =>
+        answer(context, call, { requestDeleteRange: request }, deletionOf(request)),
+    }),
+    unary({
+      method: kvMethods.txn,
+      onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
+      ...{ relay, ...usesKeys('txn') },
+      handle: (requestTxn, _, call) =>
+        answer(context, call, { requestTxn }, transactionOf(requestTxn)),
+    }),
+    unary({
+      method: kvMethods.compact,
+      ...{ onLeader: true, relay },
+      requires: { type: 'cluster', actions: ['admin'] },
+      audit: { type: 'admin', objectOf: ({ revision }) => ({ compact_revision: revision }) },
+      handle: async ({ revision }, user, call) => {
+        await member.ready(call);
+        const outcome: CommandOutcome =
+          revision < 0
+            ? { type: 'noRevision', why: 'compacted' }
+            : await writes.propose(user, { type: 'compact', revision: exact(revision) });
+        return { header: member.header(accepted(outcome, 'done').revision) };
+      },
+    }),
+  ];
+}
+
+async function answer(
+  context: EtcdContext,
+  call: ServedCall,
+  request: pb.IRequestOp,
+  operation: Operation,
+): Promise<Uint8Array> {
+  if (call.hasTooMuchUnread) throw etcdError('RESOURCE_EXHAUSTED', 'too many requests');
+  const result = await execute(context, call, request, operation);
+  let place: Disposable | undefined;
+  const encoder = new ResponseEncoder((bytes) => {
+    // What was written is answered in any case.
+    if (bytes <= limits.smallBytesMax || queryOf(operation) === undefined) return;
+    place ??= context.lists.take(call.user);
+  });
+  try {
+    return await encoder.encode(request, result, context.member.header(result.revision));
+  } finally {
+    place?.[Symbol.dispose]();
+  }
+}
+
+async function streamRange(
+  context: EtcdContext,
+  call: ServedCall,
+  request: pb.RangeRequest,
+  stream: ResponseStream<pb.IRangeStreamResponse>,
+): Promise<void> {
+  const result = await execute(context, call, { requestRange: request }, rangeOf(request));
+  invariant(result.type === 'range', 'a range is answered with a range');
+  const { entries, more, count } = await select(request, result.entries);
+  for (const [kvs, bytes] of partsOf(entries, request)) {
+    stream.write({ rangeResponse: { kvs } }, bytes);
+    await stream.drained();
+    await setImmediate();
+    if (stream.cancelled) return;
+  }
+  stream.write(
+    { rangeResponse: { header: context.member.header(result.revision), more, count } },
+    0,
+  );
+}
+
+/** Checks the rights, has the store do the operation, and records it. */
+async function execute(
+  context: EtcdContext,
+  call: ServedCall,
+  request: pb.IRequestOp,
+  operation: Operation,
+): Promise<Result> {
+  const record = auditorOf(context, call);
+  try {
+    for (const use of usesOf(operation)) checkUse(context, call.user, use);
+    if (!context.member.isReady) await context.member.ready(call);
+    const result = await resultOf(context, call, request, operation);
+    record?.(usesOf(operation, result), { outcome: 'OK', revision: result.revision });
+    return result;
+  } catch (error) {
+    record?.(usesOf(operation), { outcome: outcomeOf(error) });
+    throw error;
+  }
+}
+
+async function resultOf(
+  { node, member, reads, writes }: EtcdContext,
+  call: ServedCall,
+  request: pb.IRequestOp,
+  operation: Operation,
+): Promise<Result> {
+  const query = queryOf(operation);
+  if (query === undefined) {
+    invariant(operation.type !== 'range', 'a range is a query');
+    return accepted(await writes.propose(call.user, operation), operation.type);
+  }
+  const revisions = operationsOf(query).flatMap((each) =>
+    each.type === 'range' ? each.revision : [],
+  );
+  // A transaction that only compares has not asked for less than a linearizable answer.
+  if (revisions.length > 0 && readsOnly(request, ({ serializable }) => serializable === true)) {
+    await member.serializable(call, Math.max(...revisions));
+  } else await reads.barrier();
+  const outcome = accepted(node.query(query), 'txn');
+  const [first] = outcome.results;
+  return operation.type === 'range' && first?.type === 'range' ? first : outcome;
+}
+
+/** Undefined when the operation may write. */
+function queryOf(operation: Operation): Query | undefined {
+  if (operation.type === 'range')
+    return { type: 'txn', compares: [], success: [operation], failure: [] };
+  return operation.type === 'txn' && isQuery(operation) ? operation : undefined;
+}
+
+function isQuery(transaction: Transaction): transaction is Query {
+  return operationsOf(transaction).every(({ type }) => type === 'range' || type === 'txn');
+}
+
+/** Whether the request has nothing but ranges, and each passes the test. */
+function readsOnly(
+  { requestRange, requestTxn }: pb.IRequestOp,
+  test: (range: pb.IRangeRequest) => boolean,
+): boolean {
+  if (requestRange) return test(requestRange);
+  if (!requestTxn) return false;
+  return [requestTxn.success, requestTxn.failure].every((list) =>
+    (list ?? []).every((each) => readsOnly(each, test)),
+  );
+}

@@ -1,0 +1,218 @@
+import { randomBytes } from 'node:crypto';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { keysService } from '../../../api/services.ts';
+import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { type Lease, wideLeaseId } from '../../kv/leases.ts';
+import { callLeader } from '../grpc/leader-calls.ts';
+import type { ResponseStream } from '../grpc/response-stream.ts';
+import { bidiStream, type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import {
+  maySee,
+  readableKeys,
+  revocationAudit,
+  revokeLease,
+  visibleLeases,
+} from '../keys/lease-rpcs.ts';
+import { leaseNotFound } from '../keys/response-of-outcome.ts';
+import { accepted, etcdError } from './errors.ts';
+import { type EtcdContext, timeToLiveMethod } from './member.ts';
+import { etcdMethod } from './method.ts';
+import { leaseNameOf } from './operations.ts';
+
+const limits = {
+  /** Seconds, both as in etcd. A shorter time is raised to the first. */
+  ttlMin: 2,
+  ttlMax: 9_000_000_000,
+  /** The leases of one stream that are being kept alive at once. */
+  renewalsMax: 256,
+} as const;
+
+export const leaseMethods = {
+  grant: etcdMethod('/etcdserverpb.Lease/LeaseGrant', pb.LeaseGrantRequest, pb.LeaseGrantResponse),
+  revoke: etcdMethod(
+    '/etcdserverpb.Lease/LeaseRevoke',
+    pb.LeaseRevokeRequest,
+    pb.LeaseRevokeResponse,
+  ),
+  keepAlive: {
+    ...etcdMethod(
+      '/etcdserverpb.Lease/LeaseKeepAlive',
+      pb.LeaseKeepAliveRequest,
+      pb.LeaseKeepAliveResponse,
+    ),
+    requestStream: true,
+    responseStream: true,
+  },
+  timeToLive: timeToLiveMethod,
+  leases: etcdMethod(
+    '/etcdserverpb.Lease/LeaseLeases',
+    pb.LeaseLeasesRequest,
+    pb.LeaseLeasesResponse,
+  ),
+};
+
+/** The service etcdserverpb.Lease, with the rights that mokv's own API has for leases. */
+export function leaseRpcs(context: EtcdContext): Rpc[] {
+  const { member, reads } = context;
+  const onLeader = { onLeader: true, relay: member.relay, requires: { type: 'anyGrant' } } as const;
+  return [
+    unary({
+      method: leaseMethods.grant,
+      ...onLeader,
+      requires: { type: 'someKey', actions: ['produce'] },
+      handle: (request, _, call) => grant(context, call, request),
+    }),
+    unary({
+      method: leaseMethods.revoke,
+      ...onLeader,
+      audit: revocationAudit,
+      handle: async ({ ID }, _, call) => {
+        const lease = await find(context, call, ID);
+        if (lease === undefined) throw leaseNotFound();
+        const { revision } = await revokeLease(context, call, { leaseId: lease.id });
+        return { header: member.header(revision) };
+      },
+    }),
+    bidiStream({
+      method: leaseMethods.keepAlive,
+      requires: { type: 'anyGrant' },
+      handle: (requests, stream, _, call) => keepAlive(context, call, requests, stream),
+    }),
+    unary({
+      method: leaseMethods.timeToLive,
+      ...onLeader,
+      handle: (request, _, call) => timeToLive(context, call, request),
+    }),
+    unary({
+      method: leaseMethods.leases,
+      ...onLeader,
+      handle: async (_, user, call) => {
+        await member.ready(call);
+        await reads.barrier();
+        const leases = await visibleLeases(context, user, Number.POSITIVE_INFINITY);
+        leases.sort((one, other) => one.expiresAtMs - other.expiresAtMs);
+        return {
+          header: member.header(),
+          leases: leases.map(({ id, alias }) => ({ ID: BigInt(alias ?? id) })),
+        };
+      },
+    }),
+  ];
+}
+
+async function grant(
+  { member, writes }: EtcdContext,
+  call: ServedCall,
+  request: pb.LeaseGrantRequest,
+): Promise<pb.ILeaseGrantResponse> {
+  // COMPACTED is the code with the status OUT_OF_RANGE.
+  if (request.TTL > limits.ttlMax) throw etcdError('COMPACTED', 'too large lease TTL');
+  await member.ready(call);
+  const TTL = Math.max(request.TTL, limits.ttlMin);
+  const chosen = leaseNameOf(request.ID);
+  const name =
+    typeof chosen === 'string'
+      ? { leaseId: randomId(), leaseAlias: chosen }
+      : { leaseId: chosen || randomId() };
+  const command = {
+    type: 'grantLease',
+    ttlMs: TTL * 1000,
+    owner: byteStringOfText(call.user),
+    ...name,
+  } as const;
+  const { revision } = accepted(await writes.propose(call.user, command), 'lease');
+  return { header: member.header(revision), ID: wideLeaseId(name), TTL };
+}
+
+/** Far from the small ids that people choose, and exact in a double, which is all that some languages have. */
+function randomId(): number {
+  return 2 ** 52 + Number(randomBytes(8).readBigUInt64BE() >> 12n);
+}
+
+/** Only a lease that this node does not have costs a question to the leader. */
+async function find(
+  { node, member, reads }: EtcdContext,
+  call: ServedCall,
+  id: bigint,
+): Promise<Lease | undefined> {
+  await member.ready(call);
+  const name = leaseNameOf(id);
+  // An alias may have gone to another lease meanwhile.
+  if (typeof name === 'string' || node.lease(name) === undefined) await reads.barrier();
+  return node.lease(name);
+}
+
+async function timeToLive(
+  context: EtcdContext,
+  call: ServedCall,
+  { ID, keys }: pb.LeaseTimeToLiveRequest,
+): Promise<pb.ILeaseTimeToLiveResponse> {
+  const { node, member, reads } = context;
+  await member.ready(call);
+  await reads.barrier();
+  const header = member.header();
+  const lease = node.lease(leaseNameOf(ID));
+  if (lease === undefined || !maySee(context, call.user, lease)) return { header, ID, TTL: -1 };
+  // A part of the present millisecond has passed, too.
+  const leftMs = lease.expiresAtMs - node.leaseClockMs - node.elapsedMs - 1;
+  const attached = keys
+    ? await readableKeys(context, call.user, lease, Number.POSITIVE_INFINITY)
+    : [];
+  return {
+    header,
+    ID,
+    TTL: secondsOf(leftMs),
+    grantedTTL: secondsOf(lease.ttlMs),
+    keys: attached.map(bytesOf),
+  };
+}
+
+/** Renews many leases at once, and answers in the order of the requests. The first failure ends the call. */
+async function keepAlive(
+  context: EtcdContext,
+  call: ServedCall,
+  requests: AsyncIterable<pb.LeaseKeepAliveRequest>,
+  stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
+): Promise<void> {
+  const failed = Promise.withResolvers<never>();
+  const answerAll = async (): Promise<void> => {
+    let answered = Promise.resolve();
+    let count = 0;
+    for await (const { ID } of requests) {
+      answered = Promise.all([renew(context, call, ID), answered]).then(([TTL]) => {
+        stream.write({ header: context.member.header(), ID, TTL }, responseBytes);
+        return stream.drained();
+      });
+      answered.catch(failed.reject);
+      count += 1;
+      if (count % limits.renewalsMax === 0) await answered;
+    }
+    await answered;
+  };
+  await Promise.race([answerAll(), failed.promise]);
+}
+
+const responseBytes = 64;
+
+/** Returns the seconds for which the lease lives on; 0 when it does not exist. */
+async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
+  const lease = await find(context, call, id);
+  if (lease === undefined) return 0;
+  try {
+    const { ttlMs } = await callLeader(
+      context.leaderCalls,
+      keysService.keepLease,
+      { leaseId: lease.id },
+      call,
+    );
+    return secondsOf(ttlMs);
+  } catch (error) {
+    if (error instanceof MokvError && error.code === 'NOT_FOUND') return 0;
+    throw error;
+  }
+}
+
+function secondsOf(ms: number): number {
+  return Math.max(0, Math.floor(ms / 1000));
+}

@@ -1,0 +1,250 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  v3electionpb as election,
+  v3lockpb as lock,
+  type mvccpb,
+  etcdserverpb as pb,
+} from '../../../api/gen/etcd.js';
+import { byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { boundsOfKey, boundsOfPrefix, type KeyBounds } from '../access/key-bounds.ts';
+import { callLeader } from '../grpc/leader-calls.ts';
+import type { ResponseStream } from '../grpc/response-stream.ts';
+import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { recipeError } from './errors.ts';
+import { usesKeys } from './key-access.ts';
+import { kvMethods } from './kv-service.ts';
+import { leaseMethods } from './lease-service.ts';
+import type { EtcdContext } from './member.ts';
+import { etcdMethod } from './method.ts';
+import type { RangeFeed } from './range-feed.ts';
+import { Watch } from './watch.ts';
+
+const { SortOrder, SortTarget } = pb.RangeRequest;
+
+const limits = {
+  /** The seconds of the lease for a caller who names none, as in etcd. */
+  ttl: 60,
+  /** How often a call that waits looks whether its caller is still there. */
+  lookMs: 200,
+} as const;
+
+export const lockMethods = {
+  lock: etcdMethod('/v3lockpb.Lock/Lock', lock.LockRequest, lock.LockResponse),
+  unlock: etcdMethod('/v3lockpb.Lock/Unlock', lock.UnlockRequest, lock.UnlockResponse),
+  campaign: etcdMethod(
+    '/v3electionpb.Election/Campaign',
+    election.CampaignRequest,
+    election.CampaignResponse,
+  ),
+  proclaim: etcdMethod(
+    '/v3electionpb.Election/Proclaim',
+    election.ProclaimRequest,
+    election.ProclaimResponse,
+  ),
+  leader: etcdMethod(
+    '/v3electionpb.Election/Leader',
+    election.LeaderRequest,
+    election.LeaderResponse,
+  ),
+  observe: {
+    ...etcdMethod(
+      '/v3electionpb.Election/Observe',
+      election.LeaderRequest,
+      election.LeaderResponse,
+    ),
+    responseStream: true,
+  },
+  resign: etcdMethod(
+    '/v3electionpb.Election/Resign',
+    election.ResignRequest,
+    election.ResignResponse,
+  ),
+};
+
+/** The services Lock and Election, for clients that do not have these recipes themselves. */
+export function lockRpcs(context: EtcdContext, feed: RangeFeed): Rpc[] {
+  const rules = usesKeys('lock');
+  const as = (call: ServedCall): Contender => new Contender(context, feed, call);
+  return [
+    unary({
+      ...{ method: lockMethods.lock, ...rules },
+      handle: async (request, _, call) => {
+        const { header, leader } = await as(call).campaign(request);
+        return { header, key: leader.key };
+      },
+    }),
+    unary({
+      ...{ method: lockMethods.unlock, ...rules },
+      handle: ({ key }, _, call) =>
+        as(call).transact({ success: [{ requestDeleteRange: { key } }] }),
+    }),
+    unary({
+      ...{ method: lockMethods.campaign, ...rules },
+      handle: (request, _, call) => as(call).campaign(request),
+    }),
+    unary({
+      ...{ method: lockMethods.proclaim, ...rules },
+      handle: async ({ leader, value }, _, call) => {
+        const response = await as(call).ifQueued(leader, { requestPut: { ...leader, value } });
+        if (!response.succeeded) throw recipeError('election: not leader');
+        return response;
+      },
+    }),
+    unary({
+      ...{ method: lockMethods.leader, ...rules },
+      handle: async ({ name }, _, call) => {
+        const response = await as(call).first(name);
+        if (response.kv === null) throw recipeError('election: no leader');
+        return response;
+      },
+    }),
+    serverStream({
+      ...{ method: lockMethods.observe, isEndless: true, ...rules },
+      handle: ({ name }, stream, _, call) => as(call).observe(name, stream),
+    }),
+    unary({
+      ...{ method: lockMethods.resign, ...rules },
+      handle: ({ leader }, _, call) =>
+        as(call).ifQueued(leader, { requestDeleteRange: { ...leader } }),
+    }),
+  ];
+}
+
+type Place = election.ILeaderKey | null | undefined;
+
+interface Answer {
+  readonly header: pb.IResponseHeader;
+  readonly succeeded: boolean;
+  /** The first key of the last operation, if that is a range. */
+  readonly kv: mvccpb.IKeyValue | null;
+}
+
+/**
+ * The recipe of etcd's Go client, so that both take the same locks: everybody puts the key NAME/LEASE, and the oldest
+ * key wins. All that it does is calls of the service KV in the name of its caller, with their rights and records.
+ */
+class Contender {
+  readonly #context: EtcdContext;
+  readonly #feed: RangeFeed;
+  readonly #call: ServedCall;
+
+  constructor(context: EtcdContext, feed: RangeFeed, call: ServedCall) {
+    this.#context = context;
+    this.#feed = feed;
+    this.#call = call;
+  }
+
+  /** Resolves when the caller's key is the oldest one. A call that fails takes its key away. */
+  async campaign(
+    request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
+  ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
+    const { leaderCalls, watches } = this.#context;
+    using _place = watches.take(this.#call.user);
+    const { name, value = null } = request;
+    const lease =
+      request.lease ||
+      (await callLeader(leaderCalls, leaseMethods.grant, { TTL: limits.ttl }, this.#call)).ID;
+    const key = Buffer.concat([name, Buffer.from(`/${lease.toString(16)}`)]);
+    const { kv } = await this.transact({
+      success: [{ requestPut: { key, value, lease } }, { requestRange: { key } }],
+    });
+    const leader = new election.LeaderKey({ name, key, lease, rev: kv?.createRevision ?? 0 });
+    try {
+      return { header: await this.#untilFirst(leader), leader };
+    } catch (error) {
+      // The key stays if the caller has tried again meanwhile. If this fails, too, the key ends with its lease.
+      const isOwn = {
+        key,
+        target: pb.Compare.CompareTarget.MOD,
+        modRevision: kv?.modRevision ?? 0,
+      };
+      await Promise.allSettled([
+        this.transact({ compare: [isOwn], success: [{ requestDeleteRange: { key } }] }),
+      ]);
+      throw error;
+    }
+  }
+
+  first(name: Uint8Array): Promise<Answer> {
+    return this.transact({
+      success: [{ requestRange: { ...byAge(name), sortOrder: SortOrder.ASCEND } }],
+    });
+  }
+
+  /** Sends the oldest key whenever it is another one, or has another value. */
+  async observe(name: Uint8Array, stream: ResponseStream<election.ILeaderResponse>): Promise<void> {
+    using _place = this.#context.watches.take(this.#call.user);
+    void stream.whenCancelled();
+    let sent: number | null | undefined;
+    while (!stream.cancelled) {
+      const { header, kv } = await this.first(name);
+      if (kv !== null && kv.modRevision !== sent)
+        stream.write({ header, kv }, kv.value?.length ?? 0);
+      sent = kv?.modRevision;
+      await stream.drained();
+      await this.#untilChanged(kv?.key ? boundsOfKey(byteStringOf(kv.key)) : queueOf(name), header);
+    }
+  }
+
+  /** Does the operation if the key has kept its place. */
+  ifQueued(place: Place, operation: pb.IRequestOp): Promise<Answer> {
+    if (!place) throw recipeError('"leader" field must be provided');
+    const { key = null, rev: createRevision = null } = place;
+    return this.transact({
+      compare: [{ key, target: pb.Compare.CompareTarget.CREATE, createRevision }],
+      success: [operation],
+    });
+  }
+
+  async transact(request: pb.ITxnRequest): Promise<Answer> {
+    const { leaderCalls, member } = this.#context;
+    const { header, succeeded, responses } = await callLeader(leaderCalls, kvMethods.txn, request, {
+      caller: this.#call.caller,
+    });
+    const kv = responses.at(-1)?.responseRange?.kvs?.[0] ?? null;
+    return { header: member.header(header?.revision ?? 0), succeeded, kv };
+  }
+
+  /** Waits only for the key just before its own, so that a release wakes one contender. */
+  async #untilFirst(place: election.LeaderKey): Promise<pb.IResponseHeader> {
+    const before = {
+      ...byAge(place.name),
+      sortOrder: SortOrder.DESCEND,
+      maxCreateRevision: place.rev - 1,
+    };
+    for (;;) {
+      const { header, succeeded, kv } = await this.ifQueued(place, { requestRange: before });
+      if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+      if (!succeeded) throw recipeError('mutex: session is expired');
+      if (!kv?.key) return header;
+      await this.#untilChanged(boundsOfKey(byteStringOf(kv.key)), header);
+    }
+  }
+
+  /** Resolves when the keys may have changed after the revision of the header, or the caller has left. */
+  async #untilChanged(bounds: KeyBounds, { revision }: pb.IResponseHeader): Promise<void> {
+    let due = Promise.withResolvers<void>();
+    const watch = new Watch(0n, bounds, { startRevision: (revision ?? 0) + 1 }, () =>
+      due.resolve(),
+    );
+    using _subscription = this.#feed.subscribe(watch);
+    watch.missed(watch.startRevision);
+    while (!this.#call.cancelled) {
+      if ((await watch.next(this.#context.node.history))?.events.length !== 0) return;
+      due = Promise.withResolvers();
+      if (!watch.isDue)
+        await Promise.race([due.promise, delay(limits.lookMs, undefined, { ref: false })]);
+    }
+  }
+}
+
+function queueOf(name: Uint8Array): KeyBounds {
+  return boundsOfPrefix(byteStringOf(Buffer.concat([name, Buffer.from('/')])));
+}
+
+/** Asks for the key at one end of the queue. */
+function byAge(name: Uint8Array): pb.IRangeRequest {
+  const { lo, hi = lo } = queueOf(name);
+  return { key: bytesOf(lo), rangeEnd: bytesOf(hi), sortTarget: SortTarget.CREATE, limit: 1 };
+}

@@ -1,0 +1,226 @@
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { mokv } from '../../../api/gen/messages.js';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { limits as sizes } from '../../../shared/size-limits.ts';
+import type {
+  DeleteRangeWrite,
+  DeleteWrite,
+  RangeRead,
+  SetWrite,
+  Transaction,
+  TransactionOperation,
+} from '../../kv/command.ts';
+import type { Compare } from '../../kv/condition.ts';
+import { operationsOf } from '../../kv/transaction.ts';
+import { boundsOfKey, contains, type KeyBounds } from '../access/key-bounds.ts';
+import { etcdError } from './errors.ts';
+
+// Checks the requests of the service KV as etcd does, and makes the operations of the store of them. All functions
+// here throw INVALID_ARGUMENT.
+
+const limits = {
+  /** Of nested transactions. It is well below what the decoder of the log takes. */
+  depthMax: 32,
+  /** Comparisons and operations of a transaction, the nested ones too. */
+  partsMax: 4096,
+} as const;
+
+const { Relation } = mokv.v1.Compare;
+const { CompareResult, CompareTarget } = pb.Compare;
+const noBytes = Buffer.alloc(0);
+
+type Bytes = Uint8Array | null | undefined;
+
+export function rangeOf(request: pb.IRangeRequest): RangeRead {
+  const { lo: start, hi: end } = boundsOf(keyOf(request.key), request.rangeEnd);
+  const { SortOrder, SortTarget } = pb.RangeRequest;
+  if (!(SortOrder[request.sortOrder ?? 0] && SortTarget[request.sortTarget ?? 0]))
+    throw invalid('invalid sort option');
+  return { type: 'range', start, end, revision: exact(request.revision ?? 0) };
+}
+
+export function setOf(request: pb.IPutRequest): SetWrite {
+  const { lease, prevKv, ignoreValue, ignoreLease } = request;
+  const set: SetWrite = { type: 'set', key: keyOf(request.key), value: request.value ?? noBytes };
+  if (set.value.length > sizes.valueBytesMax) throw invalid('request is too large');
+  if (!(lease || prevKv || ignoreValue || ignoreLease)) return set;
+  if (ignoreValue && set.value.length > 0) throw invalid('value is provided');
+  if (ignoreLease && lease) throw invalid('lease is provided');
+  const name = leaseNameOf(lease ?? 0n);
+  return {
+    ...set,
+    ...(typeof name === 'string' ? { leaseAlias: name } : name > 0 && { leaseId: name }),
+    ...(prevKv && { returnPrevious: true }),
+    ...(ignoreValue && { keepValue: true, mustExist: true }),
+    ...(ignoreLease && { keepTtl: true, mustExist: true }),
+  };
+}
+
+export function deletionOf(request: pb.IDeleteRangeRequest): DeleteWrite | DeleteRangeWrite {
+  const key = keyOf(request.key);
+  const returnPrevious = request.prevKv ?? false;
+  if (!request.rangeEnd?.length) return { type: 'delete', key, returnPrevious };
+  return {
+    type: 'deleteRange',
+    start: key,
+    end: boundsOf(key, request.rangeEnd).hi,
+    returnPrevious,
+  };
+}
+
+export function transactionOf(request: pb.ITxnRequest): Transaction {
+  const transaction = nested(request, sizes.txnListMax, 1);
+  const parts = operationsOf(transaction).reduce(
+    (sum, each) => sum + 1 + (each.type === 'txn' ? each.compares.length : 0),
+    0,
+  );
+  if (parts > limits.partsMax) throw tooManyOperations();
+  writesOf(transaction);
+  return transaction;
+}
+
+/** The id of a lease if a number holds it exactly, and else its alias. */
+export function leaseNameOf(id: bigint): number | string {
+  return id >= 0n && id <= Number.MAX_SAFE_INTEGER ? Number(id) : `${id}`;
+}
+
+/** An empty end means the key alone, and a byte 0 all keys from it on. */
+export function boundsOf(key: ByteString, rangeEnd: Bytes): KeyBounds {
+  if (!rangeEnd?.length) return boundsOfKey(key);
+  // No key is so long that the rest would matter.
+  const hi = byteStringOf(rangeEnd.subarray(0, sizes.keyBytesMax + 1));
+  return { lo: key, hi: hi === '\0' ? undefined : hi };
+}
+
+/** The nearest number that the log holds. No revision or version is beyond it. */
+export function exact(number: number): number {
+  return Math.min(Math.max(number, 0), Number.MAX_SAFE_INTEGER);
+}
+
+export function keyOf(key: Bytes): ByteString {
+  if (!key?.length) throw invalid('key is not provided');
+  if (key.length <= sizes.keyBytesMax) return byteStringOf(key);
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `the key has ${key.length} bytes, at most ${sizes.keyBytesMax} are allowed`,
+  );
+}
+
+/** A nested transaction may have as much as the longest list around it leaves of `listMax`. */
+function nested(request: pb.ITxnRequest, listMax: number, depth: number): Transaction {
+  const [compare, success, failure] = [
+    request.compare ?? [],
+    request.success ?? [],
+    request.failure ?? [],
+  ];
+  const longest = Math.max(compare.length, success.length, failure.length);
+  if (longest > listMax || depth > limits.depthMax) throw tooManyOperations();
+  const operationOf = (operation: pb.IRequestOp): TransactionOperation => {
+    if (operation.requestRange) return rangeOf(operation.requestRange);
+    if (operation.requestPut) return setOf(operation.requestPut);
+    if (operation.requestDeleteRange) return deletionOf(operation.requestDeleteRange);
+    if (operation.requestTxn) return nested(operation.requestTxn, listMax - longest, depth + 1);
+    throw invalid('key not found');
+  };
+  return {
+    type: 'txn',
+    compares: compare.flatMap(comparesOf),
+    success: success.map(operationOf),
+    failure: failure.map(operationOf),
+  };
+}
+
+const relations: Readonly<Record<number, number>> = {
+  [CompareResult.EQUAL]: Relation.EQUAL,
+  [CompareResult.GREATER]: Relation.GREATER,
+  [CompareResult.LESS]: Relation.LESS,
+  [CompareResult.NOT_EQUAL]: Relation.NOT_EQUAL,
+};
+
+/** The comparisons of the store that all hold when this one does. */
+function comparesOf(compare: pb.ICompare): Compare[] {
+  const key = keyOf(compare.key);
+  const { hi } = boundsOf(key, compare.rangeEnd);
+  const end = compare.rangeEnd?.length ? bytesOf(hi ?? byteStringOf(noBytes)) : null;
+  const relation = relations[compare.result ?? 0];
+  if (relation === undefined) throw unknownComparison();
+  const ofNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
+    const number = compare[target] ?? 0;
+    if (number >= 0) return [{ key, end, relation, [target]: exact(number) }];
+    // The numbers of a key are above every negative one, and none is below 0.
+    const holds = relation === Relation.GREATER || relation === Relation.NOT_EQUAL;
+    return holds ? [] : [{ key, end, relation: Relation.LESS, version: 0 }];
+  };
+  switch (compare.target ?? CompareTarget.VERSION) {
+    case CompareTarget.VERSION:
+      return ofNumber('version');
+    case CompareTarget.CREATE:
+      return ofNumber('createRevision');
+    case CompareTarget.MOD:
+      return ofNumber('modRevision');
+    case CompareTarget.LEASE:
+      return [{ key, end, relation, lease: `${compare.lease ?? 0}` }];
+    case CompareTarget.VALUE: {
+      const ofValue = { key, end, relation, value: compare.value ?? noBytes };
+      // To etcd the value of an absent key is not even unequal to another.
+      const exists = { key, end, relation: Relation.GREATER, version: 0 };
+      return relation === Relation.NOT_EQUAL ? [exists, ofValue] : [ofValue];
+    }
+    default:
+      throw unknownComparison();
+  }
+}
+
+interface Writes {
+  readonly set: ByteString[];
+  readonly deleted: KeyBounds[];
+}
+
+/** What an operation may write. @throws if a key that it sets could be written by it once more. */
+function writesOf(operation: TransactionOperation): Writes {
+  switch (operation.type) {
+    case 'set':
+      return { set: [operation.key], deleted: [] };
+    case 'delete':
+      return { set: [], deleted: [boundsOfKey(operation.key)] };
+    case 'deleteRange':
+      return { set: [], deleted: [{ lo: operation.start, hi: operation.end }] };
+    case 'txn': {
+      const [one, other] = [writesOfAll(operation.success), writesOfAll(operation.failure)];
+      return { set: one.set.concat(other.set), deleted: one.deleted.concat(other.deleted) };
+    }
+    default:
+      return { set: [], deleted: [] };
+  }
+}
+
+function writesOfAll(operations: readonly TransactionOperation[]): Writes {
+  const all: Writes = { set: [], deleted: [] };
+  const deletesSet = ({ deleted }: Writes, { set }: Writes): boolean =>
+    deleted.some((bounds) => set.some((key) => contains(bounds, key)));
+  for (const writes of operations.map(writesOf)) {
+    if (
+      writes.set.some((key) => all.set.includes(key)) ||
+      deletesSet(all, writes) ||
+      deletesSet(writes, all)
+    ) {
+      throw invalid('duplicate key given in txn request');
+    }
+    all.set.push(...writes.set);
+    all.deleted.push(...writes.deleted);
+  }
+  return all;
+}
+
+function tooManyOperations(): MokvError {
+  return invalid('too many operations in txn request');
+}
+
+function unknownComparison(): MokvError {
+  return new MokvError('INVALID_ARGUMENT', 'a comparison with an unknown target or result');
+}
+
+function invalid(text: string): MokvError {
+  return etcdError('INVALID_ARGUMENT', text);
+}

@@ -1,0 +1,70 @@
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import type { Item, ItemEntry } from '../../kv/items.ts';
+import { byteOrder } from '../../kv/ordered-map.ts';
+import { TimeSlices } from '../time-slices.ts';
+
+const { SortOrder, SortTarget } = pb.RangeRequest;
+
+const limits = {
+  /** A sorted range with a limit is cut down to it whenever it has twice as many keys, and so many more. */
+  unsortedMax: 1024,
+} as const;
+
+export interface Selection {
+  readonly entries: readonly ItemEntry[];
+  /** Whether the limit has left some out. */
+  readonly more: boolean;
+  /** Of the whole range, whatever filters and limit leave of it. */
+  readonly count: number;
+}
+
+/** Filters, sorts and limits the entries of a range, with pauses for other calls. */
+export async function select(
+  request: pb.IRangeRequest,
+  range: Iterable<ItemEntry>,
+): Promise<Selection> {
+  const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
+  const order = orderOf(request);
+  const slices = new TimeSlices();
+  let entries: ItemEntry[] = [];
+  let count = 0;
+  let passed = 0;
+  for (const entry of range) {
+    count += 1;
+    if (slices.isOver()) await slices.next();
+    if (!passes(request, entry[1])) continue;
+    passed += 1;
+    if (order !== undefined || passed <= limit) entries.push(entry);
+    if (entries.length > 2 * limit + limits.unsortedMax)
+      entries = entries.sort(order).slice(0, limit);
+  }
+  if (order !== undefined) entries = entries.sort(order).slice(0, limit);
+  return { entries, more: passed > limit, count };
+}
+
+function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item): boolean {
+  return (
+    !request.countOnly &&
+    modRevision >= (request.minModRevision ?? 0) &&
+    modRevision <= (request.maxModRevision || modRevision) &&
+    createRevision >= (request.minCreateRevision ?? 0) &&
+    createRevision <= (request.maxCreateRevision || createRevision)
+  );
+}
+
+type Order = (one: ItemEntry, other: ItemEntry) => number;
+
+const orders: Readonly<Record<pb.RangeRequest.SortTarget, Order>> = {
+  [SortTarget.KEY]: ([one], [other]) => byteOrder(one, other),
+  [SortTarget.VERSION]: ([, one], [, other]) => one.version - other.version,
+  [SortTarget.CREATE]: ([, one], [, other]) => one.createRevision - other.createRevision,
+  [SortTarget.MOD]: ([, one], [, other]) => one.modRevision - other.modRevision,
+  [SortTarget.VALUE]: ([, one], [, other]) => byteOrder(one.value, other.value),
+};
+
+/** Undefined for the order that the store has. Entries that tie stay in that one. */
+function orderOf({ sortOrder, sortTarget }: pb.IRangeRequest): Order | undefined {
+  const ascending = orders[sortTarget ?? SortTarget.KEY];
+  if (sortOrder === SortOrder.DESCEND) return (one, other) => ascending(other, one);
+  return sortTarget ? ascending : undefined;
+}

@@ -1,0 +1,180 @@
+import { setImmediate } from 'node:timers/promises';
+import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { InvariantViolation } from '../../../shared/invariant.ts';
+import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
+import type { Item, ItemEntry } from '../../kv/items.ts';
+import { wideLeaseId } from '../../kv/leases.ts';
+import { messageLimits } from './method.ts';
+import { select } from './range.ts';
+
+// A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
+// that follow each other as one.
+
+const limits = {
+  /** A part is complete when it has reached this size. */
+  partBytesMin: 256 * 1024,
+  /** What a key takes in a message beside its bytes and those of its value, about. */
+  entryBytes: 32,
+} as const;
+
+/** The tags of TxnResponse.responses, and of the fields of a ResponseOp. */
+const tags = {
+  responses: 0x1a,
+  range: 0x0a,
+  set: 0x12,
+  delete: 0x1a,
+  deleteRange: 0x1a,
+  txn: 0x22,
+} as const;
+
+type Writer = ReturnType<typeof pb.RangeResponse.encode>;
+
+export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
+
+export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
+  const { createRevision, modRevision, version } = item;
+  const value = item.value === '' ? null : bytesOf(item.value);
+  const lease = item.leaseId === 0 ? null : wideLeaseId(item);
+  return { key, createRevision, modRevision, version, value, lease };
+}
+
+/** The messages of the entries in parts of a bounded size, each with that size. */
+export function* partsOf(
+  entries: readonly ItemEntry[],
+  { keysOnly }: pb.IRangeRequest,
+): Generator<[mvccpb.IKeyValue[], number], void, undefined> {
+  let part: mvccpb.IKeyValue[] = [];
+  let bytes = 0;
+  for (const [key, item] of entries) {
+    const { createRevision, modRevision, version } = item;
+    part.push(
+      keysOnly
+        ? { key: bytesOf(key), createRevision, modRevision, version }
+        : keyValueOf(bytesOf(key), item),
+    );
+    bytes += limits.entryBytes + key.length + (keysOnly ? 0 : item.value.length);
+    if (bytes < limits.partBytesMin) continue;
+    yield [part, bytes];
+    part = [];
+    bytes = 0;
+  }
+  if (part.length > 0) yield [part, bytes];
+}
+
+/** Encodes the response to one call of the service KV. */
+export class ResponseEncoder {
+  readonly #grown: (bytes: number) => void;
+  #bytes = 0;
+
+  /** `grown` learns the size of the response so far, and may throw. */
+  constructor(grown: (bytes: number) => void) {
+    this.#grown = grown;
+  }
+
+  /** Rejects with RESOURCE_EXHAUSTED when the response is too large. */
+  async encode(
+    request: pb.IRequestOp,
+    result: Result,
+    header: pb.IResponseHeader,
+  ): Promise<Uint8Array> {
+    switch (result.type) {
+      case 'set': {
+        const [prevKv = null] = previousOf(request.requestPut, result.previous);
+        this.#add(prevKv?.value?.length ?? 0);
+        return pb.PutResponse.encode({ header, prevKv }).finish();
+      }
+      case 'delete': {
+        const prevKvs = previousOf(request.requestDeleteRange, result.previous);
+        this.#add(result.previous?.value.length ?? 0);
+        return pb.DeleteRangeResponse.encode({
+          header,
+          deleted: Number(result.existed),
+          prevKvs,
+        }).finish();
+      }
+      case 'deleteRange': {
+        const { encode } = pb.DeleteRangeResponse;
+        const head = encode({ header, deleted: result.deleted });
+        return this.#withKeys(head, partsOf(result.previous ?? [], {}), (prevKvs) =>
+          encode({ prevKvs }),
+        );
+      }
+      case 'range': {
+        const { encode } = pb.RangeResponse;
+        const range = request.requestRange ?? {};
+        const { entries, more, count } = await select(range, result.entries);
+        return this.#withKeys(encode({ header, more, count }), partsOf(entries, range), (kvs) =>
+          encode({ kvs }),
+        );
+      }
+      case 'txn':
+        return this.#transaction(request.requestTxn ?? {}, result, header);
+    }
+  }
+
+  async #transaction(
+    request: pb.ITxnRequest,
+    { succeeded, results }: TransactionOutcome,
+    header: pb.IResponseHeader,
+  ): Promise<Uint8Array> {
+    const operations = succeeded ? request.success : request.failure;
+    const writer = pb.TxnResponse.encode({ header, succeeded });
+    for (const [at, result] of results.entries()) {
+      const operation = operations?.[at];
+      if (
+        operation === undefined ||
+        result.type === 'get' ||
+        result.type === 'touch' ||
+        result.type === 'notFound'
+      ) {
+        throw new InvariantViolation(
+          'a transaction answers each operation with a result of its kind',
+        );
+      }
+      // In etcd the header of an operation has only the revision, and that of a nested transaction nothing.
+      const response = await this.encode(
+        operation,
+        result,
+        result.type === 'txn' ? {} : { revision: result.revision },
+      );
+      writer.uint32(tags.responses).fork().uint32(tags[result.type]).bytes(response).ldelim();
+    }
+    return writer.finish();
+  }
+
+  async #withKeys(
+    head: Writer,
+    parts: ReturnType<typeof partsOf>,
+    encode: (keys: mvccpb.IKeyValue[]) => Writer,
+  ): Promise<Buffer> {
+    const encoded = [head.finish()];
+    for (const [keys, bytes] of parts) {
+      this.#add(bytes);
+      encoded.push(encode(keys).finish());
+      if (this.#bytes >= limits.partBytesMin) await setImmediate();
+    }
+    return Buffer.concat(encoded);
+  }
+
+  #add(bytes: number): void {
+    this.#bytes += bytes;
+    this.#grown(this.#bytes);
+    if (this.#bytes <= messageLimits.responseBytesMax) return;
+    throw new MokvError(
+      'RESOURCE_EXHAUSTED',
+      `the answer is larger than ${messageLimits.responseBytesMax} bytes`,
+      {
+        hint: 'what the call writes is written; read with a limit, or by RangeStream',
+      },
+    );
+  }
+}
+
+function previousOf(
+  request: pb.IPutRequest | null | undefined,
+  previous: Item | undefined,
+): mvccpb.IKeyValue[] {
+  return previous && request?.key ? [keyValueOf(request.key, previous)] : [];
+}
