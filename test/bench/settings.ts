@@ -82,7 +82,7 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
     ...base,
     ...(only === undefined ? {} : { scenarios: only.split(',').map(scenarioOf) }),
     ...(profile || only !== undefined ? loadsOnly : {}),
-    rounds: values.rounds === undefined ? base.rounds : positive(values.rounds),
+    rounds: values.rounds === undefined ? base.rounds : roundsOf(values.rounds),
     hasCrossCheck: values.h2load || !isPart,
     profileDirectory: profile ? mkdtempSync(join(tmpdir(), 'mokv-profiles-')) : undefined,
     outDirectory: values.out ?? (isPart ? undefined : 'docs/benchmarks'),
@@ -93,7 +93,7 @@ function short(scenario: Scenario): Scenario {
   return { ...scenario, sizes: [{ valueBytes: 128, inFlight: [16, 128] }] };
 }
 
-function positive(text: string): number {
+export function roundsOf(text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new Error(`--rounds needs a whole number above 0, not "${text}"`);

@@ -22,6 +22,12 @@ export function ofValues(count: number, valueBytes: number): Call['failuresIn'] 
   };
 }
 
+/** A transaction of etcd without an `else` has `responses` only if its comparisons held. */
+export function failuresInTxn(answer: Answer): number {
+  const body = wholeOf(answer);
+  return body !== undefined && countOf(3, body.subarray(prefixBytes)) > 0 ? 0 : 1;
+}
+
 /** Operations of a Batch that ended with a failure, without decoding what the others ended with. */
 export function failuresInBatch(operations: number): Call['failuresIn'] {
   return (answer) => {

@@ -1,7 +1,14 @@
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
 import { type KeySource, keyAt } from '../load/key-source.ts';
-import { etcdPut, etcdRange, etcdRangeOf, etcdTxnOfPuts, etcdWatch } from './etcd-calls.ts';
+import {
+  etcdCompareAndPut,
+  etcdPut,
+  etcdRange,
+  etcdRangeOf,
+  etcdTxnOfPuts,
+  etcdWatch,
+} from './etcd-calls.ts';
 
 /** The fields of etcd's rpc.proto that the calls use. */
 const { root } = protobuf.parse(
@@ -10,7 +17,8 @@ const { root } = protobuf.parse(
   message PutRequest { bytes key = 1; bytes value = 2; }
   message RangeRequest { bytes key = 1; bytes range_end = 2; int64 limit = 3; bool serializable = 7; }
   message RequestOp { oneof request { RangeRequest request_range = 1; PutRequest request_put = 2; } }
-  message TxnRequest { repeated RequestOp success = 2; }
+  message Compare { int32 result = 1; int32 target = 2; bytes key = 3; oneof target_union { int64 mod_revision = 6; } }
+  message TxnRequest { repeated Compare compare = 1; repeated RequestOp success = 2; }
   message WatchCreateRequest { bytes key = 1; bytes range_end = 2; }
   message WatchRequest { oneof request_union { WatchCreateRequest create_request = 1; } }
 `,
@@ -54,6 +62,18 @@ describe('a call of etcd', () => {
         request_put: { key: base64(keyAt(position)), value: base64(value) },
       })),
     });
+  });
+
+  it('puts a key if it is there, and has failed if it is not', () => {
+    const { message, failuresIn } = etcdCompareAndPut(work());
+    const key = base64(keyAt(0));
+    expect(decoded('TxnRequest', message)).toEqual({
+      compare: [{ result: 1, target: 2, key, mod_revision: '0' }],
+      success: [{ request_put: { key, value: base64(value) } }],
+    });
+    const [headerOnly, withResponse] = ['00000000020a00', '00000000080a0010011a021200'];
+    expect(failuresIn([Buffer.from(headerOnly, 'hex')])).toBe(1);
+    expect(failuresIn([Buffer.from(withResponse, 'hex')])).toBe(0);
   });
 
   it('watches all keys with a prefix', () => {

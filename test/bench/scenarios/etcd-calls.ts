@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { distinctKeys } from '../load/key-source.ts';
-import { allOrNothing, ofValues } from './answers.ts';
+import { allOrNothing, failuresInTxn, ofValues } from './answers.ts';
 import type { Call, RequestEncoder, WatchCall, Work } from './scenario.ts';
 
 // The messages of etcd's rpc.proto (package etcdserverpb): each number is a field's and its wire type's.
@@ -50,6 +50,18 @@ export function etcdTxnOfPuts(count: number): RequestEncoder {
     const message = writer.finish();
     return { path: '/etcdserverpb.KV/Txn', message, operations: count, failuresIn };
   };
+}
+
+/** TxnRequest that puts a key if its mod revision is greater than 0. */
+export function etcdCompareAndPut({ keys, value }: Work): Call {
+  const [greater, modRevision] = [1, 2];
+  const key = keys.next();
+  const writer = protobuf.Writer.create().uint32(text(1)).fork();
+  writer.uint32(number(1)).int32(greater).uint32(number(2)).int32(modRevision);
+  writer.uint32(text(3)).string(key).uint32(number(6)).int64(0).ldelim();
+  putFields(writer.uint32(text(2)).fork().uint32(text(2)).fork(), key, value);
+  const message = writer.ldelim().ldelim().finish();
+  return { path: '/etcdserverpb.KV/Txn', message, operations: 1, failuresIn: failuresInTxn };
 }
 
 /** WatchRequest with a WatchCreateRequest. */

@@ -1,5 +1,12 @@
 import { api } from '../../../src/api/gen/messages.js';
-import { etcdPut, etcdRange, etcdRangeOf, etcdTxnOfPuts, etcdWatch } from './etcd-calls.ts';
+import {
+  etcdCompareAndPut,
+  etcdPut,
+  etcdRange,
+  etcdRangeOf,
+  etcdTxnOfPuts,
+  etcdWatch,
+} from './etcd-calls.ts';
 import { mokvBatch, mokvGet, mokvRange, mokvSet, mokvWatch } from './mokv-calls.ts';
 import type { RequestEncoder, Scenario, Size, Words } from './scenario.ts';
 
@@ -71,15 +78,29 @@ export const scenarios: readonly Scenario[] = [
   },
 ];
 
+/** Both systems get the same requests, those of etcd's API. */
+const etcdApiScenarios = [
+  sameCalls('etcd-put', 'Put', etcdPut),
+  sameCalls('etcd-range', 'Range', etcdRange('linearizable')),
+  sameCalls('etcd-txn', 'Txn', etcdCompareAndPut),
+];
+
 export function scenarioOf(name: string): Scenario {
-  const found = scenarios.find((scenario) => scenario.name === name);
+  const all = [...scenarios, ...etcdApiScenarios];
+  const found = all.find((scenario) => scenario.name === name);
   if (found !== undefined) return found;
-  const names = scenarios.map((scenario) => scenario.name).join(', ');
+  const names = all.map((scenario) => scenario.name).join(', ');
   throw new Error(`there is no scenario "${name}", only ${names}`);
 }
 
 function calls(encode: RequestEncoder) {
   return { type: 'calls', encode } as const;
+}
+
+function sameCalls(name: string, title: string, encode: RequestEncoder): Scenario {
+  const load = calls(encode);
+  const sizes = sizeOf(16, 128);
+  return { name, title, ratioTo: 'etcd', words: perCall, sizes, mokv: load, etcd: load };
 }
 
 function mixed(read: RequestEncoder, write: RequestEncoder): RequestEncoder {

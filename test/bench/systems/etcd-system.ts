@@ -1,7 +1,8 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
+import { etcdTlsFlags } from '../../interop/etcd/clusters.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
 import type { Target } from '../load/plan.ts';
@@ -14,29 +15,34 @@ const limits = {
   storeBytes: 8 * 1024 ** 3,
 } as const;
 
+const installed = { etcd: 'etcd', etcdctl: 'etcdctl' };
+
 const run = promisify(execFile);
 
 interface EtcdNode {
   readonly name: string;
   readonly clientPort: number;
   readonly peerPort: number;
+  readonly httpPort: number;
 }
 
 interface EtcdCluster extends SystemRequest {
   readonly members: readonly EtcdNode[];
+  readonly commands: typeof installed;
 }
 
 /** Nodes of etcd with default settings; under TLS clients and peers show certificates, as mokv's do. */
-export async function startEtcd(request: SystemRequest): Promise<System> {
+export async function startEtcd(request: SystemRequest, commands = installed): Promise<System> {
   const { nodes, directory, security } = request;
   await prepareDevCluster({ directory, count: 1, basePort: undefined });
-  const ports = await freePorts(nodes * 2);
+  const ports = await freePorts(nodes * 3);
   const members = Array.from({ length: nodes }, (_, at) => ({
     name: `e${at + 1}`,
-    clientPort: ports[at * 2] ?? 0,
-    peerPort: ports[at * 2 + 1] ?? 0,
+    clientPort: ports[at * 3] ?? 0,
+    peerPort: ports[at * 3 + 1] ?? 0,
+    httpPort: ports[at * 3 + 2] ?? 0,
   }));
-  const cluster: EtcdCluster = { ...request, members };
+  const cluster: EtcdCluster = { ...request, members, commands };
   const programs = members.map((member) => startMember(cluster, member));
   await until('a leader of etcd', async () => {
     for (const program of programs) program.assertRunning();
@@ -47,6 +53,7 @@ export async function startEtcd(request: SystemRequest): Promise<System> {
     nodes,
     security,
     pids: programs.map(({ pid }) => pid),
+    ports: members.map(({ clientPort }) => clientPort),
     leader: () => until('a leader of etcd', () => leaderOf(cluster)),
     startProfiles: () => undefined,
     stop: async () => {
@@ -62,8 +69,11 @@ export function etcdctlFlags({ port, tls }: Target): string[] {
   return [`--endpoints=https://127.0.0.1:${port}`, ...files];
 }
 
-function startMember(cluster: EtcdCluster, { name, clientPort, peerPort }: EtcdNode): NodeProgram {
-  const { directory, members } = cluster;
+function startMember(
+  cluster: EtcdCluster,
+  { name, clientPort, peerPort, httpPort }: EtcdNode,
+): NodeProgram {
+  const { directory, members, commands } = cluster;
   const scheme = cluster.security === 'TLS' ? 'https' : 'http';
   const clientUrl = `${scheme}://127.0.0.1:${clientPort}`;
   const peerUrl = (port: number): string => `${scheme}://127.0.0.1:${port}`;
@@ -71,23 +81,21 @@ function startMember(cluster: EtcdCluster, { name, clientPort, peerPort }: EtcdN
   const args = [
     ...['--name', name, '--data-dir', join(directory, name)],
     ...['--listen-client-urls', clientUrl, '--advertise-client-urls', clientUrl],
+    ...httpFlags(commands.etcd, `${scheme}://127.0.0.1:${httpPort}`),
     ...['--listen-peer-urls', peerUrl(peerPort)],
     ...['--initial-advertise-peer-urls', peerUrl(peerPort)],
     ...['--initial-cluster', initial, '--quota-backend-bytes', `${limits.storeBytes}`],
     ...['--logger', 'zap', '--log-level', 'warn', '--enable-grpc-gateway=false'],
-    ...(cluster.security === 'TLS' ? tlsFlags(directory) : []),
+    ...(cluster.security === 'TLS' ? etcdTlsFlags(directory) : []),
   ];
-  return new NodeProgram('etcd', args, join(directory, `${name}.log`));
+  return new NodeProgram(commands.etcd, args, join(directory, `${name}.log`));
 }
 
-function tlsFlags(directory: string): string[] {
-  const file = (name: string): string => join(directory, name);
-  return [
-    ...['--client-cert-auth', '--trusted-ca-file', file('ca.pem')],
-    ...['--cert-file', file('server.pem'), '--key-file', file('server-key.pem')],
-    ...['--peer-client-cert-auth', '--peer-trusted-ca-file', file('ca.pem')],
-    ...['--peer-cert-file', file('peer.pem'), '--peer-key-file', file('peer-key.pem')],
-  ];
+/** Under TLS etcd is much faster when gRPC has its port to itself. Old versions cannot do that. */
+function httpFlags(etcd: string, url: string): string[] {
+  const flag = '--listen-client-http-urls';
+  const { output } = spawnSync(etcd, ['--help'], { encoding: 'utf8' });
+  return output.join().includes(flag) ? [flag, url] : [];
 }
 
 interface EndpointStatus {
@@ -102,12 +110,13 @@ async function leaderOf({
   members,
   directory,
   security,
+  commands,
 }: EtcdCluster): Promise<Target | undefined> {
   const tls = security === 'TLS' ? clientFilesIn(directory) : undefined;
   for (const { clientPort: port } of members) {
     const target = { host: '127.0.0.1', port, tls };
     const args = [...etcdctlFlags(target), 'endpoint', 'status', '--write-out=json'];
-    const answer = await run('etcdctl', args).catch(() => undefined); // it starts up
+    const answer = await run(commands.etcdctl, args).catch(() => undefined); // it starts up
     if (answer === undefined) return undefined;
     const [found] = JSON.parse(answer.stdout) as EndpointStatus[];
     if (found !== undefined && found.Status.leader === found.Status.header.member_id) return target;
@@ -115,7 +124,7 @@ async function leaderOf({
   return undefined;
 }
 
-export function etcdVersion(): string {
-  const text = execFileSync('etcd', ['--version'], { encoding: 'utf8' });
+export function etcdVersion(etcd = installed.etcd): string {
+  const text = execFileSync(etcd, ['--version'], { encoding: 'utf8' });
   return /etcd Version: (\S+)/.exec(text)?.[1] ?? 'unknown';
 }

@@ -39,6 +39,7 @@ export async function startMokv(request: SystemRequest): Promise<System> {
     nodes: count,
     security,
     pids: programs.map(({ pid }) => pid),
+    ports: nodes.map(({ rpcPort }) => rpcPort),
     leader: () => cluster.leader(),
     startProfiles: () => {
       if (profileDirectory === undefined) return;

@@ -9,6 +9,8 @@ export interface System {
   readonly nodes: number;
   readonly security: Security;
   readonly pids: readonly number[];
+  /** Where each node answers clients. */
+  readonly ports: readonly number[];
   /** The leader as it is now: every load goes there, where both systems are fastest. */
   leader(): Promise<Target>;
   /** From now on, where profiles are asked for and this system has any. */

@@ -119,6 +119,8 @@ export async function startEtcdCluster(
       ...['--listen-metrics-urls', metrics],
       ...['--initial-cluster', members.map((member) => `${member.name}=${member.peer}`).join()],
       ...(tls ? etcdTlsFlags(join(home, '.mokv')) : []),
+      // etcd's gateway is a client of its own node.
+      ...(tls ? ['--client-cert-file', tls.cert, '--client-key-file', tls.key] : []),
     ];
     const program = new ProgramProcess({ command, args });
     const start = async () => {
@@ -139,13 +141,11 @@ export async function startEtcdCluster(
 }
 
 /** Gives etcd the certificates that prepareDevCluster has put into the directory. */
-function etcdTlsFlags(directory: string): string[] {
+export function etcdTlsFlags(directory: string): string[] {
   const file = (name: string): string => join(directory, name);
   return [
     ...['--client-cert-auth', '--trusted-ca-file', file('ca.pem')],
     ...['--cert-file', file('server.pem'), '--key-file', file('server-key.pem')],
-    // etcd's gateway is a client of its own node.
-    ...['--client-cert-file', file('peer.pem'), '--client-key-file', file('peer-key.pem')],
     ...['--peer-client-cert-auth', '--peer-trusted-ca-file', file('ca.pem')],
     ...['--peer-cert-file', file('peer.pem'), '--peer-key-file', file('peer-key.pem')],
   ];
