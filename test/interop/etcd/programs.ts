@@ -6,6 +6,7 @@ const goDirectory = fileURLToPath(new URL('./go', import.meta.url));
 const tools = {
   etcd: 'go.etcd.io/etcd/server/v3',
   etcdctl: 'go.etcd.io/etcd/etcdctl/v3',
+  clientv3: 'mokv.dev/interop/etcd/clientv3',
 } as const;
 
 /** The time limit for a hook that builds: with an empty cache that takes minutes. */

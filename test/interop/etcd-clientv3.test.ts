@@ -1,0 +1,125 @@
+// The scenarios and what they expect are in etcd/go/clientv3. For other random requests:
+//   SEED=7 npx vitest run --project interop etcd-clientv3 -t random
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parseEndpoint } from '../../src/shared/host-port.ts';
+import { until } from '../support/poll.ts';
+import {
+  type Cluster,
+  type ClusterNode,
+  clientFlags,
+  type MokvCluster,
+  startEtcdCluster,
+  startMokvCluster,
+} from './etcd/clusters.ts';
+import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
+
+const passed = { code: 0, complaints: '' };
+
+describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three nodes", () => {
+  let program: string;
+  let mokv: MokvCluster;
+  let etcd: Cluster;
+  let killed: readonly ClusterNode[] = [];
+  /** After a failure nobody knows what the stores hold, so the next scenario gets new ones. */
+  let isSpoiled = false;
+
+  beforeAll(async () => {
+    program = await etcdProgram('clientv3');
+    await startClusters();
+  }, buildMs);
+
+  afterAll(endClusters);
+
+  // These come first: they need both stores to have the same history.
+  it.for([
+    ['random requests and watches', 'random'],
+    ['malformed requests and those at a limit', 'edges'],
+    ['values of 1.5 MiB and ranges of 6 MiB', 'large'],
+    ['pages, sorts and watches of thousands of keys', 'many-keys'],
+  ] as const)('gets the answers of etcd for %s', async ([, scenario]) => {
+    expect(await play(scenario)).toEqual(passed);
+  });
+
+  it.for([
+    ['loses no increment under a mutex', 'mutex'],
+    ['gets a lock when the lease of its holder has run out, and not before', 'expiry'],
+    ['elects candidates in their order', 'election'],
+    ['loses no transfer in transactional memory', 'stm'],
+    ['takes each job from a queue once', 'queue'],
+    ['stays within a namespace', 'namespace'],
+    ['mirrors keys while they change', 'mirror'],
+    ['reads its own writes at every node', 'ordering'],
+    ['keeps its watches without a gap, and its session, while nodes are killed', 'failover'],
+    ['is told that there is no leader if it requires one', 'require-leader'],
+  ] as const)('%s', async ([, scenario]) => {
+    expect(await play(scenario)).toEqual(passed);
+  });
+
+  async function startClusters(): Promise<void> {
+    etcd = await startEtcdCluster({ nodes: 1, security: 'plain' }, ['--unsafe-no-fsync']);
+    mokv = await startMokvCluster({ nodes: 3, security: 'TLS' });
+  }
+
+  async function endClusters(): Promise<void> {
+    await etcd.end();
+    await mokv.end();
+  }
+
+  /** Each line that the program prints asks for a fault, and is answered when that has happened. */
+  async function play(scenario: string) {
+    if (isSpoiled) await endClusters().then(startClusters);
+    isSpoiled = true;
+    const flags = [`--reference=${etcd.nodes[0]?.url}`, `--seed=${process.env.SEED ?? 1}`];
+    const child = spawn(program, [...clientFlags(mokv), ...flags, scenario]);
+    const ended = Promise.all([text(child.stderr), once(child, 'close')]);
+    child.stdin.on('error', () => {}); // it may fail during a fault
+    try {
+      for await (const fault of createInterface(child.stdout)) {
+        await cause(fault);
+        child.stdin.write('\n');
+      }
+    } finally {
+      child.stdin.end();
+    }
+    const [complaints, [code]] = await ended;
+    isSpoiled = code !== 0;
+    return { code, complaints };
+  }
+
+  async function cause(fault: string): Promise<unknown> {
+    switch (fault) {
+      case 'kill the leader':
+        return kill([await mokv.leader()]);
+      case 'kill all but the first':
+        return kill(mokv.nodes.slice(1));
+      case 'start the killed':
+        return startKilled();
+      case 'restart all':
+        return kill(mokv.nodes).then(startKilled);
+      case 'write snapshots':
+        return Promise.all(mokv.nodes.filter((node) => !killed.includes(node)).map(snapshot));
+    }
+    throw new Error(`there is no fault "${fault}"`);
+  }
+
+  async function kill(nodes: readonly ClusterNode[]): Promise<void> {
+    killed = nodes;
+    await Promise.all(nodes.map((node) => node.kill()));
+  }
+
+  async function startKilled(): Promise<void> {
+    await Promise.all(killed.map((node) => node.start()));
+    killed = [];
+  }
+
+  function snapshot({ name, url }: ClusterNode): Promise<number> {
+    const at = parseEndpoint(new URL(url).host);
+    return until(`a snapshot of ${name}`, () =>
+      mokv.client.cluster.compact({ at }).catch(() => undefined),
+    );
+  }
+});

@@ -1,0 +1,212 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"log"
+	"math"
+	"slices"
+
+	gocmp "github.com/google/go-cmp/cmp"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/testing/protocmp"
+)
+
+const differencesMax = 10
+
+var anySize = grpc.MaxCallRecvMsgSize(math.MaxInt32)
+
+// A comparison sends each request to etcd and to the next node of mokv, and wants equal answers.
+type comparison struct {
+	etcd        *clientv3.Client
+	nodes       []*clientv3.Client
+	turn        int
+	revision    int64
+	differences int
+	// seen holds the errors of etcd, as their texts.
+	seen map[string]bool
+}
+
+type answer interface {
+	proto.Message
+	GetHeader() *pb.ResponseHeader
+}
+
+// streamed is a range that is asked for with RangeStream.
+type streamed struct{ *pb.RangeRequest }
+
+func newComparison() *comparison {
+	c := &comparison{etcd: connect(*reference), nodes: connectEach(), seen: map[string]bool{}}
+	c.send(everything())
+	return c
+}
+
+func (c *comparison) end() {
+	c.send(everything())
+	expect(c.differences == 0, "%d answers differ", c.differences)
+}
+
+func everything() *pb.RangeRequest {
+	return &pb.RangeRequest{Key: []byte{0}, RangeEnd: []byte{0}}
+}
+
+func (c *comparison) nextNode() *clientv3.Client {
+	c.turn++
+	return c.nodes[c.turn%len(c.nodes)]
+}
+
+// send tells whether etcd has accepted the request.
+func (c *comparison) send(request proto.Message) bool {
+	node := c.nextNode()
+	if mayBeStale(request) {
+		catchUp(node)
+	}
+	want, wantErr := call(c.etcd.ActiveConnection(), forEtcd(request))
+	got, gotErr := call(node.ActiveConnection(), request)
+	c.seen[fmt.Sprint(wantErr)] = true
+	if fmt.Sprint(wantErr) != fmt.Sprint(gotErr) {
+		c.differ(request, fmt.Sprintf("- %v\n+ %v", wantErr, gotErr))
+	} else if wantErr == nil {
+		c.revision = want.GetHeader().Revision
+		c.compare(request, normalized(want), normalized(got))
+	}
+	return wantErr == nil
+}
+
+func (c *comparison) compare(request, want, got proto.Message) {
+	if !proto.Equal(want, got) {
+		c.differ(request, gocmp.Diff(want, got, protocmp.Transform()))
+	}
+}
+
+func (c *comparison) differ(request proto.Message, difference string) {
+	log.Printf("seed %d, revision %d: %T %.1500v (- etcd, + mokv)\n%.2500s\n",
+		*seed, c.revision, request, request, difference)
+	c.differences++
+	expect(c.differences < differencesMax, "too many answers differ to go on")
+	expect(catchUp(c.etcd) == catchUp(c.nodes[0]), "the revisions differ from here on")
+}
+
+// catchUp waits until the node has applied everything, and gives its revision.
+func catchUp(node *clientv3.Client) int64 {
+	return must(node.Get(ctx, "absent")).Header.Revision
+}
+
+// mayBeStale tells whether a follower may answer from what it has, at least with its own revision.
+func mayBeStale(request proto.Message) bool {
+	switch r := request.(type) {
+	case interface{ GetSerializable() bool }:
+		return r.GetSerializable()
+	case *pb.TxnRequest:
+		return !slices.ContainsFunc(slices.Concat(r.Success, r.Failure), func(op *pb.RequestOp) bool {
+			return !op.GetRequestRange().GetSerializable()
+		})
+	case *pb.LeaseLeasesRequest, *pb.LeaseTimeToLiveRequest, *pb.LeaseKeepAliveRequest:
+		return true
+	}
+	return false
+}
+
+// forEtcd gives the request to which etcd answers what mokv, on purpose, answers to this one.
+func forEtcd(request proto.Message) proto.Message {
+	switch r := request.(type) {
+	case *pb.RangeRequest:
+		// Without an order, etcd applies the limit before it sorts.
+		if r.SortTarget != pb.RangeRequest_KEY && r.SortOrder == pb.RangeRequest_NONE {
+			r = proto.CloneOf(r)
+			r.SortOrder = pb.RangeRequest_ASCEND
+		}
+		return r
+	case streamed:
+		// etcd does not stream what is sorted or filtered.
+		filters := r.MinModRevision | r.MaxModRevision | r.MinCreateRevision | r.MaxCreateRevision
+		if filters != 0 || r.SortTarget != pb.RangeRequest_KEY || r.SortOrder == pb.RangeRequest_DESCEND {
+			return forEtcd(r.RangeRequest)
+		}
+	case *pb.TxnRequest:
+		r = proto.CloneOf(r)
+		for _, op := range slices.Concat(r.Success, r.Failure) {
+			switch o := op.Request.(type) {
+			case *pb.RequestOp_RequestRange:
+				o.RequestRange = forEtcd(o.RequestRange).(*pb.RangeRequest)
+			case *pb.RequestOp_RequestTxn:
+				o.RequestTxn = forEtcd(o.RequestTxn).(*pb.TxnRequest)
+			case *pb.RequestOp_RequestDeleteRange:
+				// etcd overlooks a put into a deleted range that has no end.
+				if bytes.Equal(o.RequestDeleteRange.RangeEnd, []byte{0}) {
+					o.RequestDeleteRange.RangeEnd = bytes.Repeat([]byte{0xff}, 16)
+				}
+			}
+		}
+		return r
+	}
+	return request
+}
+
+// call goes below the methods of clientv3, which refuse or correct some requests themselves.
+func call(conn *grpc.ClientConn, request proto.Message) (answer, error) {
+	kv, lease := pb.NewKVClient(conn), pb.NewLeaseClient(conn)
+	switch r := request.(type) {
+	case *pb.RangeRequest:
+		return kv.Range(ctx, r, anySize)
+	case streamed:
+		return merged(must(kv.RangeStream(ctx, r.RangeRequest, anySize)))
+	case *pb.PutRequest:
+		return kv.Put(ctx, r)
+	case *pb.DeleteRangeRequest:
+		return kv.DeleteRange(ctx, r, anySize)
+	case *pb.TxnRequest:
+		return kv.Txn(ctx, r, anySize)
+	case *pb.CompactionRequest:
+		return kv.Compact(ctx, r)
+	case *pb.LeaseGrantRequest:
+		return lease.LeaseGrant(ctx, r)
+	case *pb.LeaseRevokeRequest:
+		return lease.LeaseRevoke(ctx, r)
+	case *pb.LeaseTimeToLiveRequest:
+		return lease.LeaseTimeToLive(ctx, r)
+	case *pb.LeaseLeasesRequest:
+		return lease.LeaseLeases(ctx, r)
+	case *pb.LeaseKeepAliveRequest:
+		stream := must(lease.LeaseKeepAlive(ctx))
+		check(stream.Send(r))
+		check(stream.CloseSend())
+		return stream.Recv()
+	}
+	panic(fmt.Sprintf("no method takes a %T", request))
+}
+
+func merged(stream pb.KV_RangeStreamClient) (answer, error) {
+	whole := &pb.RangeResponse{}
+	for {
+		part, err := stream.Recv()
+		if err == io.EOF {
+			return whole, nil
+		} else if err != nil {
+			return nil, err
+		}
+		proto.Merge(whole, part.RangeResponse)
+	}
+}
+
+// normalized takes out of an answer what would differ between two clusters of etcd, too.
+func normalized(a answer) answer {
+	h := a.GetHeader()
+	expect(h.GetClusterId() != 0 && h.MemberId != 0 && h.RaftTerm != 0, "%T has the header %v", a, h)
+	h.ClusterId, h.MemberId, h.RaftTerm = 0, 0, 0
+	switch r := a.(type) {
+	case *pb.LeaseTimeToLiveResponse:
+		slices.SortFunc(r.Keys, bytes.Compare)
+		if passed := r.GrantedTTL - r.TTL; r.TTL > 0 && passed >= 0 && passed <= int64(timeout.Seconds()) {
+			r.TTL = r.GrantedTTL
+		}
+	case *pb.LeaseLeasesResponse:
+		slices.SortFunc(r.Leases, func(a, b *pb.LeaseStatus) int { return cmp.Compare(a.ID, b.ID) })
+	}
+	return a
+}
