@@ -201,7 +201,8 @@ export class SendFlow {
   }
 
   #end(stream: SendingStream, trailers: Uint8Array): void {
-    this.#writer.headers(stream.id, flag.endStream, trailers);
+    if (trailers.length === 0) this.#writer.endOfData(stream.id);
+    else this.#writer.headers(stream.id, flag.endStream, trailers);
     stream.send.hasEnded = true;
     stream.sendingEnded();
   }

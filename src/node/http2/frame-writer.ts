@@ -55,6 +55,11 @@ export class FrameWriter {
     this.#frame(frameType.data, 0, streamId, payload);
   }
 
+  /** Ends a stream that has no trailers. */
+  endOfData(streamId: number): void {
+    this.#frame(frameType.data, flag.endStream, streamId, nothing);
+  }
+
   /**
    * Sends a header block, with CONTINUATION frames if it does not fit into one frame (RFC 9113
    * §6.10).

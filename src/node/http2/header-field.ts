@@ -10,6 +10,7 @@ export type FieldKind =
   | 'encoding'
   | 'clusterId'
   | 'requiresLeader'
+  | 'origin'
   | 'other'
   | 'malformed';
 
@@ -36,6 +37,8 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['grpc-encoding', 'encoding'],
   ['mokv-cluster-id', 'clusterId'],
   ['hasleader', 'requiresLeader'],
+  ['grpc-metadata-hasleader', 'requiresLeader'],
+  ['origin', 'origin'],
   // Fields of HTTP/1 connections, which HTTP/2 forbids (RFC 9113 §8.2.2).
   ['connection', 'malformed'],
   ['keep-alive', 'malformed'],

@@ -39,24 +39,20 @@ export interface Http2SocketEvents {
 export class Http2Socket {
   readonly #socket: Socket;
   readonly #connection: ServerConnection;
-  readonly #expired: () => void;
   readonly #timers: NodeJS.Timeout[];
   #pongDue: NodeJS.Timeout | undefined;
   #isEnding = false;
 
   constructor(socket: Socket, { opened, settingsReceived, expired }: Http2SocketEvents) {
     this.#socket = socket;
-    this.#expired = expired;
     this.#connection = new ServerConnection({
       opened,
       settingsReceived,
       pingAcknowledged: () => clearTimeout(this.#pongDue),
       hasOutput: () => setImmediate(flush, this),
     });
-    this.#timers = [
-      setInterval(() => this.#ping(), limits.keepAliveMs).unref(),
-      setTimeout(() => this.#retire(), connectionAgeMs()).unref(),
-    ];
+    this.#timers = [setInterval(() => this.#ping(), limits.keepAliveMs).unref()];
+    limitAge(socket, () => this.close(), expired);
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => this.#drained());
     socket.once('close', () => this.#closed());
@@ -127,14 +123,19 @@ export class Http2Socket {
       if (this.#socket.bytesRead === bytesRead) this.#socket.destroy();
     }, limits.keepAliveTimeoutMs).unref();
   }
+}
 
-  #retire(): void {
-    this.close();
-    this.#timers.push(
-      setTimeout(this.#expired, limits.connectionAgeGraceMs).unref(),
-      setTimeout(() => this.#socket.destroy(), limits.lastCallsMs).unref(),
-    );
-  }
+/** Has an old connection closed, then its endless calls ended, and at last destroys it. */
+export function limitAge(socket: Socket, close: () => void, expired: () => void): void {
+  const ageMs = connectionAgeMs();
+  const timers = [
+    setTimeout(close, ageMs).unref(),
+    setTimeout(expired, ageMs + limits.connectionAgeGraceMs).unref(),
+    setTimeout(() => socket.destroy(), ageMs + limits.lastCallsMs).unref(),
+  ];
+  socket.once('close', () => {
+    for (const timer of timers) clearTimeout(timer);
+  });
 }
 
 function flush(socket: Http2Socket): void {

@@ -21,6 +21,7 @@ export class RequestFields {
   encoding: string | undefined;
   clusterId: string | undefined;
   requiresLeader = false;
+  hasOrigin = false;
   #authority: string | undefined;
   #hasPseudo = false;
   #hasRegular = false;
@@ -37,6 +38,7 @@ export class RequestFields {
     this.encoding = undefined;
     this.clusterId = undefined;
     this.requiresLeader = false;
+    this.hasOrigin = false;
     this.#authority = undefined;
     this.#hasPseudo = false;
     this.#hasRegular = false;
@@ -83,6 +85,9 @@ export class RequestFields {
         break;
       case 'requiresLeader':
         this.requiresLeader = field.value === 'true';
+        break;
+      case 'origin':
+        this.hasOrigin = true;
         break;
       case 'other':
         break;

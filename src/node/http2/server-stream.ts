@@ -53,7 +53,7 @@ export class ServerStream implements SendingStream {
     else this.#host.sendData(this, bytes, sent);
   }
 
-  /** Called once. @param block the trailers, or the header block of a response without data */
+  /** Called once. @param block the trailers, which may be empty, or the header block of a response without data */
   sendEnd(block: Uint8Array): void {
     if (this.isClosed || this.isAnswered) return;
     this.isAnswered = true;

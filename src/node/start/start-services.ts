@@ -32,6 +32,7 @@ import {
 } from '../server/administration/observation-service.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
+import { probeRpcs } from '../server/gateway/probes.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
 import {
   type PlainGrpcServerOptions,
@@ -129,6 +130,7 @@ export async function startServices(
       ...accessRpcs(node.id, authorization),
       ...gossipRpcs(gossip),
     ],
+    probes: probeRpcs({ ...options, ...keys, limits: config.limits }),
     gate: gates.ofClients,
     log,
   };
@@ -137,7 +139,7 @@ export async function startServices(
   options.forwarding.start([...served.rpcs, ...roundRpcs(keys)], gates.ofNodes);
   const handlers =
     certificate === undefined
-      ? { http2: startPlainGrpc(shutdown, served) }
+      ? { http: startPlainGrpc(shutdown, served) }
       : { tls: startTlsGrpc(shutdown, served, certificate, options) };
   options.reloads.push(() => authorization.reload());
 
@@ -273,7 +275,7 @@ async function serveMetrics(
 /** Listens last, so that no connection arrives before everything else has started. */
 async function listen(
   shutdown: Shutdown,
-  handlers: Pick<RpcListenerOptions, 'tls' | 'http2'>,
+  handlers: Pick<RpcListenerOptions, 'tls' | 'http'>,
   { config, log, acceptPeer }: StartServicesOptions,
 ): Promise<void> {
   const listener = await listenRpc({

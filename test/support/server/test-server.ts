@@ -2,6 +2,7 @@ import { promises } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
+import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
 import { accessLog } from '../../../src/node/observability/access-log.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
@@ -21,6 +22,7 @@ import { gossipRpcs } from '../../../src/node/server/administration/gossip-servi
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
+import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
 import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-context.ts';
 import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
@@ -80,6 +82,7 @@ export class TestServer {
   readonly calls: CallRecord[] = [];
   readonly directory: string;
   readonly rpcs: Rpc[];
+  readonly probes: Rpc[];
   readonly readiness: Readiness;
   reloadFailures = 0;
   #authorization: Authorization | undefined;
@@ -142,6 +145,13 @@ export class TestServer {
       ...gossipRpcs(this.gossip),
       ...moreRpcs,
     ];
+    this.probes = probeRpcs({
+      ...keys,
+      readiness,
+      metrics: { registry: new Registry() },
+      limits: allLimits,
+      failure: () => undefined,
+    });
     this.rpcs = [...rpcs, ...healthRpcs(this.readiness, rpcs, 256)];
   }
 
@@ -256,6 +266,7 @@ export class TestServer {
     this.#server = startGrpcServer({
       credentials: await this.authority.server(),
       rpcs: this.rpcs,
+      probes: this.probes,
       gate,
       log,
     });

@@ -91,7 +91,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
 }
 
 /** Whether writes that add to the store are refused. This is etcd's alarm NOSPACE. */
-export function isFull({ node, limits }: MaintenanceContext): boolean {
+export function isFull({ node, limits }: Pick<MaintenanceContext, 'node' | 'limits'>): boolean {
   return limits.storeBytesMax > 0 && node.storeBytes >= limits.storeBytesMax;
 }
 

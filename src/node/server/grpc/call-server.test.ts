@@ -191,7 +191,11 @@ describe('CallServer', () => {
     );
     const answers = await Promise.all([
       httpStatus(session, { ':method': 'GET', ':path': kvService.get.path }),
-      httpStatus(session, { ':method': 'POST', 'content-type': 'application/json' }),
+      httpStatus(session, {
+        ':method': 'POST',
+        ':path': kvService.get.path,
+        'content-type': 'application/json',
+      }),
     ]);
     session.destroy();
     expect(answers).toEqual([405, 415]);

@@ -5,7 +5,10 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
+import { type HttpExchange, http2Exchange } from '../gateway/http-exchange.ts';
+import { Http1Socket } from '../gateway/http1-socket.ts';
 import type { UnaryCall } from './call-context.ts';
+import { type CallStream, GrpcStream } from './call-stream.ts';
 import { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
@@ -49,6 +52,18 @@ export type Handler<Request, Response> =
 /** Ends a call with an error before its method sees it: the method does not exist, or the headers are wrong. */
 export type Refuse = (call: TransportCall, method: string, error: MokvError) => void;
 
+/** Answers a request that is not gRPC, or opens a call for it. */
+export type ServeHttp = (
+  exchange: HttpExchange,
+  connection: Connection,
+  server: CallServer,
+) => void;
+
+type CallHead = Pick<
+  RequestFields,
+  'path' | 'isTooLarge' | 'timeout' | 'encoding' | 'clusterId' | 'requiresLeader'
+>;
+
 type Accept = (call: TransportCall, connection: Connection) => void;
 
 /** The name of all methods that do not exist. Otherwise callers could add any number of labels to the metrics. */
@@ -56,17 +71,19 @@ const unknownMethod = 'unknown';
 
 /**
  * Serves gRPC with the HTTP/2 of http2/. A general library makes stream, metadata and filter objects for each call,
- * which cost more than everything else that mokv does for a small one.
+ * which cost more than everything else that mokv does for a small one. Other requests go to the gateway.
  */
 export class CallServer {
   readonly #refuse: Refuse;
+  readonly #serveHttp: ServeHttp;
   readonly #methods = new Map<string, Accept>();
-  readonly #connections = new Map<Http2Socket, Connection>();
+  readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   /** The memory that each user takes, by the CN of the certificate. */
   readonly #memory = new Map<string, UserMemory>();
   #isClosed = false;
 
-  constructor(refuse: Refuse) {
+  constructor(refuse: Refuse, serveHttp: ServeHttp) {
+    this.#serveHttp = serveHttp;
     this.#refuse = refuse;
   }
 
@@ -84,9 +101,14 @@ export class CallServer {
 
   /**
    * Serves a connection after its TLS handshake, or one without TLS. `auth` has the certificate of the caller. Calls
-   * `settled` when the settings of the client have arrived, with which HTTP/2 begins.
+   * `settled` when the client has shown that it speaks the protocol.
    */
-  accept(socket: Socket, auth: Connection['auth'], settled?: () => void): void {
+  accept(
+    socket: Socket,
+    protocol: 'h2' | 'http/1.1',
+    auth: Connection['auth'],
+    settled?: () => void,
+  ): void {
     if (this.#isClosed) {
       socket.destroy();
       return;
@@ -96,12 +118,22 @@ export class CallServer {
       ...{ peer, auth, memory: this.#memoryOf(auth, socket) },
       ...{ abandonedCalls: 0, endless: new Set() },
     };
-    const served = new Http2Socket(socket, {
-      opened: (stream, fields) => this.#open(stream, fields, connection),
-      settingsReceived: () => settled?.(),
-      expired: () =>
-        endCalls(connection, 'the connection has reached its age: call again on a new one'),
-    });
+    const expired = () =>
+      endCalls(connection, 'the connection has reached its age: call again on a new one');
+    const served =
+      protocol === 'h2'
+        ? new Http2Socket(socket, {
+            opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
+            settingsReceived: () => settled?.(),
+            expired,
+          })
+        : new Http1Socket(socket, {
+            opened: (exchange) => {
+              settled?.();
+              this.#serveHttp(exchange, connection, this);
+            },
+            expired,
+          });
     this.#connections.set(served, connection);
     socket.once('close', () => this.#connections.delete(served));
   }
@@ -127,12 +159,16 @@ export class CallServer {
     return memory;
   }
 
-  #open(stream: ServerStream, fields: RequestFields, connection: Connection): void {
+  #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
     const refusal = httpRefusalOf(fields);
-    if (refusal !== undefined) {
+    if (refusal === undefined) this.open(new GrpcStream(stream), fields, connection);
+    else if (this.#methods.has(fields.path ?? ''))
       stream.sendEnd(encodeHeaderBlock([[':status', refusal]]));
-      return;
-    }
+    else this.#serveHttp(http2Exchange(stream, fields), connection, this);
+  }
+
+  /** Begins a call of the method at `fields.path`. */
+  open(stream: CallStream, fields: CallHead, connection: Connection): void {
     const call = new TransportCall(stream, fields, connection);
     const path = fields.path ?? '';
     const accept = this.#methods.get(path);

@@ -19,7 +19,7 @@ interface ProtoFile {
  */
 export class FileDescriptors {
   readonly #descriptorType = Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
-  readonly #root = new Root();
+  readonly root = new Root();
   readonly #files = new Map<string, ProtoFile>();
   readonly #fileOfSymbol = new Map<string, string>();
 
@@ -28,7 +28,7 @@ export class FileDescriptors {
     for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
       if (path.endsWith('.proto')) this.#read(directory, path.replaceAll(sep, '/'));
     }
-    this.#root.resolveAll();
+    this.root.resolveAll();
   }
 
   /** The name of the file that defines something with this full name. */
@@ -53,11 +53,11 @@ export class FileDescriptors {
   #read(directory: string, name: string): void {
     if (this.#files.has(name)) return;
     const wellKnown = protobuf.common.get(name)?.nested;
-    if (wellKnown) this.#root.addJSON(wellKnown);
+    if (wellKnown) this.root.addJSON(wellKnown);
     const { package: packageName = '', imports = [] } = wellKnown
       ? { package: 'google.protobuf' }
-      : protobuf.parse(readFileSync(join(directory, name), 'utf8'), this.#root, { keepCase: true });
-    const definitions = this.#root
+      : protobuf.parse(readFileSync(join(directory, name), 'utf8'), this.root, { keepCase: true });
+    const definitions = this.root
       .define(packageName)
       .nestedArray.filter(
         (one) => one.constructor !== Namespace && !this.#fileOfSymbol.has(one.fullName),

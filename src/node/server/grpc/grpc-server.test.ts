@@ -52,10 +52,11 @@ describe('the gRPC server', () => {
     expect(warnings.map(({ message }) => message)).toEqual(['TLS handshake refused']);
   });
 
-  it('refuses a client that does not speak HTTP/2', async () => {
+  it('speaks HTTP/1.1 with a client that names no protocol', async () => {
     const root = await server.authority.client('root');
     const socket = await handshake({ ...root, ALPNProtocols: [] });
-    await expect.poll(() => socket.destroyed || socket.readableEnded).toBe(true);
+    socket.write('GET /version HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+    expect((await socket.toArray()).join('')).toMatch(/^HTTP\/1.1 200 OK/);
   });
 
   it.each([

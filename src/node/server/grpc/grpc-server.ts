@@ -4,6 +4,7 @@ import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
+import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer } from './call-server.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
@@ -17,6 +18,8 @@ const limits = {
 
 export interface PlainGrpcServerOptions {
   readonly rpcs: readonly Rpc[];
+  /** The methods behind the gateway's pages such as /health, which belong to no service. */
+  readonly probes?: readonly Rpc[];
   readonly gate: Gate;
   readonly log: Logger;
 }
@@ -57,14 +60,10 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     socket.once('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
     handshakes.get(remoteName(socket))?.();
-    if (socket.alpnProtocol === 'h2') {
-      const refusal = options.refusalOf?.(socket);
-      if (refusal !== undefined) setTimeout(() => socket.destroy(), limits.refusedMs).unref();
-      server.accept(socket, { ...authOf(socket), refusal });
-    } else {
-      warn({ peer: socket.remoteAddress }, 'connection closed: the client does not speak HTTP/2');
-      socket.destroy();
-    }
+    const refusal = options.refusalOf?.(socket);
+    if (refusal !== undefined) setTimeout(() => socket.destroy(), limits.refusedMs).unref();
+    const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
+    server.accept(socket, protocol, { ...authOf(socket), refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
     warn({ peer: socket.remoteAddress, reason: messageOf(error) }, 'TLS handshake refused');
@@ -91,7 +90,7 @@ function tlsOptions(credentials: TlsCredentials): TlsOptions {
     ...credentials,
     requestCert: true,
     rejectUnauthorized: true,
-    ALPNProtocols: ['h2'],
+    ALPNProtocols: ['h2', 'http/1.1'],
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
   };
 }
@@ -101,7 +100,7 @@ function remoteName(socket: Socket): string {
   return `${socket.remoteAddress} ${socket.remotePort}`;
 }
 
-/** Serves gRPC on HTTP/2 in plain text. Clients must know that the server speaks it (RFC 9113 §3.3). */
+/** Serves in plain text. Clients of HTTP/2 must know that the server speaks it (RFC 9113 §3.3). */
 export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpcServer {
   const server = callServerOf(options);
   const sockets = new Set<Socket>();
@@ -109,15 +108,28 @@ export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpc
     accept: (socket, established) => {
       sockets.add(socket);
       socket.once('close', () => sockets.delete(socket));
-      server.accept(socket, {}, established);
+      whenProtocolKnown(socket, (protocol) => server.accept(socket, protocol, {}, established));
     },
     close: (graceMs) => drain(server, sockets, graceMs),
   };
 }
 
-function callServerOf({ rpcs, gate }: PlainGrpcServerOptions): CallServer {
-  const server = new CallServer(refuseBy(gate));
-  for (const rpc of rpcs) rpc.register(server, gate);
+/** HTTP/2 begins with PRI, and no request of HTTP/1.1 that is served here with PR. The bytes stay unread. */
+function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') => void): void {
+  const look = (): void => {
+    const start: Buffer | null = socket.read(2);
+    if (start === null) return;
+    socket.off('readable', look);
+    socket.unshift(start);
+    known(start.toString() === 'PR' ? 'h2' : 'http/1.1');
+  };
+  socket.on('readable', look);
+  look();
+}
+
+function callServerOf({ rpcs, probes = [], gate, log }: PlainGrpcServerOptions): CallServer {
+  const server = new CallServer(refuseBy(gate), lazyGateway(log));
+  for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
 }
 

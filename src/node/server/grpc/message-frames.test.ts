@@ -12,7 +12,7 @@ describe('FrameReader', () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 50 });
     fc.assert(
       fc.property(fc.array(message, { maxLength: 5 }), cuts, (messages, lengths) => {
-        const bytes = Buffer.concat(messages.map(answerFrameOf));
+        const bytes = Buffer.concat(messages.map((one) => answerFrameOf(one)));
         const found = readInPieces(bytes, lengths);
         expect(found).toEqual(
           messages.map((one) => ({ isCompressed: false, bytes: Buffer.from(one) })),

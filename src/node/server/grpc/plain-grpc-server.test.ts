@@ -34,7 +34,7 @@ beforeEach(async () => {
     port: 0,
     log,
     limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
-    http2: server.accept,
+    http: server.accept,
   });
   client = new Client(`127.0.0.1:${listener.port}`, credentials.createInsecure());
 });
@@ -65,7 +65,7 @@ it('refuses TLS with one line that says why', async () => {
   ]);
 });
 
-it.each(['PRI * HTTP/1.1\r\nHost: a\r\n\r\n', 'POST / HTTP/1.1\r\nHost: a\r\n\r\n'])(
+it.each(['PRI * HTTP/1.1\r\nHost: a\r\n\r\n', 'POSTAL / HTTP/1.1\r\nHost: a\r\n\r\n'])(
   'closes a connection that begins with %j',
   async (text) => {
     const socket = connect(listener.port, '127.0.0.1');

@@ -61,6 +61,15 @@ export class RequestReader implements StreamReader {
     this.#callerLeft();
   }
 
+  /** Gives this error to whoever waits for a message. */
+  fail(error: MokvError): void {
+    const done = this.#only;
+    this.#failure = error;
+    if (done !== undefined) this.stop();
+    done?.(error);
+    this.#wake?.();
+  }
+
   /** Drops what arrives from now on. */
   stop(): void {
     this.#isStopped = true;
@@ -112,11 +121,7 @@ export class RequestReader implements StreamReader {
     try {
       this.#counted = this.#memory.countArriving(this.#frames.heldBytes, this.#counted);
     } catch (error) {
-      const done = this.#only;
-      this.#failure = errorOf(error);
-      if (done !== undefined) this.stop();
-      done?.(this.#failure);
-      this.#wake?.();
+      this.fail(errorOf(error));
     }
   }
 

@@ -43,7 +43,10 @@ describe('listenRpc', () => {
   });
 
   it.each([
-    ['GET / HTTP/1.1\r\n\r\n', 'connection closed: neither TLS nor Raft'],
+    [
+      'GET / HTTP/1.1\r\n\r\n',
+      'connection closed: it speaks HTTP in plain text, and this node requires TLS',
+    ],
     [
       'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n',
       'connection closed: it speaks HTTP in plain text, and this node requires TLS',

@@ -11,8 +11,10 @@ const limits = {
   tcpKeepAliveMs: 30_000,
 } as const;
 
-/** `http2` is the P with which an HTTP/2 client begins if it knows that the server speaks HTTP/2 (RFC 9113 §3.4). */
-const firstByte = { raft: 0x01, tls: 0x16, http2: 0x50 } as const;
+const firstByte = { raft: 0x01, tls: 0x16 } as const;
+
+/** The methods of HTTP/1.1 begin with these, and the preface of HTTP/2 with P (RFC 9113 §3.4). */
+const firstBytesOfHttp = Buffer.from('DGHOP');
 
 /**
  * Takes over a connection. It must call `established` when the peer has proved its identity. Until then the listener
@@ -27,8 +29,8 @@ export interface RpcListenerOptions {
   readonly limits: { readonly connectionsMax: number; readonly connectionsPerAddressMax: number };
   /** Takes connections that begin with a TLS client hello, which is unread: gRPC. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
-  /** Takes connections that begin with HTTP/2 in plain text, which is unread: gRPC on a node without TLS. */
-  readonly http2?: ConnectionHandler;
+  /** Takes connections that begin with HTTP in plain text, which is unread: clients of a node without TLS. */
+  readonly http?: ConnectionHandler;
   /** Takes connections whose first byte is 1, which has been read: Raft (raft-wire §1). */
   readonly raft?: ConnectionHandler;
 }
@@ -123,7 +125,7 @@ function untilProven(socket: Socket, unproven: Set<Socket>, warn: Logger['warn']
 
 function route(
   socket: Socket,
-  { tls, http2, raft }: RpcListenerOptions,
+  { tls, http, raft }: RpcListenerOptions,
   warn: Logger['warn'],
   established: () => void,
 ): void {
@@ -135,9 +137,9 @@ function route(
     } else if (first === firstByte.tls && tls !== undefined) {
       socket.unshift(byte);
       tls(socket, established);
-    } else if (first === firstByte.http2 && http2 !== undefined) {
+    } else if (firstBytesOfHttp.includes(first) && http !== undefined) {
       socket.unshift(byte);
-      http2(socket, established);
+      http(socket, established);
     } else if (first === firstByte.raft && raft !== undefined) {
       raft(socket, established);
     } else {
@@ -149,11 +151,11 @@ function route(
 
 function refusalOf(first: number, requiresTls: boolean): string {
   if (requiresTls) {
-    return first === firstByte.http2
+    return firstBytesOfHttp.includes(first)
       ? 'connection closed: it speaks HTTP in plain text, and this node requires TLS'
       : 'connection closed: neither TLS nor Raft';
   }
   return first === firstByte.tls
     ? 'connection closed: it speaks TLS, and this node runs without (--insecure)'
-    : 'connection closed: neither HTTP/2 nor Raft';
+    : 'connection closed: neither HTTP nor Raft';
 }

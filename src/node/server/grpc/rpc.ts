@@ -33,7 +33,10 @@ interface RpcRules {
   readonly audit?: AuditRule<never, never> | undefined;
 }
 
-type ServedMethod<Request, Response> = Method<never, Request, Response, unknown> & {
+type ServedMethod<Request, Response> = Pick<
+  Method<never, Request, Response, unknown>,
+  'path' | 'requestDeserialize' | 'responseSerialize'
+> & {
   readonly dialect?: Dialect;
 };
 

@@ -1,12 +1,10 @@
-import { clusterHeader } from '../../../api/cluster-header.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
-import type { ServerStream } from '../../http2/server-stream.ts';
 import type { AuthenticatedCall } from '../access/authentication.ts';
-import { acceptedEncodings, answerFrameOf } from './message-frames.ts';
+import type { CallStream } from './call-stream.ts';
+import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { RequestReader } from './request-reader.ts';
 
@@ -28,23 +26,11 @@ export interface Dialect {
   translate(failure: CallStatus): CallStatus;
 }
 
-type Field = readonly [name: string, value: string];
-
-const responseFields: readonly Field[] = [
-  [':status', '200'],
-  ['content-type', 'application/grpc'],
-  ['grpc-accept-encoding', acceptedEncodings],
-];
-const responseHead = encodeHeaderBlock(responseFields);
-const succeededFields: readonly Field[] = [['grpc-status', '0']];
-const succeeded = encodeHeaderBlock(succeededFields);
-const succeededAtOnce = encodeHeaderBlock([...responseFields, ...succeededFields]);
-
 /** The longest that a timer of Node waits. One that is set for longer fires at once. */
 const timerMsMax = 2 ** 31 - 1;
 
 /**
- * One gRPC call on its HTTP/2 stream: its headers, its requests and its responses. After the call has ended or its
+ * One call on its stream: its headers, its requests and its responses. After the call has ended or its
  * caller has disconnected, sending has no effect and is no error.
  */
 export class TransportCall {
@@ -53,7 +39,7 @@ export class TransportCall {
   /** The caller wants no answer from a node that knows no leader. */
   readonly requiresLeader: boolean;
   dialect: Dialect | undefined;
-  readonly #stream: ServerStream;
+  readonly #stream: CallStream;
   readonly #connection: Connection;
   readonly #request: RequestReader;
   #deadlineMs = Number.POSITIVE_INFINITY;
@@ -61,11 +47,9 @@ export class TransportCall {
   #isCancelled = false;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
-  #hasHead = false;
-  #clusterField: readonly Field[] = [];
 
   constructor(
-    stream: ServerStream,
+    stream: CallStream,
     {
       encoding,
       clusterId,
@@ -78,7 +62,7 @@ export class TransportCall {
     this.#stream = stream;
     this.#connection = connection;
     this.#request = new RequestReader(stream, encoding, connection.memory, () => this.#cancel());
-    stream.reader = this.#request;
+    stream.readBy(this.#request);
   }
 
   /** Whether the caller has disconnected or its deadline has passed. */
@@ -105,7 +89,7 @@ export class TransportCall {
 
   /** Adds the id of the cluster to the headers of the response. It must be called before anything is sent. */
   sendClusterId(id: string): void {
-    this.#clusterField = [[clusterHeader.name, id]];
+    this.#stream.sendClusterId?.(id);
   }
 
   /** Ends the call after this time if it is still open. To be called at most once. */
@@ -140,22 +124,20 @@ export class TransportCall {
 
   /** Sends the headers of the response before there is a message, because some clients wait for them. */
   sendHead(): void {
-    if (!this.#isOver) this.#respond();
+    this.#stream.sendHead?.();
   }
 
   /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. */
-  sendFrames(frames: Uint8Array, sent: () => void): void {
-    this.sendHead();
-    this.#stream.sendData(frames, sent);
+  sendFrames(frames: Buffer, sent: () => void): void {
+    this.#stream.sendFrames(frames, sent);
   }
 
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
   sendOnly(message: Uint8Array): void {
     const frame = answerFrameOf(message, this.dialect?.responseBytesMax);
-    if (this.#isOver) return;
-    this.#respond();
-    this.#stream.sendData(frame, this.memory.countUnread(frame.length));
-    this.#end(succeeded);
+    if (this.#stream.isOver) return;
+    this.#stream.sendFrames(frame, this.memory.countUnread(frame.length));
+    this.sendStatus(undefined);
   }
 
   /** Takes no further requests, as if the caller had sent its last one. */
@@ -170,34 +152,9 @@ export class TransportCall {
 
   /** Ends the call with this status; undefined stands for success. Only the first status is sent. */
   sendStatus(answer: CallStatus | undefined): void {
-    if (this.#isOver) return;
-    if (answer !== undefined) {
-      const trailers = trailersOf(this.dialect?.translate(answer) ?? answer);
-      this.#end(encodeHeaderBlock(this.#hasHead ? trailers : [...this.#headFields(), ...trailers]));
-    } else {
-      this.#end(this.#hasHead ? succeeded : succeededAtOnce);
-    }
-  }
-
-  get #isOver(): boolean {
-    return this.#stream.isAnswered || this.#stream.isClosed;
-  }
-
-  #respond(): void {
-    if (this.#hasHead) return;
-    this.#hasHead = true;
-    this.#stream.sendHead(
-      this.#clusterField.length === 0 ? responseHead : encodeHeaderBlock(this.#headFields()),
-    );
-  }
-
-  #headFields(): Field[] {
-    return [...responseFields, ...this.#clusterField];
-  }
-
-  #end(block: Uint8Array): void {
+    if (this.#stream.isOver) return;
     clearTimeout(this.#deadline);
-    this.#stream.sendEnd(block);
+    this.#stream.sendEnd(answer && (this.dialect?.translate(answer) ?? answer));
     this.#request.stop();
   }
 
@@ -207,7 +164,7 @@ export class TransportCall {
 
   /** Ends the call. Its handler sees the same as when the caller disconnects. */
   #cutOff(reason: CallStatus): void {
-    if (this.#isOver) return;
+    if (this.#stream.isOver) return;
     this.#isCancelled = true;
     this.sendStatus(reason);
     this.#abandon();
@@ -229,9 +186,4 @@ export class TransportCall {
     }
     this.#cancelled?.();
   }
-}
-
-function trailersOf({ code, details, trailers = [] }: CallStatus): Field[] {
-  const message = encodeURI(details.toWellFormed());
-  return [['grpc-status', `${code}`], ['grpc-message', message], ...trailers];
 }

@@ -1,0 +1,156 @@
+import { text } from 'node:stream/consumers';
+import { connect } from 'node:tls';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { HttpClient, httpVersions } from '../../../../test/support/server/http-client.ts';
+import { TestServer } from '../../../../test/support/server/test-server.ts';
+import { closeOf } from '../../../../test/support/transport/test-transport.ts';
+
+const policy = `p, root, *, produce
+p, root, *, consume
+p, root, cluster, admin
+p, reader, app/*, consume
+`;
+
+let server: TestServer;
+
+beforeEach(async () => {
+  server = await TestServer.start({ policy, limits: { storeBytesMax: 5_000_000 } });
+  await server.untilCaughtUp();
+});
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await server.stop();
+});
+
+describe.each(httpVersions)('over %s', (version) => {
+  async function clientOf(user: string): Promise<HttpClient> {
+    const identity = await server.authority.client(user);
+    return new HttpClient(version, `https://127.0.0.1:${server.port}`, identity);
+  }
+
+  it('checks, counts and audits a call as that of the user of the certificate', async () => {
+    using root = await clientOf('root');
+    using reader = await clientOf('reader');
+    expect(await root.ask('/v3/maintenance/defragment', '')).toEqual({ status: 200, body: {} });
+    expect(await reader.ask('/v3/maintenance/defragment', '')).toEqual({
+      status: 403,
+      body: { code: 7, message: 'etcdserver: permission denied' },
+    });
+    expect(await reader.ask('/v3/maintenance/snapshot', '')).toMatchObject({
+      status: 403,
+      body: [{ error: { code: 7 } }],
+    });
+    expect(server.calls.map(({ user, code }) => `${user} ${code}`)).toEqual([
+      'root 0',
+      'reader 7',
+      'reader 7',
+    ]);
+    expect(server.audit.lines).toEqual([
+      'root admin Defragment {} OK',
+      'reader admin Defragment {} PERMISSION_DENIED',
+      'reader admin Snapshot {} PERMISSION_DENIED',
+    ]);
+  });
+
+  it('tells a certificate without a user nothing else', async () => {
+    using client = await clientOf('no user name!');
+    expect(await client.ask('/version')).toMatchObject({ status: 401 });
+    expect(await client.ask('/v3/auth/status', 'x')).toMatchObject({ status: 401 });
+  });
+
+  it('shows metrics only to those who may observe', async () => {
+    using root = await clientOf('root');
+    using reader = await clientOf('reader');
+    expect(await root.ask('/metrics')).toMatchObject({ status: 200 });
+    expect(await reader.ask('/metrics')).toMatchObject({ status: 403 });
+  });
+
+  it('refuses the request of a web page', async () => {
+    using root = await clientOf('root');
+    const answer = await root.ask('/v3/maintenance/defragment', '', { origin: 'null' });
+    expect(answer).toMatchObject({ status: 403 });
+    expect(server.calls).toEqual([]);
+  });
+
+  it('refuses requests beyond its limits, and serves the next', async () => {
+    using root = await clientOf('root');
+    for (const [json, status, reason] of [
+      [`"${'a'.repeat(5_000_000)}"`, 429, 'larger than 4194304 bytes'],
+      [`[${'0,'.repeat(60_000)}0]`, 400, 'more than 50000 parts'],
+      ['['.repeat(600), 400, 'more than 512 levels'],
+    ] as const) {
+      expect(await root.ask('/v3/auth/status', `{"a":${json}}`)).toMatchObject({
+        status,
+        body: { message: expect.stringContaining(reason) },
+      });
+    }
+    expect(await root.ask('/v3/auth/status', { a: 'a'.repeat(4_000_000) })).toMatchObject({
+      status: 200,
+    });
+  });
+
+  it('does nothing for a request whose body never ends', async () => {
+    using root = await clientOf('root');
+    await root.ask('/version');
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const call = root.stream('/v3/maintenance/defragment');
+    call.request.write('{}');
+    await vi.waitFor(() => {
+      vi.advanceTimersByTime(60_000);
+      expect(server.audit.lines).toEqual(['root admin Defragment {} DEADLINE_EXCEEDED']);
+    }, 10_000);
+    expect(await call.next()).toEqual({
+      code: 4,
+      message: 'the request did not arrive within 60 s',
+    });
+  });
+
+  it('says why the node is not healthy or not ready', async () => {
+    using client = await clientOf('nobody');
+    const health = async (query = '') => JSON.parse((await client.ask(`/health${query}`)).body);
+    expect(await client.ask('/readyz')).toEqual({ status: 200, body: 'ok\n' });
+    server.readiness.drain(true);
+    expect(await client.ask('/readyz/linearizable_read')).toEqual({
+      status: 503,
+      body: '[-]linearizable_read failed: drained by an operator\n\n',
+    });
+    server.node.hasLeader = false;
+    expect(await health()).toEqual({ health: 'false', reason: 'RAFT NO LEADER' });
+    expect(await client.ask('/livez')).toMatchObject({ status: 200 });
+    for (const name of 'abcde') server.node.put(name, 'v'.repeat(1_000_000));
+    expect(await health()).toEqual({ health: 'false', reason: 'ALARM NOSPACE' });
+    expect(await health('?serializable=true&exclude=NOSPACE')).toMatchObject({ health: 'true' });
+  });
+});
+
+describe('a connection of HTTP/1.1', () => {
+  const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`;
+  const open = async () =>
+    connect({ host: '127.0.0.1', port: server.port, ...(await server.authority.client('root')) });
+
+  it('executes pipelined requests in their order', async () => {
+    const socket = await open();
+    socket.write(`${get('/readyz')}${get('/none')}GET /version HTTP/1.0\r\n\r\n`);
+    expect((await text(socket)).match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(['200', '404', '200']);
+    expect(server.calls.map(({ method }) => method)).toEqual(['GET /readyz', 'GET /version']);
+  });
+
+  it('is closed when too many requests wait', async () => {
+    const socket = (await open()).on('error', () => {}).resume();
+    socket.write(get('/version').repeat(200));
+    await closeOf(socket);
+    expect(server.calls.length).toBeLessThan(200);
+  });
+
+  it('is closed when the head of a request never ends', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const socket = await open();
+    socket.write(`${get('/version')}GET /`);
+    await new Promise((answered) => socket.once('data', answered));
+    await vi.waitFor(() => {
+      vi.advanceTimersByTime(10_000);
+      expect(socket.closed).toBe(true);
+    }, 10_000);
+  });
+});

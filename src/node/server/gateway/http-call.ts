@@ -1,0 +1,156 @@
+import { frameOf, MessageSplitter } from '../../../api/message-frame.ts';
+import { statusCodes } from '../../../api/status.ts';
+import type { CallStatus } from '../../../api/status-of-error.ts';
+import type { CallStream } from '../grpc/call-stream.ts';
+import { errorOf, type RequestReader } from '../grpc/request-reader.ts';
+import { TimeSlices } from '../time-slices.ts';
+import type { HttpExchange } from './http-exchange.ts';
+import type { RequestBody } from './request-body.ts';
+
+const limits = {
+  /** A smaller response is one chunk of HTTP/1.1, because some clients take each chunk of a watch for a message. */
+  chunkBytes: 8 * 1024 * 1024,
+} as const;
+
+/** A response, or one of a stream. */
+export interface Page {
+  readonly status: number;
+  readonly contentType: string;
+  readonly text: Iterable<string>;
+}
+
+/** How the messages of a method look in HTTP. */
+export interface HttpForm {
+  readonly requestStream: boolean;
+  readonly responseStream: boolean;
+  requestOf(json: Buffer): Uint8Array;
+  pageOf(response: Buffer): Page;
+}
+
+/** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
+export class HttpCall implements CallStream {
+  readonly #exchange: HttpExchange;
+  readonly #body: RequestBody;
+  readonly #form: HttpForm;
+  #unreadBytes = 0;
+  #allRead: (() => void) | undefined;
+  /** Resolves when everything so far has been sent. */
+  #sending = Promise.resolve();
+  #hasHead = false;
+  isOver = false;
+
+  constructor(exchange: HttpExchange, body: RequestBody, form: HttpForm) {
+    this.#exchange = exchange;
+    this.#body = body;
+    this.#form = form;
+  }
+
+  readBy(reader: RequestReader): void {
+    this.#body.callerLeft = () => {
+      if (this.isOver) return;
+      this.#stop();
+      reader.aborted();
+    };
+    this.#passRequests(reader).then(
+      () => reader.ended(),
+      (error: unknown) => reader.fail(errorOf(error)),
+    );
+  }
+
+  read(bytes: number): void {
+    this.#unreadBytes -= bytes;
+    if (this.#unreadBytes === 0) this.#allRead?.();
+  }
+
+  sendFrames(frames: Buffer, sent: (() => void) | undefined): void {
+    const messages = new MessageSplitter((message) => this.#queue(this.#form.pageOf(message)));
+    if (!this.isOver) messages.push(frames);
+    this.#sending = this.#sending.then(sent);
+  }
+
+  sendEnd(failure: CallStatus | undefined): void {
+    this.#stop();
+    if (failure !== undefined) this.#queue(pageOfFailure(failure, this.#form));
+    void this.#sending.then(() => {
+      if (!this.#hasHead) this.#exchange.sendHead(200, {});
+      this.#exchange.end();
+    });
+  }
+
+  #stop(): void {
+    this.isOver = true;
+    this.#body.drop();
+    this.#allRead?.();
+  }
+
+  async #passRequests(reader: RequestReader): Promise<void> {
+    const slices = new TimeSlices();
+    for await (const json of this.#form.requestStream ? this.#body.each() : this.#body.only()) {
+      const frame = frameOf(this.#form.requestOf(json));
+      this.#unreadBytes = frame.length;
+      await new Promise<void>((resolve) => {
+        this.#allRead = resolve;
+        reader.received(frame);
+      });
+      if (slices.isOver()) await slices.next();
+    }
+  }
+
+  #queue(page: Page): void {
+    this.#sending = this.#sending.then(() => this.#send(page));
+  }
+
+  async #send(page: Page): Promise<void> {
+    const slices = new TimeSlices();
+    let text = '';
+    for (const piece of page.text) {
+      if (this.#exchange.isClosed) return;
+      if (text.length >= limits.chunkBytes) {
+        await this.#sendChunk(page, Buffer.from(text), {});
+        text = '';
+      }
+      text += piece;
+      if (slices.isOver()) await slices.next();
+    }
+    const last = Buffer.from(text);
+    const length = this.#form.responseStream ? {} : { 'content-length': `${last.length}` };
+    await this.#sendChunk(page, last, length);
+  }
+
+  /** The status and the headers are those of the first chunk. */
+  #sendChunk({ status, contentType }: Page, bytes: Buffer, headers: object): Promise<void> {
+    if (!this.#hasHead)
+      this.#exchange.sendHead(status, { 'content-type': contentType, ...headers });
+    this.#hasHead = true;
+    return this.#exchange.sendData(bytes);
+  }
+}
+
+export function jsonPage(status: number, text: Iterable<string>): Page {
+  return { status, contentType: 'application/json', text };
+}
+
+export function textPage(status: number, text: string): Page {
+  return { status, contentType: 'text/plain; charset=utf-8', text: [text] };
+}
+
+function pageOfFailure({ code, details: message }: CallStatus, { responseStream }: HttpForm): Page {
+  const error = JSON.stringify({ code, message });
+  return jsonPage(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);
+}
+
+/** As google.rpc.Code maps them. */
+const httpStatuses: Readonly<Record<number, number>> = {
+  [statusCodes.CANCELLED]: 499,
+  [statusCodes.INVALID_ARGUMENT]: 400,
+  [statusCodes.DEADLINE_EXCEEDED]: 504,
+  [statusCodes.NOT_FOUND]: 404,
+  [statusCodes.ALREADY_EXISTS]: 409,
+  [statusCodes.PERMISSION_DENIED]: 403,
+  [statusCodes.RESOURCE_EXHAUSTED]: 429,
+  [statusCodes.FAILED_PRECONDITION]: 400,
+  [statusCodes.OUT_OF_RANGE]: 400,
+  [statusCodes.UNIMPLEMENTED]: 501,
+  [statusCodes.UNAVAILABLE]: 503,
+  [statusCodes.UNAUTHENTICATED]: 401,
+};

@@ -1,0 +1,41 @@
+import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
+import type { RequestFields } from '../../http2/request-fields.ts';
+import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
+
+export type RequestHead = Readonly<
+  Pick<RequestFields, 'method' | 'path' | 'timeout' | 'requiresLeader' | 'hasOrigin' | 'isTooLarge'>
+>;
+
+/** A request that is not gRPC, and its response, in either version of HTTP. Once it is closed, sending has no effect. */
+export interface HttpExchange {
+  readonly head: RequestHead;
+  readonly isClosed: boolean;
+  /** Must be called in the turn in which the request begins. */
+  readBy(reader: StreamReader): void;
+  /** The reader has read this many bytes, so as many more may arrive. */
+  read(bytes: number): void;
+  sendHead(status: number, headers: Readonly<Record<string, string>>): void;
+  /** Resolves when the bytes were handed to the socket, or never will be. */
+  sendData(bytes: Buffer): Promise<void>;
+  end(): void;
+}
+
+const noTrailers = Buffer.alloc(0);
+
+export function http2Exchange(stream: ServerStream, fields: RequestFields): HttpExchange {
+  const { method, path, timeout, requiresLeader, hasOrigin, isTooLarge } = fields;
+  return {
+    head: { method, path, timeout, requiresLeader, hasOrigin, isTooLarge },
+    get isClosed() {
+      return stream.isClosed;
+    },
+    readBy: (reader) => {
+      stream.reader = reader;
+    },
+    read: (bytes) => stream.read(bytes),
+    sendHead: (status, headers) =>
+      stream.sendHead(encodeHeaderBlock([[':status', `${status}`], ...Object.entries(headers)])),
+    sendData: (bytes) => new Promise((sent) => stream.sendData(bytes, sent)),
+    end: () => stream.sendEnd(noTrailers),
+  };
+}

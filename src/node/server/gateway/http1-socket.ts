@@ -1,0 +1,129 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { streamWindowBytes } from '../../http2/flow-control.ts';
+import { limitAge } from '../../http2/http2-socket.ts';
+import { listBytesMax } from '../../http2/request-fields.ts';
+import type { StreamReader } from '../../http2/server-stream.ts';
+import type { HttpExchange, RequestHead } from './http-exchange.ts';
+
+const limits = {
+  /** From the end of a response to the end of the next request's head. Go's client keeps a connection for 90 s. */
+  idleMs: 120_000,
+  /** Requests that a client has sent without waiting for their responses. */
+  pipelinedMax: 128,
+} as const;
+
+export interface Http1SocketEvents {
+  opened(exchange: HttpExchange): void;
+  /** The connection is to end, because of its age. Calls that could go on for ever must end. */
+  expired(): void;
+}
+
+/** Serves HTTP/1.1 on a socket from which nothing has been read, one request at a time. */
+export class Http1Socket {
+  readonly #socket: Socket;
+  readonly #opened: Http1SocketEvents['opened'];
+  readonly #idle: NodeJS.Timeout;
+  /** The first one is being served. */
+  readonly #responses: ServerResponse[] = [];
+  #isClosing = false;
+
+  constructor(socket: Socket, { opened, expired }: Http1SocketEvents) {
+    this.#socket = socket;
+    this.#opened = opened;
+    // Node's own time limits only work in a server that listens.
+    this.#idle = setTimeout(() => this.#endIfIdle(), limits.idleMs).unref();
+    socket.once('close', () => clearTimeout(this.#idle));
+    limitAge(socket, () => this.close(), expired);
+    const options = { keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
+    createServer(options, (_, response) => this.#take(response)).emit('connection', socket);
+    socket.resume();
+  }
+
+  /** Ends the connection after the response that is under way. */
+  close(): void {
+    this.#isClosing = true;
+    const [response] = this.#responses;
+    if (response?.headersSent === false) response.setHeader('connection', 'close');
+    this.#endIfIdle();
+  }
+
+  #endIfIdle(): void {
+    if (this.#responses.length === 0) this.#socket.destroySoon();
+  }
+
+  #take(response: ServerResponse): void {
+    const waiting = this.#responses.push(response);
+    if (waiting > limits.pipelinedMax) this.#socket.destroy();
+    else if (waiting === 1) this.#serveFirst();
+  }
+
+  #serveFirst(): void {
+    const [response] = this.#responses;
+    if (response === undefined || !this.#socket.writable) return;
+    response.once('close', () => {
+      this.#responses.shift();
+      this.#idle.refresh();
+      if (this.#isClosing) this.#socket.destroySoon();
+      else this.#serveFirst();
+    });
+    this.#opened(new Http1Exchange(response.req, response));
+  }
+}
+
+class Http1Exchange implements HttpExchange {
+  readonly head: RequestHead;
+  isClosed = false;
+  readonly #request: IncomingMessage;
+  readonly #response: ServerResponse;
+  #unreadBytes = 0;
+  #sent: (() => void) | undefined;
+
+  constructor(request: IncomingMessage, response: ServerResponse) {
+    const { method, url: path, headers } = request;
+    this.head = {
+      method,
+      path,
+      timeout: headers['grpc-timeout']?.toString(),
+      requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
+      hasOrigin: headers.origin !== undefined,
+      isTooLarge: false, // Node has refused such a request
+    };
+    this.#request = request;
+    this.#response = response;
+  }
+
+  readBy(reader: StreamReader): void {
+    this.#request.on('data', (bytes: Buffer) => {
+      this.#unreadBytes += bytes.length;
+      if (this.#unreadBytes >= streamWindowBytes) this.#request.pause();
+      reader.received(bytes);
+    });
+    this.#request.once('end', () => reader.ended());
+    this.#response.once('close', () => {
+      this.isClosed = true;
+      this.#sent?.(); // Node does not call back a write to a socket that is gone
+      if (!this.#response.writableEnded) reader.aborted();
+    });
+  }
+
+  read(bytes: number): void {
+    this.#unreadBytes -= bytes;
+    if (this.#unreadBytes < streamWindowBytes) this.#request.resume();
+  }
+
+  sendHead(status: number, headers: Readonly<Record<string, string>>): void {
+    this.#response.writeHead(status, headers);
+  }
+
+  sendData(bytes: Buffer): Promise<void> {
+    return new Promise((sent) => {
+      this.#sent = sent;
+      this.#response.write(bytes, () => sent());
+    });
+  }
+
+  end(): void {
+    this.#response.end();
+  }
+}

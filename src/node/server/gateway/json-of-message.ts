@@ -1,0 +1,77 @@
+import protobuf from 'protobufjs';
+import { readInt64, readUint64 } from '../../../api/int64.ts';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { InvariantViolation } from '../../../shared/invariant.ts';
+
+const { Enum, Type } = protobuf;
+
+/**
+ * Yields a response of this server in protobuf's JSON mapping, as etcd has it: the names of the .proto file, integers
+ * of 64 bits as strings, and no field that has its default. It goes from bytes to text piece by piece, because a range
+ * may have millions of keys.
+ */
+export function jsonOfMessage(type: protobuf.Type, message: Buffer): Iterable<string> {
+  return objectOf(type, StrictReader.over(message), message.length);
+}
+
+function* objectOf(type: protobuf.Type, reader: StrictReader, end: number): Iterable<string> {
+  let text = '{';
+  let last: protobuf.Field | undefined;
+  while (reader.pos < end) {
+    const tag = reader.uint32();
+    const field = type.fieldsById[tag >>> 3];
+    if (field === undefined || isDefault(field, reader)) {
+      reader.skipType(tag & 7);
+      continue;
+    }
+    text += between(last, field);
+    last = field;
+    if (field.resolvedType instanceof Type) {
+      const length = reader.uint32();
+      yield text;
+      yield* objectOf(field.resolvedType, reader, reader.pos + length);
+      text = '';
+    } else if (field.repeated) {
+      yield text + scalarOf(field, reader);
+      text = '';
+    } else {
+      text += scalarOf(field, reader);
+    }
+  }
+  yield `${text}${last?.repeated ? ']' : ''}}`;
+}
+
+/** Zero, false and an empty string are all one byte 0. */
+function isDefault({ repeated, resolvedType }: protobuf.Field, reader: StrictReader): boolean {
+  return reader.buf[reader.pos] === 0 && !repeated && !(resolvedType instanceof Type);
+}
+
+/** What stands before a value. The encoders of this server write the elements of a list one after the other. */
+function between(last: protobuf.Field | undefined, next: protobuf.Field): string {
+  if (last === next) return ',';
+  const name = `"${next.name}":${next.repeated ? '[' : ''}`;
+  return last === undefined ? name : `${last.repeated ? ']' : ''},${name}`;
+}
+
+function scalarOf({ type, resolvedType }: protobuf.Field, reader: StrictReader): string {
+  if (resolvedType instanceof Enum) {
+    const number = reader.int32();
+    return JSON.stringify(resolvedType.valuesById[number] ?? number);
+  }
+  switch (type) {
+    case 'bytes': {
+      const { buffer, byteOffset, length } = reader.bytes();
+      return `"${Buffer.from(buffer, byteOffset, length).toString('base64')}"`;
+    }
+    case 'int64':
+      return `"${readInt64(reader)}"`;
+    case 'uint64':
+      return `"${readUint64(reader)}"`;
+    case 'string':
+    case 'bool':
+    case 'uint32':
+      return JSON.stringify(reader[type]());
+    default:
+      throw new InvariantViolation(`no response of etcd has a field of the type ${type}`);
+  }
+}

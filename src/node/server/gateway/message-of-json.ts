@@ -1,0 +1,115 @@
+import protobuf from 'protobufjs';
+import { longOf } from '../../../api/int64.ts';
+import { malformed } from './object-splitter.ts';
+
+const { Enum, Type, util } = protobuf;
+
+/**
+ * Encodes a request that is given in protobuf's JSON mapping. As in etcd, a field may have its own name or that in
+ * camel case, an integer may be a string, and unknown fields and names of enum values are ignored. The conversion of
+ * protobufjs would take anything, and make an empty key of a wrong one. @throws INVALID_ARGUMENT
+ */
+export function messageOfJson(type: protobuf.Type, json: Buffer): Uint8Array {
+  return type.encode(fieldsOf(type, parse(json.toString()))).finish();
+}
+
+function parse(text: string): object {
+  try {
+    return JSON.parse(text, withExactIntegers);
+  } catch (error) {
+    throw malformed('it is not JSON', error);
+  }
+}
+
+/** Clients send the id of a lease as a number, too, which has more bits than one of JavaScript. */
+function withExactIntegers(_name: string, value: unknown, context?: { source?: string }): unknown {
+  const isRounded = typeof value === 'number' && !Number.isSafeInteger(value);
+  return isRounded ? (integerOf(context?.source) ?? value) : value;
+}
+
+function fieldsOf(type: protobuf.Type, json: object): Record<string, unknown> {
+  const fields: Record<string, unknown> = {};
+  const given = new Set<protobuf.Field | protobuf.OneOf>();
+  for (const [name, value] of Object.entries(json)) {
+    const field = fieldNamed(type, name);
+    if (field === undefined || value === null) continue;
+    const place = field.partOf ?? field;
+    if (given.has(place)) throw malformed(`${name} is a second value for ${place.name}`);
+    given.add(place);
+    fields[field.name] = field.repeated ? listOf(field, value) : elementOf(field, value);
+  }
+  return fields;
+}
+
+function fieldNamed({ fields }: protobuf.Type, name: string): protobuf.Field | undefined {
+  if (Object.hasOwn(fields, name)) return fields[name];
+  const own = name.slice(0, 64).replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+  return Object.hasOwn(fields, own) && util.camelCase(own) === name ? fields[own] : undefined;
+}
+
+function listOf(field: protobuf.Field, json: unknown): unknown[] {
+  if (!Array.isArray(json)) throw malformed(`${field.name} must be an array`);
+  return json.map((one) => elementOf(field, one)).filter((one) => one !== undefined);
+}
+
+function elementOf({ name, type, resolvedType }: protobuf.Field, json: unknown): unknown {
+  if (resolvedType instanceof Type) {
+    const isObject = typeof json === 'object' && json !== null && !Array.isArray(json);
+    if (!isObject) throw malformed(`${name} must be an object`);
+    return fieldsOf(resolvedType, json);
+  }
+  if (resolvedType instanceof Enum) {
+    const { values } = resolvedType;
+    if (typeof json === 'string') return Object.hasOwn(values, json) ? values[json] : undefined;
+    if (typeof json === 'number' && (json | 0) === json) return json;
+    throw malformed(`${name} must be one of ${Object.keys(values).join(', ')}`);
+  }
+  const value = scalars[type]?.read(json);
+  if (value === undefined) throw malformed(`${name} must be ${scalars[type]?.expected}`);
+  return value;
+}
+
+interface Scalar {
+  readonly expected: string;
+  read(json: unknown): unknown;
+}
+
+/** The types that etcd's requests have. */
+const scalars: Readonly<Record<string, Scalar>> = {
+  bool: {
+    expected: 'true or false',
+    read: (json) => (typeof json === 'boolean' ? json : undefined),
+  },
+  string: { expected: 'a string', read: (json) => (typeof json === 'string' ? json : undefined) },
+  bytes: { expected: 'a string in base64', read: bytesOf },
+  int64: { expected: 'an integer of 64 bits', read: (json) => longIn(BigInt.asIntN, json) },
+  uint64: {
+    expected: 'an unsigned integer of 64 bits',
+    read: (json) => longIn(BigInt.asUintN, json),
+  },
+};
+
+/** Takes both alphabets, with or without padding, and the line breaks of the program base64. */
+function bytesOf(json: unknown): Buffer | undefined {
+  if (typeof json !== 'string') return undefined;
+  const text = json.replaceAll(/[\r\n]/g, '');
+  const isWhole = text.endsWith('=') ? text.length % 4 === 0 : text.length % 4 !== 1;
+  return isWhole && /^[\w+/-]*={0,2}$/.test(text) ? Buffer.from(text, 'base64') : undefined;
+}
+
+function longIn(wrap: typeof BigInt.asIntN, json: unknown): object | undefined {
+  const integer = integerOf(json);
+  return integer !== undefined && wrap(64, integer) === integer ? longOf(integer) : undefined;
+}
+
+/** Takes every form of a JSON number whose value is whole, such as 1.5e3. */
+function integerOf(json: unknown): bigint | undefined {
+  if (typeof json === 'object') return undefined;
+  const form = /^(-?(?:0|[1-9]\d{0,40}))(?:\.(\d{1,40}))?(?:e([+-]?\d{1,2}))?$/i;
+  const [, whole, fraction = '', exponent = '0'] = form.exec(`${json}`) ?? [];
+  if (whole === undefined) return undefined;
+  const digits = BigInt(whole + fraction);
+  const shift = BigInt(Number(exponent) - fraction.length);
+  if (shift >= 0n) return digits * 10n ** shift;
+  return digits % 10n ** -shift === 0n ? digits / 10n ** -shift : undefined;
+}

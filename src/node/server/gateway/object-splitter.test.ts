@@ -1,0 +1,29 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { ObjectSplitter } from './object-splitter.ts';
+
+it('finds the objects of a stream, however it is cut', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'{}[]",\\ö ') });
+  const object = fc
+    .dictionary(text, fc.oneof(text, fc.jsonValue()))
+    .map((one) => JSON.stringify(one));
+  const gap = fc.constantFrom('', '\r\n', ' \t');
+  fc.assert(
+    fc.property(
+      fc.array(object),
+      gap,
+      fc.integer({ min: 1, max: 99 }),
+      (objects, between, size) => {
+        const bytes = Buffer.from(objects.join(between) + between);
+        const splitter = new ObjectSplitter();
+        const found: Buffer[] = [];
+        for (let at = 0; at < bytes.length; at += size) {
+          splitter.push(bytes.subarray(at, at + size));
+          for (let one = splitter.take(); one !== undefined; one = splitter.take()) found.push(one);
+        }
+        expect(found.map(String)).toEqual(objects);
+        expect(splitter.heldBytes).toBe(0);
+      },
+    ),
+  );
+});

@@ -1,0 +1,123 @@
+import { messageOf } from '../../../shared/errors.ts';
+import type { Metrics } from '../../observability/metrics.ts';
+import type { Readiness } from '../../observability/readiness.ts';
+import { serverOfMember } from '../etcd/cluster-service.ts';
+import { isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
+import { memberIdOf } from '../etcd/member.ts';
+import { etcdVersion } from '../etcd/method.ts';
+import { type Rpc, unary } from '../grpc/rpc.ts';
+import { type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
+
+export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'reads' | 'limits'> {
+  readonly readiness: Pick<Readiness, 'state'>;
+  readonly metrics: Pick<Metrics, 'registry'>;
+  /** Why the node has failed, in one line; undefined while it works. */
+  failure(): string | undefined;
+}
+
+/** Gives the reason of its failure. */
+type Check = (options: ProbeOptions) => Promise<string | undefined> | string | undefined;
+type Checks = Readonly<Record<string, Check>>;
+
+const liveChecks: Checks = { serializable_read: ({ failure }) => failure() };
+
+const readyChecks: Checks = {
+  ...liveChecks,
+  data_corruption: ({ failure }) => failure(),
+  linearizable_read: (options) => {
+    const state = options.readiness.state();
+    return state.type === 'ready' ? failureToRead(options) : state.reason;
+  },
+  non_learner: ({ node }) =>
+    serverOfMember(node, memberIdOf(node.id))?.suffrage === 'voter'
+      ? undefined
+      : 'the node has no vote',
+};
+
+const probes: Readonly<Record<string, (options: ProbeOptions, url: URL) => Promise<Page> | Page>> =
+  {
+    version,
+    health,
+    // `etcdctl check datascale` reads the memory of the process from it.
+    metrics: async ({ metrics }) => textPage(200, await metrics.registry.metrics()),
+    livez: (options, url) => runChecks(liveChecks, options, url),
+    readyz: (options, url) => runChecks(readyChecks, options, url),
+  };
+
+/**
+ * etcd's pages for load balancers and clients. They are methods, so that they pass the gate: the request is the path
+ * with its query, and the response a page.
+ */
+export function probeRpcs(options: ProbeOptions): Rpc[] {
+  return Object.entries(probes).map(([name, probe]) =>
+    unary({
+      method: {
+        path: `GET /${name}`,
+        requestDeserialize: (target) => new URL(`http://node/${target.subarray(1)}`),
+        responseSerialize: (page: Page) => Buffer.from(JSON.stringify(page)),
+      },
+      requires:
+        name === 'metrics'
+          ? { type: 'cluster', actions: ['observe', 'admin'] }
+          : { type: 'authenticated' },
+      handle: (url: URL) => probe(options, url),
+    }),
+  );
+}
+
+export function probeMethodAt(target: string): string | undefined {
+  const [, name = ''] = /^\/(\w+)(?:$|[/?])/.exec(target) ?? [];
+  return Object.hasOwn(probes, name) ? `GET /${name}` : undefined;
+}
+
+export function probeForm(target: string): HttpForm {
+  return {
+    requestStream: false,
+    responseStream: false,
+    requestOf: () => Buffer.from(target),
+    pageOf: (response) => JSON.parse(response.toString()),
+  };
+}
+
+function version(): Page {
+  const versions = { etcdserver: etcdVersion, etcdcluster: etcdVersion, storage: etcdVersion };
+  return jsonPage(200, [JSON.stringify(versions)]);
+}
+
+async function health(options: ProbeOptions, { searchParams }: URL): Promise<Page> {
+  const reason = await illnessOf(options, searchParams);
+  const json = JSON.stringify({ health: `${reason === undefined}`, reason: reason ?? '' });
+  return reason === undefined ? textPage(200, json) : textPage(503, `${json}\n`);
+}
+
+async function illnessOf(
+  options: ProbeOptions,
+  query: URLSearchParams,
+): Promise<string | undefined> {
+  if (isFull(options) && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
+  const isLocal = query.get('serializable') === 'true';
+  if (!isLocal && options.node.leader === undefined) return 'RAFT NO LEADER';
+  const failure = isLocal ? options.failure() : await failureToRead(options);
+  return failure && `RANGE ERROR:${failure}`;
+}
+
+function failureToRead({ reads }: ProbeOptions): Promise<string | undefined> {
+  return reads.barrier().then(() => undefined, messageOf);
+}
+
+/** The path may name one check, and the query exclude some. */
+async function runChecks(checks: Checks, options: ProbeOptions, url: URL): Promise<Page> {
+  const [, , only] = url.pathname.split('/');
+  if (only !== undefined && !Object.hasOwn(checks, only))
+    return textPage(404, '404 page not found\n');
+  let lines = '';
+  let hasFailed = false;
+  for (const [name, check] of Object.entries(checks)) {
+    if (name !== (only ?? name) || url.searchParams.has('exclude', name)) continue;
+    const failure = await check(options);
+    lines += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
+    hasFailed ||= failure !== undefined;
+  }
+  if (hasFailed) return textPage(503, `${lines}\n`);
+  return textPage(200, `${url.searchParams.has('verbose') ? lines : ''}ok\n`);
+}

@@ -1,0 +1,91 @@
+import { once } from 'node:events';
+import http from 'node:http';
+import http2 from 'node:http2';
+import https from 'node:https';
+import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type { SecureContextOptions } from 'node:tls';
+
+export const httpVersions = ['HTTP/1.1', 'HTTP/2'] as const;
+
+type Headers = Readonly<Record<string, string>>;
+
+interface Response {
+  readonly status: number;
+  readonly type: string | undefined;
+  readonly body: Readable;
+}
+
+/** A client of one server that keeps its connections. */
+export class HttpClient {
+  readonly #url: string;
+  readonly #pool: http.Agent | http2.ClientHttp2Session;
+
+  constructor(version: (typeof httpVersions)[number], url: string, tls?: SecureContextOptions) {
+    this.#url = url;
+    this.#pool =
+      version === 'HTTP/2'
+        ? http2.connect(url, tls).on('error', () => {}) // its requests fail, too
+        : new (tls ? https : http).Agent({ ...tls, keepAlive: true });
+  }
+
+  /** A POST, or a GET if there is no body. An answer in JSON is parsed, into an array if it is a stream. */
+  async ask(path: string, body?: string | object, headers: Headers = {}) {
+    const { request, response } = this.#open(body === undefined ? 'GET' : 'POST', path, headers);
+    request.end(typeof body === 'object' ? JSON.stringify(body) : body);
+    const { status, type, body: answer } = await response;
+    const all = await text(answer);
+    if (type !== 'application/json') return { status, body: all };
+    const json = all.endsWith('\n') ? `[${all.trim().split('\n')}]` : all;
+    return { status, body: JSON.parse(json) };
+  }
+
+  /** Begins a POST. `next` gives the next line of the answer, parsed, and undefined at its end. */
+  stream(path: string) {
+    const { request, response } = this.#open('POST', path, {});
+    const lines = response.then(({ body }) =>
+      createInterface(body)
+        .on('error', () => {})
+        [Symbol.asyncIterator](),
+    );
+    lines.catch(() => {}); // only `next` reports it
+    const next = async () => {
+      const { done, value } = await (await lines).next();
+      return done ? undefined : JSON.parse(value);
+    };
+    return { request, next };
+  }
+
+  [Symbol.dispose](): void {
+    this.#pool.destroy();
+  }
+
+  #open(
+    method: string,
+    path: string,
+    headers: Headers,
+  ): { request: Writable; response: Promise<Response> } {
+    const agent = this.#pool;
+    if (agent instanceof http.Agent) {
+      const request = (agent instanceof https.Agent ? https : http).request(this.#url + path, {
+        method,
+        headers,
+        agent,
+      });
+      const response = once(request, 'response').then(([body]) => ({
+        status: body.statusCode,
+        type: body.headers['content-type'],
+        body,
+      }));
+      return { request, response };
+    }
+    const request = agent.request({ ':method': method, ':path': path, ...headers });
+    const response = once(request, 'response').then(([head]) => ({
+      status: head[':status'],
+      type: head['content-type'],
+      body: request,
+    }));
+    return { request, response };
+  }
+}
