@@ -54,6 +54,7 @@ export class UndoReader {
     if (events === undefined) this.#events.set(revision, [event]);
     else events.push(event);
     this.#size += 1;
+    if (previous !== undefined && previous.modRevision >= revision) return false;
     return item === undefined ? previous !== undefined : item.modRevision === revision;
   }
 

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { BatchClock } from './expiry.ts';
+import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { BatchClock, ElapsedTime } from './expiry.ts';
 
 describe('the time of batches', () => {
   it('is that of the wall clock while the state machine is not ahead of it', () => {
@@ -22,5 +25,37 @@ describe('the time of batches', () => {
     expect(clock.timeMs({ storeMs: 50_000, wallMs: 20_000, now: 10 })).toBe(50_000);
     expect(clock.timeMs({ storeMs: 50_000, wallMs: 20_010, now: 20 })).toBe(50_010);
     expect(clock.timeMs({ storeMs: 50_010, wallMs: 60_000, now: 30 })).toBe(60_000);
+  });
+});
+
+describe('a lease', () => {
+  it.each([3_600_000, -900_000])('lasts its time although the clock jumps by %d ms', (jumpMs) => {
+    const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
+    const { replica } = harness;
+    const pass = (ms: number) => {
+      for (let passed = 0; passed < ms; passed += 20) {
+        harness.tick(20);
+        harness.settle();
+      }
+    };
+    pass(3000);
+    replica.propose({ type: 'grantLease', ttlMs: 5000, owner: byteStringOfText('') }, () => {});
+    harness.settle();
+    harness.wallOriginMs += jumpMs;
+    pass(4980);
+    // The next leader would go on from here.
+    expect(replica.store.firstLeaseLeftMs).toBe(1000);
+    pass(20);
+    expect(replica.store.lease(1)).toBeUndefined();
+    const { appliedIndex } = replica.store;
+    pass(5000);
+    expect(replica.store.appliedIndex).toBe(appliedIndex);
+  });
+
+  it('is not charged for the time of another leader, and for every part of a millisecond once', () => {
+    const elapsed = new ElapsedTime();
+    expect([elapsed.at(100, 1), elapsed.at(101.5, 1)]).toEqual([0, 1]);
+    elapsed.logged(1);
+    expect([elapsed.at(103, 1), elapsed.at(9000, 3), elapsed.at(9004, 3)]).toEqual([2, 0, 4]);
   });
 });

@@ -306,6 +306,30 @@ describe('a replica among three', () => {
   });
 });
 
+describe('a command that needs a later cluster version', () => {
+  function answersOf(voters: string[]): unknown[] {
+    const harness = new ReplicaHarness(voters, { clusterVersion: 4 });
+    const answers: unknown[] = [];
+    harness.lead();
+    for (const length of [2 ** 20 + 1, 1]) {
+      const set = { type: 'set', key: bytes('k'), value: Buffer.alloc(length) } as const;
+      harness.replica.propose(set, (error) => answers.push(error?.message ?? length));
+    }
+    harness.settle();
+    return answers;
+  }
+
+  it('keeps its place while a leader that is alone raises the version', () => {
+    expect(answersOf(['n1'])).toEqual([2 ** 20 + 1, 1]);
+  });
+
+  it('is refused until every member has said that it can follow', () => {
+    expect(answersOf(['n1', 'n2'])).toEqual([
+      'not every member of the cluster can take a value of 1048577 bytes, above 1048576',
+    ]);
+  });
+});
+
 function setEntry(index: number, key: string, value: string): Entry {
   return {
     index,

@@ -10,6 +10,8 @@ import type { Compare, Condition } from '../../../src/node/kv/condition.ts';
 import type { KeyEvent, RevisionChange } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
 import { KeysOfLease, type Lease } from '../../../src/node/kv/leases.ts';
+import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
+import { encodeSnapshot } from '../../../src/node/kv/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../src/shared/byte-string.ts';
@@ -373,4 +375,11 @@ export function raiseVersion(store: Store): Store {
   const data = encodeClusterIdentity({ id: '0123456789abcdef', version: clusterVersions.current });
   store.applyCluster({ index: store.appliedIndex + 1, data });
   return store;
+}
+
+/** The store that a node has after a restart from a snapshot of this one. */
+export function restartOf(store: Store): Store {
+  const reader = new SnapshotReader(store.appliedIndex);
+  for (const chunk of encodeSnapshot(store.state())) reader.push(chunk);
+  return reader.finish();
 }

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { bytesOf } from '../../../shared/byte-string.ts';
+import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
@@ -29,13 +29,15 @@ const tags = {
   txn: 0x22,
 } as const;
 
+const noValue = byteStringOfText('');
+
 type Writer = ReturnType<typeof pb.RangeResponse.encode>;
 
 export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 
 export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
   const { createRevision, modRevision, version } = item;
-  const value = item.value === '' ? null : bytesOf(item.value);
+  const value = item.value === noValue ? null : bytesOf(item.value);
   const lease = item.leaseId === 0 ? null : wideLeaseId(item);
   return { key, createRevision, modRevision, version, value, lease };
 }
@@ -43,17 +45,17 @@ export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
 /** The messages of the entries in parts of a bounded size, each with that size. */
 export function* partsOf(
   entries: readonly ItemEntry[],
-  { keysOnly }: pb.IRangeRequest,
+  { keysOnly, sortTarget }: pb.IRangeRequest,
 ): Generator<[mvccpb.IKeyValue[], number], void, undefined> {
+  // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
+  const omitted =
+    sortTarget === pb.RangeRequest.SortTarget.VALUE
+      ? { value: noValue }
+      : { value: noValue, leaseId: 0 };
   let part: mvccpb.IKeyValue[] = [];
   let bytes = 0;
   for (const [key, item] of entries) {
-    const { createRevision, modRevision, version } = item;
-    part.push(
-      keysOnly
-        ? { key: bytesOf(key), createRevision, modRevision, version }
-        : keyValueOf(bytesOf(key), item),
-    );
+    part.push(keyValueOf(bytesOf(key), keysOnly ? { ...item, ...omitted } : item));
     bytes += limits.entryBytes + key.length + (keysOnly ? 0 : item.value.length);
     if (bytes < limits.partBytesMin) continue;
     yield [part, bytes];

@@ -1,0 +1,23 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { etcdserverpb as pb } from './gen/etcd.js';
+
+describe("the ids of etcd's messages", () => {
+  it('keep all 64 bits', () => {
+    const property = fc.property(
+      fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
+      fc.maxSafeInteger(),
+      (ID, TTL) => {
+        const message = { header: { memberId: BigInt.asUintN(64, ID) }, ID, TTL };
+        expect(
+          pb.LeaseGrantResponse.decode(pb.LeaseGrantResponse.encode(message).finish()),
+        ).toMatchObject(message);
+      },
+    );
+    fc.assert(property);
+  });
+
+  it.each(['08ff', `08${'ff'.repeat(10)}01`])('are refused without an end: %s', (hex) => {
+    expect(() => pb.LeaseStatus.decode(Buffer.from(hex, 'hex'))).toThrow('an integer has no end');
+  });
+});

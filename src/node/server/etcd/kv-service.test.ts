@@ -1,0 +1,144 @@
+import type { Client } from '@grpc/grpc-js';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
+import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { keysService, kvService } from '../../../api/services.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { kvMethods } from './kv-service.ts';
+import { leaseMethods } from './lease-service.ts';
+
+// test/interop compares the answers with those of etcd. These tests are about what mokv adds to them.
+
+const key = Buffer.from('app/a');
+const app = { key: Buffer.from('app/'), rangeEnd: Buffer.from('app0') };
+
+describe("the keys of etcd's API", () => {
+  let server: TestServer;
+  let client: Client;
+
+  beforeEach(async () => {
+    server = await TestServer.start({
+      policy: 'p, app, app/*, consume\np, app, app/*, produce\np, other, x, produce\n',
+      audit: new FakeAudit(['*'], ['app/']),
+      limits: { storeBytesMax: 1_000_000 },
+    });
+    client = await server.connectAs('app');
+  });
+
+  afterEach(() => server.stop());
+
+  it('begin at revision 1, and are the keys of mokv at the same revisions', async () => {
+    expect((await call(client, kvMethods.range, app)).response?.header?.revision).toBe(1);
+    await call(client, kvService.set, { key: 'app/a' });
+    const rawKey = Buffer.from('app/\u00ff', 'latin1');
+    await call(client, kvMethods.put, { key: rawKey });
+    expect((await call(client, kvMethods.range, app)).response?.kvs).toMatchObject([
+      { key, modRevision: 2 },
+      { key: rawKey, modRevision: 3 },
+    ]);
+    expect((await readAll(client, keysService.range, {})).response?.[0]?.items).toMatchObject([
+      { key: 'app/a', modRevision: 2 },
+      { key: 'app/\ufffd', rawKey, modRevision: 3 },
+    ]);
+  });
+
+  it.each([7n, 2n ** 53n, 2n ** 63n - 1n, -(2n ** 63n)])(
+    "end with the lease %s, which mokv's API can revoke and other users cannot",
+    async (ID) => {
+      await call(client, leaseMethods.grant, { ID, TTL: 10 });
+      await call(client, kvMethods.put, { key, lease: ID });
+      server.node.elapsedMs = 2500;
+      expect(
+        (await call(client, leaseMethods.timeToLive, { ID, keys: true })).response,
+      ).toMatchObject({ ID, TTL: 7, keys: [key] });
+      const other = await server.connectAs('other');
+      expect((await call(other, leaseMethods.revoke, { ID })).details).toBe(
+        'etcdserver: requested lease not found',
+      );
+      expect(
+        (
+          await call(other, kvMethods.txn, {
+            success: [
+              { requestTxn: { success: [{ requestPut: { key: Buffer.from('x'), lease: ID } }] } },
+            ],
+          })
+        ).code,
+      ).toBe('NOT_FOUND');
+      const leaseId = (await call(client, kvService.get, { key: 'app/a' })).response?.leaseId ?? 0;
+      expect((await call(client, keysService.revokeLease, { leaseId })).response?.deleted).toBe(1);
+      expect(
+        (await call(client, kvMethods.range, { key, revision: 2 })).response?.kvs[0]?.lease,
+      ).toBe(ID);
+    },
+  );
+
+  it('are audited for what was done, and for what was refused', async () => {
+    await call(client, kvMethods.txn, {
+      compare: [{ key }],
+      success: [{ requestTxn: { success: [{ requestPut: { key } }, { requestRange: app }] } }],
+      failure: [{ requestDeleteRange: app }],
+    });
+    await call(client, kvMethods.deleteRange, { key, rangeEnd: Buffer.of(0) });
+    expect(server.audit.lines).toEqual([
+      'app read Txn:compare {"key":"app/a"} OK',
+      'app write Txn:set {"key":"app/a"} OK',
+      'app read Txn:list {"prefix":"app/"} OK',
+      'app write DeleteRange:deleteRange {"start":"app/a"} PERMISSION_DENIED',
+    ]);
+  });
+
+  it('are read without the log, and without a leader only when serializable', async () => {
+    await call(client, kvMethods.put, { key });
+    await server.untilCaughtUp();
+    server.node.commands.length = 0;
+    server.node.hasLeader = false;
+    const read = (serializable: boolean) =>
+      call(client, kvMethods.txn, { success: [{ requestRange: { key, serializable } }] });
+    expect([(await read(true)).code, (await read(false)).details, server.node.commands]).toEqual([
+      'OK',
+      'etcdserver: no leader',
+      [],
+    ]);
+  });
+
+  it('are sorted as a whole before the limit', async () => {
+    server.node.putAll(Array.from({ length: 5000 }, (_, at) => [`app/${(at * 7919) % 5000}`, '']));
+    const { SortOrder, SortTarget } = pb.RangeRequest;
+    const { response } = await call(client, kvMethods.range, {
+      ...app,
+      limit: 2,
+      sortTarget: SortTarget.MOD,
+      sortOrder: SortOrder.DESCEND,
+      maxModRevision: 4000,
+    });
+    expect(response).toMatchObject({
+      count: 5000,
+      more: true,
+      kvs: [{ modRevision: 4000 }, { modRevision: 3999 }],
+    });
+  });
+
+  it('take no transaction that is nested deeper than the log reads', async () => {
+    const nested = (depth: number): pb.ITxnRequest => ({
+      success: [depth === 1 ? { requestPut: { key } } : { requestTxn: nested(depth - 1) }],
+    });
+    expect((await call(client, kvMethods.txn, nested(32))).response?.header?.revision).toBe(2);
+    expect((await call(client, kvMethods.txn, nested(33))).details).toBe(
+      'etcdserver: too many operations in txn request',
+    );
+  });
+
+  it('fail in the words of etcd when the store is full, or the fate of a write is open', async () => {
+    await call(client, kvMethods.put, { key, value: Buffer.alloc(1536 * 1024) });
+    expect(await call(client, kvMethods.put, { key })).toMatchObject({
+      code: 'RESOURCE_EXHAUSTED',
+      details: 'etcdserver: mvcc: database space exceeded',
+    });
+    server.node.proposal = () => Promise.reject(new MokvError('OUTCOME_UNKNOWN', ''));
+    expect(await call(client, kvMethods.deleteRange, { key })).toMatchObject({
+      code: 'UNAVAILABLE',
+      details: 'etcdserver: request timed out',
+    });
+  });
+});

@@ -1,0 +1,136 @@
+import { type Client, Metadata } from '@grpc/grpc-js';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
+import { until } from '../../../../test/support/poll.ts';
+import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
+import { TestServer } from '../../../../test/support/server/test-server.ts';
+import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { Store } from '../../kv/store.ts';
+import { watchMethod } from './watch-service.ts';
+
+const app = { key: Buffer.from('app/'), rangeEnd: Buffer.from('app0') };
+const large = 'v'.repeat(500_000);
+const from = (first: number, length: number) => Array.from({ length }, (_, at) => first + at);
+
+describe("a watch of etcd's API", () => {
+  let server: TestServer;
+  let client: Client;
+
+  beforeEach(async () => {
+    const policy = 'p, reader, app/*, consume\np, reader, x, consume\n';
+    server = await TestServer.start({ policy, limits: { watchesPerUserMax: 2 } });
+    client = await server.connectAs('reader');
+  });
+
+  afterEach(() => server.stop());
+
+  async function watch(...requests: pb.IWatchCreateRequest[]) {
+    const stream = openStream(client, watchMethod);
+    for (const createRequest of requests) stream.write({ createRequest });
+    await messagesOf(stream, requests.length);
+    const revisions = () =>
+      stream.messages.flatMap(({ events }) => events.map(({ kv }) => kv?.modRevision));
+    const first = (test: (message: pb.WatchResponse) => boolean) =>
+      until('a response', () => stream.messages.find(test));
+    return {
+      ...stream,
+      revisions,
+      first,
+      through: (revision: number) =>
+        until(`revision ${revision}`, () =>
+          revisions().includes(revision) ? revisions() : undefined,
+        ),
+    };
+  }
+
+  it('goes on from the history for a slow reader, and tells progress only after all events', async () => {
+    const stream = await watch(app);
+    server.node.putAll(from(0, 40).map((at) => [`app/${at}`, large]));
+    server.node.put('other', '');
+    stream.write({ progressRequest: {} });
+    const progress = await stream.first(({ watchId }) => watchId === -1n);
+    expect([progress.header?.revision, stream.messages.at(-1)]).toEqual([42, progress]);
+    server.node.put('app/a', '');
+    expect(await stream.through(43)).toEqual([...from(2, 40), 43]);
+  });
+
+  it('is cancelled without a gap when what it lags behind is compacted, and a quiet one is not', async () => {
+    const stream = await watch(app, { key: Buffer.from('x') });
+    server.node.putAll(from(0, 20).map((at) => [`app/${at}`, large]));
+    server.node.apply({ type: 'compact', revision: 20 });
+    expect(await stream.first(({ canceled }) => canceled)).toMatchObject({
+      watchId: 0n,
+      compactRevision: 20,
+    });
+    server.node.put('x', '');
+    expect(await stream.through(22)).toEqual([...from(2, 9), 22]);
+  });
+
+  it('gets what a snapshot of the leader brought, after its last request', async () => {
+    const stream = await watch(app);
+    stream.end();
+    server.node.put('app/a', '');
+    const ahead = raiseVersion(new Store());
+    const set = { type: 'set', key: byteStringOfText('app/a'), value: Buffer.of() } as const;
+    applyBatches(ahead, [[{ type: 'firstRevision' }, set, set, set]]);
+    server.node.restore(restartOf(ahead));
+    server.node.put('app/a', '');
+    expect(await stream.through(5)).toEqual([2, 3, 4, 5]);
+  });
+
+  it('has a revision of very many events in one response, without the keys of others', async () => {
+    server.node.apply({ type: 'firstRevision' });
+    server.node.putAll(from(0, 10_000).map((at) => [`${at % 2 ? 'app' : 'b'}/${at}`, '']));
+    const stream = await watch(app);
+    server.node.apply({ type: 'deleteRange', start: byteStringOfText(''), end: undefined });
+    expect((await messagesOf(stream, 2))[1]?.events).toHaveLength(5000);
+  });
+
+  it('is refused alone beyond the rights and the limit of its user, and ends with its right', async () => {
+    const stream = await watch(
+      { ...app, rangeEnd: Buffer.of(0) },
+      app,
+      { key: Buffer.from('x') },
+      app,
+    );
+    const denied = expect.stringContaining('etcdserver: permission denied');
+    await server.replacePolicy('p, reader, x, consume\n');
+    server.node.putAll([
+      ['app/a', ''],
+      ['x', ''],
+    ]);
+    expect(await stream.through(3)).toEqual([3]);
+    expect(
+      stream.messages
+        .filter(({ canceled }) => canceled)
+        .map(({ watchId, cancelReason }) => [watchId, cancelReason]),
+    ).toEqual([
+      [-1n, denied],
+      [-1n, 'user "reader" has 2 watches under way'],
+      [0n, denied],
+    ]);
+    stream.cancel();
+    await until('the store to be let go', () => server.node.listeners.size === 0 || undefined);
+  });
+
+  it('ends without a leader only if it requires one, and with the node in any case', async () => {
+    const patient = await watch({ ...app, progressNotify: true });
+    const metadata = new Metadata();
+    metadata.set('hasleader', 'true');
+    const strict = client.makeBidiStreamRequest(
+      watchMethod.path,
+      watchMethod.requestSerialize,
+      watchMethod.responseDeserialize,
+      metadata,
+    );
+    server.node.hasLeader = false;
+    await expect(strict.toArray()).rejects.toThrow('UNAVAILABLE: etcdserver: no leader');
+    expect(await patient.first(({ created }) => !created)).toMatchObject({
+      header: { revision: 1 },
+      canceled: false,
+    });
+    void server.server.close(10_000);
+    expect((await patient.ended).error?.details).toBe('the node is stopping');
+  });
+});
