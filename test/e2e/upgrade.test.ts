@@ -1,6 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { errorOfStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
+import { kvMethods } from '../../src/node/server/etcd/kv-service.ts';
+import { leaseMethods } from '../../src/node/server/etcd/lease-service.ts';
 import { seededRandom } from '../../src/shared/random.ts';
 import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
@@ -123,6 +125,37 @@ function upgradesFrom(commit: string): void {
         ),
       );
       unaware.close();
+    },
+    timeoutMs,
+  );
+
+  it(
+    "serves etcd's API once the last member can, with the keys and leases from before",
+    async () => {
+      const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+      const { leaseId } = await client.grantLease(3_600_000);
+      const { revision } = await client.set('leased', '1', { leaseId });
+      for (const node of [first, second]) await restart(node, presentProgram);
+      const ofEtcd = new RawClient(second.endpoint, cluster.home);
+      const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
+      for (const leader of [old, first]) {
+        await cluster.makeLeader(leader);
+        await expect(put()).rejects.toThrow("not every member of the cluster can take etcd's API");
+      }
+      await expect(client.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
+        'not every member',
+      );
+      await restart(old, presentProgram);
+      await untilOneCluster();
+      expect((await put()).header?.revision).toBe(revision + 1);
+      expect(
+        await ofEtcd.unary(leaseMethods.timeToLive, { ID: BigInt(leaseId), keys: true }),
+      ).toMatchObject({
+        TTL: expect.toSatisfy((seconds) => seconds > 3600 - timeoutMs / 1000 && seconds < 3600),
+        keys: [Buffer.from('leased')],
+      });
+      ofEtcd.close();
+      await expectEqualHashes();
     },
     timeoutMs,
   );
