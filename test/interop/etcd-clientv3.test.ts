@@ -40,6 +40,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     ['malformed requests and those at a limit', 'edges'],
     ['values of 1.5 MiB and ranges of 6 MiB', 'large'],
     ['pages, sorts and watches of thousands of keys', 'many-keys'],
+    ['the services Lock and Election', 'lock-services'],
   ] as const)('gets the answers of etcd for %s', async ([, scenario]) => {
     expect(await play(scenario)).toEqual(passed);
   });

@@ -8,7 +8,7 @@ tool (
 	mokv.dev/interop/etcd/clientv3
 )
 
-require go.etcd.io/etcd/server/v3 v3.7.4 // indirect
+require go.etcd.io/etcd/server/v3 v3.7.4
 
 require (
 	github.com/beorn7/perks v1.0.1 // indirect

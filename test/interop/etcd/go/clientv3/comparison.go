@@ -178,7 +178,7 @@ func call(conn *grpc.ClientConn, request proto.Message) (answer, error) {
 		check(stream.CloseSend())
 		return stream.Recv()
 	}
-	panic(fmt.Sprintf("no method takes a %T", request))
+	return callLockService(conn, request)
 }
 
 func merged(stream pb.KV_RangeStreamClient) (answer, error) {
@@ -190,6 +190,8 @@ func merged(stream pb.KV_RangeStreamClient) (answer, error) {
 		} else if err != nil {
 			return nil, err
 		}
+		// Kubernetes stops reading when it has the keys that it asked for.
+		expect(len(whole.Kvs) == 0 || len(part.RangeResponse.Kvs) > 0, "%v comes after the last key", part)
 		proto.Merge(whole, part.RangeResponse)
 	}
 }

@@ -34,6 +34,7 @@ var scenarios = map[string]func(){
 	"edges":          edgeRequests,
 	"large":          largeRequests,
 	"many-keys":      manyKeys,
+	"lock-services":  lockServices,
 	"mutex":          mutex,
 	"expiry":         expiry,
 	"election":       election,

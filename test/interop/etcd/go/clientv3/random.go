@@ -150,9 +150,20 @@ func (g *generator) operations(depth int) (operations []*pb.RequestOp) {
 		if depth > 0 && g.oneIn(5) {
 			request = g.txn(depth - 1)
 		}
-		operations = append(operations, operation(request))
+		// etcd lets a nested transaction delete what one before it has put. mokv refuses that on
+		// purpose, because a key has one event per revision.
+		if op := operation(request); !(isTxn(op) && deletes(op) && slices.ContainsFunc(operations, isTxn)) {
+			operations = append(operations, op)
+		}
 	}
 	return operations
+}
+
+func isTxn(op *pb.RequestOp) bool { return op.GetRequestTxn() != nil }
+
+func deletes(op *pb.RequestOp) bool {
+	nested := slices.Concat(op.GetRequestTxn().GetSuccess(), op.GetRequestTxn().GetFailure())
+	return op.GetRequestDeleteRange() != nil || slices.ContainsFunc(nested, deletes)
 }
 
 func (g *generator) condition() *pb.Compare {

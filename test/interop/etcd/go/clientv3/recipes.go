@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/etcd/client/v3/mirror"
 	"go.etcd.io/etcd/client/v3/namespace"
 	"go.etcd.io/etcd/client/v3/ordering"
+	lockpb "go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 )
 
 const (
@@ -39,14 +40,23 @@ func contents(kv clientv3.KV, prefix string) map[string]string {
 	return found
 }
 
+// Half of the workers run the recipe themselves, and half have the server do it.
 func mutex() {
-	together(func(_ int, client *clientv3.Client) {
+	together(func(worker int, client *clientv3.Client) {
 		session := must(concurrency.NewSession(client))
 		lock := concurrency.NewMutex(session, "mutex")
+		service := lockpb.NewLockClient(client.ActiveConnection())
+		increment := func() { must(client.Put(ctx, "tally", contents(client, "tally")["tally"]+"|")) }
 		for range turns {
-			check(lock.Lock(ctx))
-			must(client.Put(ctx, "tally", contents(client, "tally")["tally"]+"|"))
-			check(lock.Unlock(ctx))
+			if worker%2 == 0 {
+				check(lock.Lock(ctx))
+				increment()
+				check(lock.Unlock(ctx))
+				continue
+			}
+			held := must(service.Lock(ctx, &lockpb.LockRequest{Name: []byte("mutex"), Lease: int64(session.Lease())}))
+			increment()
+			must(service.Unlock(ctx, &lockpb.UnlockRequest{Key: held.Key}))
 		}
 		check(session.Close())
 	})
