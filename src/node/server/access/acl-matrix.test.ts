@@ -141,7 +141,7 @@ const ofAdmin = (code: string) => [unknown, denied, denied, denied, denied, code
 const etcdOperations = [
   [clusterMethods.list, ofAnyGrant],
   [clusterMethods.add, ofAdmin('INVALID_ARGUMENT')],
-  [clusterMethods.update, ofAdmin('INVALID_ARGUMENT')],
+  [clusterMethods.update, ofAdmin(absent)],
   [clusterMethods.remove, ofAdmin(absent)],
   [clusterMethods.promote, ofAdmin(absent)],
   [maintenanceMethods.status, ofAnyGrant],

@@ -62,8 +62,8 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.update,
       handle: async ({ ID, peerURLs }, _, call) => {
-        const { address } = peerOf(peerURLs);
         const { id, suffrage } = changedServer(node, ID, call);
+        const { address } = peerOf(peerURLs);
         call.auditDetail = { member: id, address };
         refuseTaken(node, address, id);
         await membership.add({ id, address, nonVoter: suffrage !== 'voter' });

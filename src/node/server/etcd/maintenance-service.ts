@@ -10,7 +10,7 @@ import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { type ClusterContext, serverOfMember } from './cluster-service.ts';
-import { etcdError } from './errors.ts';
+import { etcdError, noRevision } from './errors.ts';
 import { memberIdOf } from './member.ts';
 import { etcdMethod, etcdVersion } from './method.ts';
 import { sendSnapshot } from './send-snapshot.ts';
@@ -122,12 +122,13 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
 }
 
 /** An alarm is not stored. It is there for as long as its cause. */
-function alarm(
+async function alarm(
   context: MaintenanceContext,
   { action, alarm: type }: pb.AlarmRequest,
   user: string,
-): pb.IAlarmResponse {
-  const { member, authorization } = context;
+): Promise<pb.IAlarmResponse> {
+  const { member, reads, authorization } = context;
+  await reads.barrier();
   const isRaised = isFull(context) && type !== pb.AlarmType.CORRUPT;
   const header = member.header();
   if (action === AlarmAction.GET) {
@@ -152,21 +153,19 @@ function alarm(
 
 /** A revision below 1 stands for the present one. */
 async function hashAt(
-  { node, member, reads, lists }: MaintenanceContext,
+  { node, member, lists }: MaintenanceContext,
   revision: number,
   call: ServedCall,
 ): Promise<pb.IHashKVResponse> {
   using _ = lists.take(call.user);
   await member.ready(call);
-  if (revision > node.revision) await reads.barrier();
+  if (node.leader !== undefined) await member.catchUp();
+  if (revision > 0 && revision < node.history.compaction) throw noRevision('compacted');
   const view = revision > 0 ? node.viewAt(revision) : node.view();
-  if (view === undefined) {
-    const fault = revision > node.revision ? 'is a future revision' : 'has been compacted';
-    throw etcdError('COMPACTED', `mvcc: required revision ${fault}`);
-  }
+  if (view === undefined) throw noRevision(revision > node.revision ? 'future' : 'compacted');
   return {
     header: member.header(),
-    compactRevision: -1,
+    compactRevision: node.history.compaction || -1,
     hashRevision: view.revision,
     hash: await hashOf(view, call),
   };

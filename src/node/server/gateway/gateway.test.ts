@@ -10,6 +10,8 @@ p, root, *, consume
 p, root, cluster, admin
 p, reader, app/*, consume
 `;
+const key = btoa('app/a');
+const watchKey = JSON.stringify({ create_request: { key } });
 
 let server: TestServer;
 
@@ -121,6 +123,45 @@ describe.each(httpVersions)('over %s', (version) => {
     for (const name of 'abcde') server.node.put(name, 'v'.repeat(1_000_000));
     expect(await health()).toEqual({ health: 'false', reason: 'ALARM NOSPACE' });
     expect(await health('?serializable=true&exclude=NOSPACE')).toMatchObject({ health: 'true' });
+  });
+
+  it('sends a range of several chunks', async () => {
+    using root = await clientOf('root');
+    const values = [...'abcdefgh'].map((letter) => letter.repeat(1_000_000));
+    for (const value of values) server.node.put(value.charAt(0), value);
+    const { body } = await root.ask('/v3/kv/range', { key: 'AA==', range_end: 'AA==' });
+    expect(body.kvs).toMatchObject(values.map((value) => ({ value: btoa(value) })));
+  });
+
+  it('answers each request of a stream when it arrives, until one is malformed', async () => {
+    using reader = await clientOf('reader');
+    const watch = reader.stream('/v3/watch');
+    watch.request.write(`${watchKey}\n{"cancel_`);
+    expect(await watch.next()).toMatchObject({ result: { created: true } });
+    watch.request.write('request":{}}');
+    expect(await watch.next()).toMatchObject({ result: { canceled: true } });
+    watch.request.write('x');
+    expect(await watch.next()).toMatchObject({ error: { code: 3 } });
+    expect(await watch.next()).toBeUndefined();
+  });
+
+  it('ends the watch of a caller that leaves', async () => {
+    using reader = await clientOf('reader');
+    const watch = reader.stream('/v3/watch');
+    watch.request.end(watchKey);
+    await watch.next();
+    watch.request.destroy();
+    await expect.poll(() => server.calls, { timeout: 10_000 }).toMatchObject([{ code: 1 }]);
+  });
+
+  it('ends watches and idle connections when the node stops', async () => {
+    using reader = await clientOf('reader');
+    const watch = reader.stream('/v3/watch');
+    watch.request.end(watchKey);
+    await watch.next();
+    await reader.ask('/version');
+    await server.server.close(3_600_000);
+    expect(await watch.next()).toEqual({ error: { code: 14, message: 'the node is stopping' } });
   });
 });
 

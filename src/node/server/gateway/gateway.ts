@@ -27,7 +27,6 @@ export class Gateway {
     this.#server = server;
     const { root } = new FileDescriptors();
     for (const [service, methods] of Object.entries(routes)) {
-      if (root.lookup(service) === null) continue;
       for (const [path, name] of Object.entries(methods)) {
         const form = jsonForm(root.lookupService(service).methods[name]);
         this.#routes.set(path, { method: `/${service}/${name}`, form });

@@ -1,5 +1,6 @@
+import { Registry } from 'prom-client';
 import { messageOf } from '../../../shared/errors.ts';
-import type { Metrics } from '../../observability/metrics.ts';
+import { type Metrics, processMetrics } from '../../observability/metrics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import { serverOfMember } from '../etcd/cluster-service.ts';
 import { isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
@@ -39,7 +40,8 @@ const probes: Readonly<Record<string, (options: ProbeOptions, url: URL) => Promi
     version,
     health,
     // `etcdctl check datascale` reads the memory of the process from it.
-    metrics: async ({ metrics }) => textPage(200, await metrics.registry.metrics()),
+    metrics: async ({ metrics }) =>
+      textPage(200, await Registry.merge([processMetrics(), metrics.registry]).metrics()),
     livez: (options, url) => runChecks(liveChecks, options, url),
     readyz: (options, url) => runChecks(readyChecks, options, url),
   };
