@@ -33,6 +33,8 @@ export interface ReadOptions extends CallOptions {
 
 export interface Item {
   readonly key: string;
+  /** Only of a key that is not UTF-8, as etcd's API can write them. `key` has U+FFFD then, and does not name it. */
+  readonly rawKey?: Uint8Array;
   readonly value: Uint8Array;
   readonly createRevision: number;
   readonly modRevision: number;
@@ -226,6 +228,8 @@ export type WatchEvent =
   | {
       readonly type: 'delete';
       readonly key: string;
+      /** As in Item. */
+      readonly rawKey?: Uint8Array;
       readonly revision: number;
       readonly previous: Item | undefined;
       /** Whether it was deleted because its time to live or its lease had ended. */

@@ -52,3 +52,8 @@ function isShortAscii(text: string): boolean {
   }
   return true;
 }
+
+/** Whether `textOf` may have replaced bytes of this key. It then sorts elsewhere, and is no place to go on from. */
+export function mayBeInexact(text: string): boolean {
+  return text.includes('\ufffd');
+}

@@ -1,6 +1,7 @@
 import type { CallOptions, Item, Operation, Transaction } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
 import { type ClientCommandOptions, withTransferClient } from '../arguments/connection-options.ts';
 import { underPrefix } from '../arguments/key-argument.ts';
@@ -87,7 +88,17 @@ async function readAllItems(
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
   for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
-    if (entry.type === 'item') items.set(entry.key, entry);
+    if (entry.type === 'group') continue;
+    if (entry.rawKey) {
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `the key ${quoted(entry.key)} is not UTF-8, and cannot be pruned`,
+        {
+          hint: 'delete it with a client of etcd, or leave out --prune',
+        },
+      );
+    }
+    items.set(entry.key, entry);
   }
   return items;
 }

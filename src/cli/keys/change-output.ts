@@ -3,6 +3,7 @@ import type { OutputStream } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
 import { isJson } from '../output/output.ts';
 import {
+  keyFields,
   metaFields,
   renderValue,
   type ValueOutputOptions,
@@ -15,6 +16,7 @@ export type KeyChange =
   | {
       readonly type: 'delete';
       readonly key: string;
+      readonly rawKey?: Uint8Array | undefined;
       readonly revision: number;
       readonly isExpired: boolean;
     };
@@ -38,8 +40,8 @@ export function changesOf(message: WatchMessage): readonly KeyChange[] {
 
 function changeOf(event: WatchEvent): KeyChange {
   if (event.type === 'set') return { type: 'set', item: event.item, isInitial: false };
-  const { type, key, revision, expired } = event;
-  return { type, key, revision, isExpired: expired };
+  const { type, key, rawKey, revision, expired } = event;
+  return { type, key, rawKey, revision, isExpired: expired };
 }
 
 export function keyOf(change: KeyChange): string {
@@ -71,10 +73,10 @@ export function renderChange(
 
 function recordOf(change: KeyChange): object {
   if (change.type === 'delete') {
-    const { type, key, revision, isExpired } = change;
-    return { type, key, rev: revision, ...(isExpired ? { expired: true } : {}) };
+    const { type, revision, isExpired } = change;
+    return { type, ...keyFields(change), rev: revision, ...(isExpired ? { expired: true } : {}) };
   }
   const { type, item, isInitial } = change;
   const initial = isInitial ? { initial: true } : {};
-  return { type, key: item.key, ...valueFields(item.value), ...metaFields(item), ...initial };
+  return { type, ...keyFields(item), ...valueFields(item.value), ...metaFields(item), ...initial };
 }

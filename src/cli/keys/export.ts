@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
 import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import {
   addTransferOptions,
   type ClientCommandOptions,
@@ -70,6 +72,15 @@ async function exportKeys(
  */
 export function exportedLine(item: Item, now: number): string {
   const { key, value, expiresAtMs } = item;
+  if (item.rawKey) {
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `the key ${quoted(key)} is not UTF-8, and an export cannot hold it`,
+      {
+        hint: "a snapshot holds every key: 'mokv snapshot save FILE', or of a stopped node 'mokv data save FILE'",
+      },
+    );
+  }
   const ttl = expiresAtMs === undefined ? {} : { ttl_ms: Math.max(expiresAtMs - now, 1) };
   return `${JSON.stringify({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
 }

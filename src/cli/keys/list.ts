@@ -1,7 +1,9 @@
 import { type Command, Option } from 'commander';
 import type { CallOptions, KeyRange, RangeOptions, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -23,6 +25,7 @@ import {
   addValueOutputOptions,
   expiryText,
   type ItemMeta,
+  keyFields,
   metaFields,
   renderValue,
   type ValueOutputOptions,
@@ -68,14 +71,14 @@ export function register(program: Command, context: CommandContext): void {
 }
 
 /** One document for each key or, under --delimiter, for each group. */
-export const schemas: SchemasOf = ({ z, keyValueSchema }) => {
+export const schemas: SchemasOf = ({ z, keyValueSchema, rawKeyShape }) => {
   const groupSchema = z.object({
     prefix: z.string().describe('what its keys start with, up to and with the delimiter'),
     keys: z.number().describe('how many'),
   });
 
   return {
-    list: { json: z.union([keyValueSchema, groupSchema]) },
+    list: { json: z.union([keyValueSchema.extend(rawKeyShape), groupSchema]) },
   };
 };
 
@@ -134,7 +137,7 @@ function renderEntry(
 function recordOf(entry: ListedEntry, { values, meta }: ListOptions): object {
   if (entry.type === 'group') return { prefix: entry.prefix, keys: entry.keys };
   return {
-    key: entry.key,
+    ...keyFields(entry),
     ...(values ? valueFields(entry.value) : {}),
     ...(meta && entry.meta !== undefined ? metaFields(entry.meta) : {}),
     ...ageField(entry.ageMs),
@@ -145,6 +148,7 @@ type ListedEntry =
   | {
       readonly type: 'item';
       readonly key: string;
+      readonly rawKey?: Uint8Array | undefined;
       readonly value: Uint8Array;
       /** Undefined if the server is mökv, which has no revisions. */
       readonly meta: ItemMeta | undefined;
@@ -180,11 +184,12 @@ async function* listEntries(
     ...{ limit, reverse, delimiter, keysOnly, consistency, maxLagMs, deadline, signal },
   };
   try {
+    await checkAfter(client, request);
     for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {
       if (entry.type === 'group') yield entry;
       else {
-        const { type, key, value, ...meta } = entry;
-        yield { type, key, value, meta, ageMs: undefined };
+        const { type, key, rawKey, value, ...meta } = entry;
+        yield { type, key, rawKey, value, meta, ageMs: undefined };
       }
     }
     return;
@@ -192,6 +197,28 @@ async function* listEntries(
     if (!isUnsupported(error) || !canFilterLocally(request)) throw error;
   }
   yield* filterAllKeys(client, prefix, request);
+}
+
+/** A page after the text of a key that is not UTF-8 would leave keys out, or be the last page again. */
+async function checkAfter(
+  client: KvClient,
+  { after = '', consistency, deadline, signal }: ListRequest,
+): Promise<void> {
+  if (!mayBeInexact(after)) return;
+  const prefix = after.slice(0, after.indexOf('\ufffd'));
+  for await (const entry of client.rangeAll(
+    { prefix },
+    { keysOnly: true, consistency, deadline, signal },
+  )) {
+    if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `--after cannot name ${quoted(after)}, which is not UTF-8`,
+      {
+        hint: 'go on after an earlier key, or list without --limit',
+      },
+    );
+  }
 }
 
 function rangeOf(prefix: string, { after, from, to, delimiter, reverse }: ListRequest): KeyRange {

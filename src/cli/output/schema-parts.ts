@@ -46,6 +46,10 @@ const metaShape = {
 };
 
 /** A key with its value and, under --meta, its metadata. */
+const rawKeyShape = {
+  key_b64: z.string().optional().describe('the bytes of a key that is not UTF-8'),
+};
+
 const keyValueSchema = z.object({
   key: keySchema,
   ...valueShape,
@@ -68,6 +72,7 @@ const exportedKeySchema = z.object({
 const changeSchema = z.object({
   type: z.enum(['set', 'delete']),
   key: keySchema,
+  ...rawKeyShape,
   ...valueShape,
   ...metaShape,
   initial: z.literal(true).optional().describe('under --initial: it was so when the watch began'),
@@ -115,6 +120,7 @@ export const schemaParts = {
   revisionSchema,
   metaShape,
   keyValueSchema,
+  rawKeyShape,
   exportedKeySchema,
   changeSchema,
   operationResultShape,

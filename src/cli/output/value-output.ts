@@ -69,3 +69,14 @@ export function expiryText({ expiresAtMs, leaseId }: ItemMeta, now: number): str
   if (expiresAtMs === undefined) return 'never';
   return `in ${formatContact(Math.max(Math.round(expiresAtMs - now), 0))}`;
 }
+
+/** The JSON fields of a key. One that is not UTF-8 has its bytes beside its text. */
+export function keyFields({
+  key,
+  rawKey,
+}: {
+  readonly key: string;
+  readonly rawKey?: Uint8Array | undefined;
+}): object {
+  return rawKey ? { key, key_b64: Buffer.from(rawKey).toString('base64') } : { key };
+}

@@ -142,9 +142,10 @@ export class FollowedMap<Value>
     }
   }
 
+  /** Keys that are not UTF-8 are left out: several of them would have one name. */
   #take(message: WatchMessage): void {
     if (message.type === 'initial') {
-      for (const item of message.items) this.#initial.set(item.key, item);
+      for (const item of message.items) if (!item.rawKey) this.#initial.set(item.key, item);
     } else if (message.type === 'initialEnd') {
       const items = this.#initial;
       this.#initial = new Map();
@@ -155,9 +156,11 @@ export class FollowedMap<Value>
       ]);
     } else if (message.type === 'changes') {
       this.#apply(
-        message.events.map((event) =>
-          event.type === 'set' ? [event.item.key, event.item] : [event.key, undefined],
-        ),
+        message.events
+          .filter((event) => !(event.type === 'set' ? event.item : event).rawKey)
+          .map((event) =>
+            event.type === 'set' ? [event.item.key, event.item] : [event.key, undefined],
+          ),
       );
     }
   }

@@ -195,6 +195,7 @@ export function itemOf(item: api.IItem): Item {
     version: item.version ?? 0,
     expiresAtMs: item.expiresAtMs ?? undefined,
     leaseId: item.leaseId ?? 0,
+    ...(item.rawKey && { rawKey: item.rawKey }),
   };
 }
 
@@ -251,14 +252,17 @@ export function entriesOf(
   for (const { prefix, keys } of groups) {
     entries.push({ type: 'group', prefix: prefix ?? '', keys: keys ?? 0 });
   }
-  const order = entries.map((entry) => ({ entry, bytes: Buffer.from(nameOf(entry)) }));
+  const order = entries.map((entry) => ({
+    entry,
+    bytes: (entry.type === 'item' && entry.rawKey) || Buffer.from(nameOf(entry)),
+  }));
   order.sort((a, b) =>
     reverse ? Buffer.compare(b.bytes, a.bytes) : Buffer.compare(a.bytes, b.bytes),
   );
   return order.map(({ entry }) => entry);
 }
 
-function nameOf(entry: RangeEntry): string {
+export function nameOf(entry: RangeEntry): string {
   return entry.type === 'item' ? entry.key : entry.prefix;
 }
 

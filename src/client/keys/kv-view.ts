@@ -171,7 +171,7 @@ export class KvView<Value> {
       ...('end' in given ? { end: this.#nameOf(end) } : {}),
     };
     for await (const entry of this.#client.rangeAll(range, options)) {
-      if (entry.type !== 'item') continue;
+      if (entry.type !== 'item' || entry.rawKey) continue;
       yield [entry.key.slice(this.prefix.length), this.#codec.decode(entry.value, entry.key)];
     }
   }

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { KeyRange, RangeEntry, RangeOptions, RangeResult, ReadOptions } from '../kv-api.ts';
@@ -7,7 +8,7 @@ import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { CallLimits } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { entriesOf, rangeRequest } from './kv-messages.ts';
+import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
 
 /** After a prefix, it is greater than every key with that prefix. */
 const lastCharacter = '\u{10ffff}';
@@ -64,10 +65,11 @@ async function* readOn(
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry, boolean, void> {
   const kind = readKind(options);
-  for await (const message of calls.stream(keysService.range, position.request, kind, options)) {
+  for await (const message of calls.stream(keysService.range, position.resume(), kind, options)) {
     position.revision ??= message.revision;
     for (const entry of entriesOf(message, options.reverse ?? false)) {
       if (position.take(entry)) yield entry;
+      if (position.taken === options.limit) return true;
     }
     if (message.last) return true;
   }
@@ -80,7 +82,11 @@ class RangePosition {
   revision: number | undefined;
   readonly #range: KeyRange;
   readonly #options: RangeOptions;
+  /** The last entry that a request can name. */
   #last: RangeEntry | undefined;
+  /** How many were taken after that one, and how many of those the present server has yet to repeat. */
+  #inexact = 0;
+  #repeats = 0;
 
   constructor(range: KeyRange, options: RangeOptions) {
     this.#range = range;
@@ -89,22 +95,29 @@ class RangePosition {
   }
 
   /** The request for the rest. */
-  get request(): mokv.v1.IRangeRequest {
+  resume(): mokv.v1.IRangeRequest {
+    this.#repeats = this.#inexact;
+    const again = this.#repeats + (this.#last?.type === 'group' ? 1 : 0);
     const { limit } = this.#options;
     return rangeRequest(this.#rest(), {
       ...this.#options,
       revision: this.revision,
-      limit: limit === undefined || limit === 0 ? undefined : limit - this.taken,
+      limit: limit === undefined || limit === 0 ? undefined : limit - this.taken + again,
     });
   }
 
-  /** @returns false for a group that was already taken: it comes again when it has keys after the position. */
+  /** @returns false for an entry that was already taken. A group comes again when it has keys after the position. */
   take(entry: RangeEntry): boolean {
     const last = this.#last;
     if (entry.type === 'group' && last?.type === 'group' && entry.prefix === last.prefix) {
       return false;
     }
-    this.#last = entry;
+    if (this.#repeats > 0) {
+      this.#repeats -= 1;
+      return false;
+    }
+    this.#inexact = mayBeInexact(nameOf(entry)) ? this.#inexact + 1 : 0;
+    if (this.#inexact === 0) this.#last = entry;
     this.taken += 1;
     return true;
   }

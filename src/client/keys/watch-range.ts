@@ -41,12 +41,20 @@ export async function* watchRange(
   }
 }
 
+interface InitialPosition {
+  readonly revision: number;
+  /** The last key that a request can name. */
+  readonly lastKey: string;
+  /** The very last key, if it is not UTF-8. */
+  readonly lastRawKey: Uint8Array | undefined;
+}
+
 /** How far a watch has come: which messages its caller has got, and what to request from the next server. */
 class WatchPosition {
   /** The next revision to watch; undefined until the server has given the first one. */
   #next: number | undefined;
   #isCreated = false;
-  #initial: { readonly revision: number; readonly lastKey: string } | undefined;
+  #initial: InitialPosition | undefined;
   /** Changes that wait, because the next message may bring more of the same revision. */
   #held: WatchEvent[] = [];
   #heldRevision = 0;
@@ -67,7 +75,7 @@ class WatchPosition {
   }
 
   /** How far the initial items have come; undefined before and after them. */
-  get initial(): { readonly revision: number; readonly lastKey: string } | undefined {
+  get initial(): InitialPosition | undefined {
     return this.#initial;
   }
 
@@ -100,7 +108,9 @@ class WatchPosition {
   }
 
   takeInitial(revision: number, items: readonly Item[]): WatchMessage {
-    this.#initial = { revision, lastKey: items.at(-1)?.key ?? this.#initial?.lastKey ?? '' };
+    const lastKey = items.findLast(({ rawKey }) => !rawKey)?.key ?? this.#initial?.lastKey ?? '';
+    const lastRawKey = items.length > 0 ? items.at(-1)?.rawKey : this.#initial?.lastRawKey;
+    this.#initial = { revision, lastKey, lastRawKey };
     return { type: 'initial', revision, items };
   }
 
@@ -151,12 +161,13 @@ async function* restOfInitial(
 ): AsyncGenerator<WatchMessage, void, void> {
   const { initial } = position;
   if (initial === undefined) return;
-  const { revision, lastKey } = initial;
+  const { revision, lastKey, lastRawKey } = initial;
   const start = lastKey === '' ? {} : { start: `${lastKey}\0` };
   const rest = readAll(calls, { ...range, ...start }, { revision, keysOnly, signal });
   let items: Item[] = [];
   for await (const entry of rest) {
     if (entry.type !== 'item') continue;
+    if (lastRawKey && entry.rawKey && Buffer.compare(entry.rawKey, lastRawKey) <= 0) continue;
     const { type: _, ...item } = entry;
     items.push(item);
     if (items.length < limits.initialItemsMax) continue;
@@ -174,6 +185,7 @@ function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchE
     return {
       type: 'delete',
       key: key ?? '',
+      ...(item?.rawKey && { rawKey: item.rawKey }),
       revision: modRevision ?? 0,
       previous: before,
       expired: expired ?? false,

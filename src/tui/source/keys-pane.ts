@@ -156,10 +156,11 @@ export class KeysPane {
 
   #entryOf(entry: RangeEntry): KeyEntry {
     if (entry.type === 'group') return { type: 'group', prefix: entry.prefix, keys: entry.keys };
-    const { key, value, modRevision, version, expiresAtMs, leaseId } = entry;
+    const { key, rawKey, value, modRevision, version, expiresAtMs, leaseId } = entry;
     return {
       type: 'key',
-      key,
+      // Keys that are not UTF-8 differ only in their bytes.
+      key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
       revision: modRevision,
       version,
       expiresAtMs,

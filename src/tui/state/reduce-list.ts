@@ -1,3 +1,4 @@
+import { mayBeInexact } from '../../shared/byte-string.ts';
 import { type KeysAnchor, nameOf } from '../lists/keys.ts';
 import { listOf, shownEntries } from '../lists/lists.ts';
 import type { Movement, UiAction } from './actions.ts';
@@ -144,14 +145,23 @@ function withAnchorFor(
   const near = Math.ceil(page / 2);
   let anchor: KeysAnchor | undefined;
   if (isDown && loaded.more && index >= entries.length - near) {
-    const first = entries[Math.max(entries.length - page, 0)];
-    anchor = first && { type: 'from', key: nameOf(first) };
+    const key = anchorNear(entries.map(nameOf), Math.max(entries.length - page, 0));
+    anchor = { type: 'from', key };
   }
   if (!isDown && loaded.earlier && index < near) {
-    const end = entries[Math.min(page, entries.length - 1)];
-    anchor = end && { type: 'before', key: nameOf(end) };
+    const key = anchorNear(entries.map(nameOf).reverse(), Math.max(entries.length - 1 - page, 0));
+    anchor = { type: 'before', key };
   }
   return anchor === undefined ? state : withUi(state, { keys: { ...state.ui.keys, anchor } });
+}
+
+/** The name at this index, or in place of one that is not UTF-8 another at which the page still moves on. */
+function anchorNear(names: readonly string[], index: number): string {
+  const candidates = [
+    ...names.slice(Math.min(index, 1), index + 1).reverse(),
+    ...names.slice(index),
+  ];
+  return candidates.find((name) => !mayBeInexact(name)) ?? names[index] ?? '';
 }
 
 function sorted(state: DashboardState, view: ListView, column: string | undefined): DashboardState {

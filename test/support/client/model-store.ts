@@ -3,7 +3,7 @@ import type { Item } from '../../../src/node/kv/items.ts';
 import { boundsOf } from '../../../src/node/server/access/key-bounds.ts';
 import { RequestKeys } from '../../../src/node/server/keys/command-of-request.ts';
 import { entriesOf } from '../../../src/node/server/keys/range-keys.ts';
-import { byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
+import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
 import { FakeNode } from '../server/fake-node.ts';
 
 /** The store that the servers of a ModelCluster share, with what tests look at. */
@@ -38,6 +38,11 @@ export class ModelStore extends FakeNode {
       compaction: known.compaction,
       since: (revision) => known.since(revision),
     };
+  }
+
+  /** Sets keys of any bytes, one for each character, as etcd's API can. */
+  putRaw(keys: readonly string[], value: Uint8Array): void {
+    for (const key of keys) this.apply({ type: 'set', key: key as ByteString, value });
   }
 
   delete(key: string): void {

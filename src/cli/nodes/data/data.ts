@@ -2,7 +2,13 @@ import type { Command } from 'commander';
 import type { Item } from '../../../client/kv-api.ts';
 import type { Item as StoredItem } from '../../../node/kv/items.ts';
 import { snapshotParts } from '../../../node/server/administration/save-snapshot.ts';
-import { type ByteString, byteStringOfText, bytesOf, textOf } from '../../../shared/byte-string.ts';
+import {
+  type ByteString,
+  byteStringOfText,
+  bytesOf,
+  isText,
+  textOf,
+} from '../../../shared/byte-string.ts';
 import {
   addSubcommand,
   createGroup,
@@ -149,7 +155,8 @@ async function saveData(
 
 function itemOf(key: ByteString, { value, expiresAtMs, ...rest }: StoredItem): Item {
   const expiry = expiresAtMs === 0 ? undefined : expiresAtMs;
-  return { ...rest, key: textOf(key), value: bytesOf(value), expiresAtMs: expiry };
+  const raw = isText(key) ? {} : { rawKey: bytesOf(key) };
+  return { ...rest, ...raw, key: textOf(key), value: bytesOf(value), expiresAtMs: expiry };
 }
 
 function dataText(data: DataSummary): string {
