@@ -133,7 +133,7 @@ function upgradesFrom(commit: string): void {
     "serves etcd's API once the last member can, with the keys and leases from before",
     async () => {
       const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-      const { leaseId } = await client.grantLease(3_600_000);
+      const { id: leaseId } = await client.grantLease(3_600_000);
       const { revision } = await client.set('leased', '1', { leaseId });
       for (const node of [first, second]) await restart(node, presentProgram);
       const ofEtcd = new RawClient(second.endpoint, cluster.home);
@@ -142,7 +142,7 @@ function upgradesFrom(commit: string): void {
         await cluster.makeLeader(leader);
         await expect(put()).rejects.toThrow("not every member of the cluster can take etcd's API");
       }
-      await expect(client.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
+      await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
         'not every member',
       );
       await restart(old, presentProgram);
