@@ -114,6 +114,18 @@ describe("a watch of etcd's API", () => {
     await until('the store to be let go', () => server.node.listeners.size === 0 || undefined);
   });
 
+  it('learns of the progress before its node stops if its last event is compacted', async () => {
+    const stream = await watch(app);
+    server.node.putAll(from(0, 9).map((at) => ['x', `${at}`]));
+    server.node.apply({ type: 'compact', revision: 8 });
+    void server.server.close(10_000);
+    await stream.ended;
+    expect((await messagesOf(stream, 2))[1]).toMatchObject({
+      watchId: -1n,
+      header: { revision: 10 },
+    });
+  });
+
   it('ends without a leader only if it requires one, and with the node in any case', async () => {
     const patient = await watch({ ...app, progressNotify: true });
     const metadata = new Metadata();

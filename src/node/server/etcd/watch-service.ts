@@ -51,6 +51,8 @@ interface OpenWatch {
   readonly watch: Watch;
   readonly held: readonly Disposable[];
   quietTicks: number;
+  /** The revision from which the client would go on at another node. */
+  knownRevision: number;
 }
 
 /** The watches of one call. They take turns, at the pace at which the caller reads. */
@@ -86,6 +88,7 @@ class WatchStream {
   /** Resolves when the caller leaves. The watches go on after its last request. */
   async run(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
     const timer = setInterval(() => this.#step(() => this.#tick()), limits.tickMs).unref();
+    this.#stream.beforeBreakOff(() => this.#handOver());
     this.#serve(requests).catch(this.#failed.reject);
     try {
       await Promise.race([this.#failed.promise, this.#stream.whenCancelled()]);
@@ -132,7 +135,12 @@ class WatchStream {
     try {
       const watch = this.#watchOf(request);
       const held = [this.#context.watches.take(this.#call.user), this.#feed.subscribe(watch)];
-      this.#open.set(watch.id, { watch, held, quietTicks: 0 });
+      this.#open.set(watch.id, {
+        watch,
+        held,
+        quietTicks: 0,
+        knownRevision: watch.startRevision || this.#context.node.revision,
+      });
       this.#send({ watchId: watch.id, created: true });
       if (watch.startRevision > 0) watch.missed(watch.startRevision);
     } catch (error) {
@@ -211,6 +219,7 @@ class WatchStream {
     if (this.#due.delete(watch) && watch.isDue) this.#due.add(watch);
     if (delivery.events.length === 0) return;
     open.quietTicks = 0;
+    open.knownRevision = delivery.revision;
     const header = member.header(delivery.revision);
     const parts = watch.request.fragment ? fragmentsOf(delivery.events) : [delivery.events];
     for (const events of parts)
@@ -223,6 +232,18 @@ class WatchStream {
     const all = [...this.#open.values()];
     if (all.length > 0 && all.every(({ watch }) => this.#isAtPresent(watch)))
       this.#send({ watchId: noWatch });
+  }
+
+  /**
+   * A watch of quiet keys could not go on from its last event once the history has dropped that. Progress that nobody
+   * asked for is the lesser surprise, and is sent when the event is in the older half of what remains.
+   */
+  #handOver(): void {
+    const { revision, history } = this.#context.node;
+    if (history.compactedRevision === 0 || this.#call.hasTooMuchUnread) return;
+    const middle = (history.compactedRevision + revision) / 2;
+    if ([...this.#open.values()].some(({ knownRevision }) => knownRevision < middle))
+      this.#sendProgress();
   }
 
   /** A client goes on after the revision of its last progress, which therefore must not be before its start. */

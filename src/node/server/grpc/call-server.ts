@@ -204,7 +204,7 @@ export class CallServer {
             const served = handler.handle(call, request);
             transport.servedUntil(served);
             if (!handler.isEndless) return;
-            this.#untilClosed(connection, served, (reason) => transport.breakOff(reason));
+            this.#untilClosed(connection, served, (reason) => call.breakOff(reason));
           });
         };
       case 'clientStream':
@@ -219,7 +219,7 @@ export class CallServer {
           transport.servedUntil(served);
           // A call that ends by itself still answers the requests that were read so far.
           this.#untilClosed(connection, served, (reason) =>
-            handler.isEndless ? transport.breakOff(reason) : transport.endRequests(),
+            handler.isEndless ? call.breakOff(reason) : transport.endRequests(),
           );
         };
     }

@@ -13,7 +13,7 @@ interface StreamingCall<Response> {
   readonly memory: UserMemory;
   sendHead(): void;
   write(response: Response, read: () => void): boolean;
-  once(event: 'cancelled', listener: () => void): unknown;
+  once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
 
 /** The responses of a streaming call, written no faster than the caller reads them. */
@@ -47,6 +47,11 @@ export class ResponseStream<Response> {
   whenCancelled(): Promise<void> {
     this.#call.sendHead();
     return this.#cancelled;
+  }
+
+  /** Calls the listener before the server ends an endless call. One last response arrives if no other is under way. */
+  beforeBreakOff(listener: () => void): void {
+    this.#call.once('breakOff', listener);
   }
 
   /** Whether the caller has read enough for the next write. */

@@ -81,6 +81,12 @@ export class StreamingCall<Request, Response> extends Duplex {
     this.#transport.sendStatus(failure);
   }
 
+  /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */
+  breakOff(reason: string): void {
+    this.emit('breakOff');
+    this.#transport.breakOff(reason);
+  }
+
   override _read(): void {
     this.#isAsked = true;
     this.#readMore?.();
