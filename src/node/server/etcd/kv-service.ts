@@ -118,16 +118,17 @@ async function streamRange(
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
   const { entries, more, count } = await select(request, result.entries);
+  const summary = { header: context.member.header(result.revision), more, count };
+  let left = entries.length;
+  if (left === 0) stream.write({ rangeResponse: summary }, 0);
   for (const [kvs, bytes] of partsOf(entries, request)) {
-    stream.write({ rangeResponse: { kvs } }, bytes);
+    left -= kvs.length;
+    // The summary comes with the last keys, because Kubernetes reads no further than its limit.
+    stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);
     await stream.drained();
     await setImmediate();
     if (stream.cancelled) return;
   }
-  stream.write(
-    { rangeResponse: { header: context.member.header(result.revision), more, count } },
-    0,
-  );
 }
 
 /** Checks the rights, has the store do the operation, and records it. */
