@@ -51,8 +51,9 @@ describe('the installed package without what is optional', () => {
     const installed = join(directory, 'node_modules/mokv');
     const bill = JSON.parse(readFileSync(join(installed, 'dist/sbom.cdx.json'), 'utf8'));
     const names = bill.components.map(({ name }: { readonly name: string }) => name);
-    expect(names).toEqual(expect.arrayContaining(['casbin', 'ink', '@grpc/grpc-js']));
+    expect(names).toEqual(expect.arrayContaining(['casbin', 'ink', 'protobufjs']));
     expect(names).not.toContain('vitest');
+    expect(names).not.toContain('@grpc/grpc-js');
     const sums = readFileSync(join(installed, 'dist/SHA256SUMS'), 'utf8').trim().split('\n');
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
     // Beside the sums themselves.
