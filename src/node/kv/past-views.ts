@@ -64,12 +64,9 @@ function extend(overlay: Overlay, until: number, history: History): void {
 }
 
 function viewOf(overlay: Overlay, current: StoreView): StoreView {
-  const { appliedIndex, appliedHash, cluster } = current;
   const past = overlay.items.clone();
   return {
-    appliedIndex,
-    appliedHash,
-    cluster,
+    ...current,
     revision: overlay.revision,
     keys: current.keys - overlay.keysAdded,
     get: (key) => {

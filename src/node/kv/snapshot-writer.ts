@@ -75,9 +75,12 @@ function* itemChunks(
   }
 }
 
+/** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
 function* withoutLeases(view: StoreView): Generator<readonly [ByteString, Item]> {
-  for (const [key, { leaseAlias: _, ...item }] of view.entries())
-    yield [key, { ...item, leaseId: 0 }];
+  for (const [key, { leaseAlias: _, ...item }] of view.entries()) {
+    const endMs = view.leaseEndMs(item.leaseId) ?? item.expiresAtMs;
+    yield [key, { ...item, leaseId: 0, expiresAtMs: Math.min(endMs, item.expiresAtMs || endMs) }];
+  }
 }
 
 /**

@@ -12,7 +12,7 @@ import { limits } from '../../shared/size-limits.ts';
 import type { Command } from './command.ts';
 import { encodeBatch } from './command-codec.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
-import { encodeSnapshot } from './snapshot-writer.ts';
+import { encodeKeys, encodeSnapshot } from './snapshot-writer.ts';
 import { Store } from './store.ts';
 
 const oneKey = [{ type: 'set', key: byteStringOfText('k'), value: Buffer.from('v') }] as const;
@@ -133,6 +133,25 @@ describe('a snapshot of mökv', () => {
   it('may be empty, or hold the header of ours that it took for a key', () => {
     expect(restore([], 3).keys).toBe(0);
     expect(restore([framed(getResponse('', ''), getResponse('a', '1'))], 3).keys).toBe(1);
+  });
+});
+
+describe('a backup', () => {
+  it('lets the keys of a lease expire when that would have', () => {
+    const store = new Store();
+    const sets = [
+      {},
+      { ttlMs: 9 },
+      { leaseId: 1 },
+      { leaseId: 1, ttlMs: 2 },
+      { leaseId: 1, ttlMs: 9 },
+    ].map((end, at) => ({ ...oneKey[0], key: byteStringOfText(`${at}`), ...end }));
+    const grant = { type: 'grantLease', ttlMs: 5, owner: byteStringOfText('') } as const;
+    store.apply({ index: 1, data: encodeBatch(100, [grant, ...sets]) });
+    const saved = restore([Buffer.concat([...encodeKeys(store.view())])], 1).view();
+    expect([...saved.entries()].map(([, item]) => item.expiresAtMs)).toEqual([
+      0, 109, 105, 102, 105,
+    ]);
   });
 });
 

@@ -44,6 +44,8 @@ export interface StoreView extends Omit<ItemsView, 'size'> {
   readonly keys: number;
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
   readonly appliedHash: bigint;
+  /** When a lease ends unless it is kept alive, Unix milliseconds; undefined when there is none with this id. */
+  leaseEndMs(id: number): number | undefined;
   /** Undefined until the log names the cluster. */
   readonly cluster: ClusterIdentity | undefined;
 }

@@ -195,13 +195,17 @@ export class Store {
 
   /** The store as it is, unaffected by later writes. O(1). */
   view(): StoreView {
-    const items = this.#keys.items();
+    const { items, leases, timeMs, leaseClockMs } = this.#keys.view();
     return {
       appliedIndex: this.#appliedIndex,
       revision: this.revision,
       keys: items.size,
       appliedHash: BigInt(this.#appliedHash),
       cluster: this.#cluster,
+      leaseEndMs: (id) => {
+        const lease = leases.get(id);
+        return lease && timeMs + lease.expiresAtMs - leaseClockMs;
+      },
       get: (key) => items.get(key),
       entries: (start) => items.entries(start),
       entriesReversed: (end) => items.entriesReversed(end),
@@ -228,7 +232,7 @@ export class Store {
 
   /**
    * The store as it was at a revision; undefined when that is below `history.compactedRevision` or in the future.
-   * The applied index and hash are the present ones.
+   * The applied index, the hash and the leases are the present ones.
    */
   viewAt(revision: number): StoreView | undefined {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;

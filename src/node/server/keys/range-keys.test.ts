@@ -270,6 +270,7 @@ function viewOf(count: number): StoreView {
     keys: count,
     appliedHash: 0n,
     cluster: undefined,
+    leaseEndMs: () => undefined,
     get: () => item,
     entries,
     entriesReversed: entries,
