@@ -8,7 +8,12 @@ import { kvService, type Method } from '../../src/api/services.ts';
 export class RawClient {
   readonly channel: Client;
 
-  constructor(endpoint: string, home: string, user = 'root') {
+  /** Without `home` it speaks plain text. */
+  constructor(endpoint: string, home: string | undefined, user = 'root') {
+    if (home === undefined) {
+      this.#client = new Client(endpoint, credentials.createInsecure());
+      return;
+    }
     const read = (file: string): Buffer => readFileSync(join(home, '.mokv', file));
     const tls = credentials.createSsl(
       read('ca.pem'),

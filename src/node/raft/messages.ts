@@ -45,6 +45,11 @@ export interface AppendEntries extends Envelope {
   readonly leaderCommit: number;
   /** A heartbeat has a connection of its own and never waits for entries. */
   readonly heartbeat: boolean;
+  /**
+   * Not on the wire. The receiver sets it if it knows that the sender fills a request up to this
+   * many entries, whatever their size.
+   */
+  readonly entriesMax?: number;
 }
 
 export interface AppendEntriesResponse extends Response {

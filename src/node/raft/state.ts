@@ -56,9 +56,11 @@ export interface RaftState {
   restore: { readonly snapshot: SnapshotMeta; readonly after: WriteSequence } | undefined;
   /**
    * While the node is blank: in this term, the leader had no entry after this index, up to which
-   * this log equals its log.
+   * this log equals its log. `isFresh`: that was so after this process had started.
    */
-  caughtUp: { readonly term: number; readonly index: number } | undefined;
+  caughtUp:
+    | { readonly term: number; readonly index: number; readonly isFresh: boolean }
+    | undefined;
   /** Every entry up to this index was handed to the state machine. */
   applyingIndex: number;
   /** The time of the newest input. */

@@ -1,4 +1,6 @@
+import { X509Certificate } from 'node:crypto';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
+import { inspectCertificate, mayServe } from '../../pki/inspect-certificate.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
@@ -98,23 +100,24 @@ async function peerSecurity(
   { config, log, authorization, revocations, reloads, audit }: PeerTransportOptions,
 ): Promise<TransportSecurity | undefined> {
   if (config.security === undefined) return undefined;
-  const { peerTls, tlsProtocol } = config.security;
-  const loaded = () => loadTlsCredentials(peerTls, tlsProtocol, Date.now());
+  const { security } = config;
+  const loaded = () => loadPeerCredentials(security);
   let credentials = await loaded();
   const load = async (): Promise<void> => {
     const next = await loaded();
-    auditCertificate(audit, 'peer', credentials, next);
+    auditCertificate(audit, 'peer', credentials.dialling, next.dialling);
     credentials = next;
   };
   const watcher = followFiles({
-    files: [peerTls.certFile, peerTls.keyFile, peerTls.caFile],
+    files: credentials.files,
     what: 'peer certificate',
     ...{ log, load },
   });
   shutdown.add(() => watcher.close());
   reloads.push(() => watcher.reload());
   return {
-    options: () => credentials,
+    options: () => credentials.dialling,
+    listenerOptions: () => credentials.listening,
     nodeIdOf: nodeIdOfCertificate,
     refusalOf: (certificate) => {
       if (nodeIdOfCertificate(certificate) !== undefined) return undefined;
@@ -128,6 +131,26 @@ async function peerSecurity(
     },
     revocationOf: (socket) => revocations?.refusalOf(socket),
   };
+}
+
+/**
+ * mökv's configuration has a client's certificate as that of the peer, which nobody accepts from a server. Then peers
+ * that dial are shown the server certificate, as mökv does it.
+ */
+async function loadPeerCredentials({
+  peerTls,
+  serverTls,
+  tlsProtocol,
+}: NonNullable<NodeConfig['security']>) {
+  const now = new Date();
+  const dialling = await loadTlsCredentials(peerTls, tlsProtocol, now.getTime());
+  const files = [peerTls.certFile, peerTls.keyFile, peerTls.caFile];
+  if (mayServe(inspectCertificate(new X509Certificate(dialling.cert), now), 'serverAuth')) {
+    return { dialling, listening: dialling, files };
+  }
+  const shown = { ...serverTls, caFile: peerTls.caFile };
+  const listening = await loadTlsCredentials(shown, tlsProtocol, now.getTime());
+  return { dialling, listening, files: [...files, shown.certFile, shown.keyFile] };
 }
 
 function logTransportEvent(log: Logger, { type, ...facts }: TransportEvent): void {

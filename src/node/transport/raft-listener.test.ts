@@ -112,7 +112,7 @@ describe('admission', () => {
     const first = peersOnly(await peers.pki.peer('n2'));
     const second = await other.pki.peer('n2');
     let options = first.options();
-    const two = await peers.startWith('n2', { ...first, options: () => options });
+    const two = await peers.startWith('n2', { ...first, listenerOptions: () => options });
     await expect(dialRaw(two.port, await other.pki.peer('n1'))).rejects.toThrow();
     options = second;
     const socket = await dialRaw(two.port, await other.pki.peer('n1'));

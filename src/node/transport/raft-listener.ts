@@ -40,7 +40,8 @@ export interface RaftListenerOptions {
   readonly id: ServerId;
   /** Undefined when the node was started without TLS (--insecure). Everybody may use Raft then. */
   readonly security: TransportSecurity | undefined;
-  onAdmitted(connection: AdmittedConnection): void;
+  /** `tcp` is the socket below TLS or, without TLS, that of the connection. */
+  onAdmitted(connection: AdmittedConnection, tcp: Socket): void;
   onRefused(remote: string, reason: string): void;
 }
 
@@ -60,7 +61,7 @@ export class RaftListener {
 
   constructor(options: RaftListenerOptions) {
     this.#options = options;
-    this.#secureOptions = options.security?.options();
+    this.#secureOptions = options.security?.listenerOptions();
     if (options.security !== undefined) this.#server = this.#createServer(options.security);
   }
 
@@ -76,7 +77,7 @@ export class RaftListener {
       void this.#receivePlain(socket);
       return;
     }
-    const options = this.#options.security.options();
+    const options = this.#options.security.listenerOptions();
     if (options !== this.#secureOptions) this.#server.setSecureContext(strict(options));
     this.#secureOptions = options;
     this.#trackHandshake(socket, 'it ended in its TLS handshake');
@@ -91,7 +92,7 @@ export class RaftListener {
 
   #createServer(security: TransportSecurity): Server {
     const server = createServer({
-      ...strict(security.options()),
+      ...strict(security.listenerOptions()),
       // The first name that the peer offers, too, is chosen.
       ALPNProtocols: [callsProtocol, mokvProtocol],
       requestCert: true,
@@ -129,7 +130,7 @@ export class RaftListener {
     const isForCalls = beginning === 'callsGreeting';
     const speaksMokv = isForCalls || beginning === 'greeting';
     const connection = { socket, remote, peerId: undefined, speaksMokv, isForCalls };
-    this.#admit(connection, `${socket.remoteAddress}`);
+    this.#admit(connection, socket, `${socket.remoteAddress}`);
   }
 
   #trackHandshake(socket: Socket, reasonOfEnd: string): void {
@@ -150,8 +151,14 @@ export class RaftListener {
 
   #handshakeDone(socket: TLSSocket, security: TransportSecurity): void {
     const remote = remoteOf(socket);
+    const tcp = this.#handshakes.get(remote);
     this.#handshakes.delete(remote);
     socket.on('error', () => {});
+    // The connection has ended, or was closed to make room, and this is reported elsewhere.
+    if (tcp === undefined) {
+      socket.destroy();
+      return;
+    }
     const certificate = socket.getPeerX509Certificate();
     const refusal = refusalOf(socket, certificate, security);
     if (certificate === undefined || refusal !== undefined) {
@@ -168,10 +175,10 @@ export class RaftListener {
     }
     const speaksMokv = isForCalls || socket.alpnProtocol === mokvProtocol;
     const connection = { socket, remote, peerId, speaksMokv, isForCalls };
-    this.#admit(connection, certificate.fingerprint256);
+    this.#admit(connection, tcp, certificate.fingerprint256);
   }
 
-  #admit(connection: AdmittedConnection, owner: string): void {
+  #admit(connection: AdmittedConnection, tcp: Socket, owner: string): void {
     const { socket, remote } = connection;
     const reason = this.#isClosed ? 'the node is stopping' : this.#overload(owner);
     if (reason !== undefined) {
@@ -181,7 +188,7 @@ export class RaftListener {
     }
     this.#admitted.set(socket, owner);
     socket.once('close', () => this.#admitted.delete(socket));
-    this.#options.onAdmitted(connection);
+    this.#options.onAdmitted(connection, tcp);
   }
 
   #overload(owner: string): string | undefined {

@@ -13,6 +13,7 @@ import type {
 } from '../raft/messages.ts';
 import type { RaftSettings } from '../raft/settings.ts';
 import { dialForCalls, dialPeer, type Peer } from './dial-peer.ts';
+import { asSentByGo, mayBlockPipeline } from './go-leader.ts';
 import { InboundConnection } from './inbound-connection.ts';
 import { PeerAddress, PeerClient } from './peer-client.ts';
 import { RequestEncoder } from './peer-connection.ts';
@@ -65,6 +66,8 @@ export interface RaftTransportOptions {
   log(event: TransportEvent): void;
 }
 
+type Respond = (response: RaftResponse) => void;
+
 /** Moves the messages of the Raft core over the wire of hashicorp/raft 1.7 (raft-wire §1). */
 export class RaftTransport {
   readonly #options: RaftTransportOptions;
@@ -72,8 +75,8 @@ export class RaftTransport {
   readonly #limiter = new EventLimiter();
   readonly #encoder = new RequestEncoder();
   readonly #clients = new Map<string, PeerClient>();
-  /** The connection of each request that the core has not answered yet. */
-  readonly #routes = new Map<number, InboundConnection>();
+  /** Where the response goes, for each request that the core has not answered yet. */
+  readonly #routes = new Map<number, Respond>();
   readonly #serving = new Set<Promise<void>>();
   readonly #inbound = new Set<InboundConnection>();
   /** Whether each peer was a mokv node at the last connection. If not, it was a node of mökv. */
@@ -89,7 +92,7 @@ export class RaftTransport {
     this.#listener = new RaftListener({
       id: options.id,
       security: options.security,
-      onAdmitted: (connection) => this.#serve(connection),
+      onAdmitted: (connection, tcp) => this.#serve(connection, tcp),
       onRefused: (remote, reason) => this.#logRemote('connectionRefused', remote, reason),
     });
   }
@@ -184,9 +187,9 @@ export class RaftTransport {
   }
 
   #answer(response: RaftResponse): void {
-    const connection = this.#routes.get(response.rpcId);
+    const respond = this.#routes.get(response.rpcId);
     this.#routes.delete(response.rpcId);
-    connection?.answer(response);
+    respond?.(response);
   }
 
   #clientOf({ to, toAddress }: RaftRequest): PeerClient {
@@ -234,13 +237,14 @@ export class RaftTransport {
     return socket;
   }
 
-  #serve(admitted: AdmittedConnection): void {
+  #serve(admitted: AdmittedConnection, tcp: Socket): void {
     const { socket, remote, peerId, speaksMokv, isForCalls } = admitted;
     const { id, address } = this.#options;
     if (isForCalls) {
       this.#options.acceptCalls(admitted);
       return;
     }
+    let isReset = false;
     const connection = new InboundConnection(socket, {
       peerId,
       nextReceiver: () => {
@@ -249,7 +253,13 @@ export class RaftTransport {
       },
       onRequest: (request, from) => {
         this.#speakMokv.set(request.from, speaksMokv);
-        this.#receive(request, from);
+        this.#receive(speaksMokv ? request : asSentByGo(request), (response) => {
+          if (speaksMokv || !mayBlockPipeline(request, response)) from.answer(response);
+          else if (!tcp.destroyed) {
+            isReset = true;
+            tcp.resetAndDestroy();
+          }
+        });
       },
       willRefuse: (request) => this.#options.willRefuse(request),
       receiveSnapshot: (meta, sizeBytes, chunks) => this.#receiveSnapshot(meta, sizeBytes, chunks),
@@ -260,16 +270,17 @@ export class RaftTransport {
       (error) => {
         this.#ended(connection);
         if (!isConnectionError(error)) throw error;
-        if (!this.#isClosed) this.#logRemote('connectionBroken', remote, messageOf(error));
+        if (this.#isClosed || isReset) return;
+        this.#logRemote('connectionBroken', remote, messageOf(error));
       },
     );
     this.#serving.add(served);
     void served.finally(() => this.#serving.delete(served));
   }
 
-  #receive(request: RaftRequest, connection: InboundConnection): void {
+  #receive(request: RaftRequest, respond: Respond): void {
     if (this.#isClosed || this.#selfCall.takes(request)) return;
-    this.#routes.set(request.rpcId, connection);
+    this.#routes.set(request.rpcId, respond);
     const anywhere = clientKey(request.from, '');
     for (const [key, client] of this.#clients) {
       if (key.startsWith(anywhere)) client.resetBackoff();

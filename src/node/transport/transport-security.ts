@@ -18,6 +18,8 @@ export interface TransportSecurity {
    * reload returns another object, which counts from then on.
    */
   options(): SecureContextOptions;
+  /** The same for connections that peers have dialled. */
+  listenerOptions(): SecureContextOptions;
   /**
    * Returns the node that a certificate names. Undefined for a certificate without mokv's peer
    * name, which belongs to a Go node.

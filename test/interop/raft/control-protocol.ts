@@ -14,6 +14,8 @@ export interface ControlRequest {
 export type ControlCommand =
   | 'set'
   | 'delete'
+  /** Commits the value as a log entry. */
+  | 'append'
   /** Answers Contents, or fails where the state machine did not know a command that it got. */
   | 'dump'
   /** Answers NodeState. */

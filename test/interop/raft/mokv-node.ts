@@ -197,6 +197,8 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
     case 'delete':
       await node.port.propose({ type: 'delete', key: byteStringOfText(key) });
       return undefined;
+    case 'append':
+      throw new Error('only Go nodes append bytes as they are');
     case 'dump':
       return dump(node.replica.store);
     case 'state':

@@ -32,6 +32,11 @@ export class RaftProcess extends ControlledProcess<ControlRequest> implements Pe
     return this.#ask('delete', { key });
   }
 
+  /** Commits an entry with these bytes, whatever they mean. Only Go nodes do that. */
+  append(data: Uint8Array): Promise<unknown> {
+    return this.#ask('append', { value: Buffer.from(data).toString('base64') });
+  }
+
   async dump(): Promise<Contents> {
     return (await this.#ask('dump', {})) as Contents;
   }

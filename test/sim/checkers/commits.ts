@@ -34,6 +34,21 @@ export class Commits {
     this.#lost.set(node, [...(this.#lost.get(node) ?? []), disk]);
   }
 
+  /**
+   * I24: a blank voter votes again because this entry was committed without it. No disk that it has
+   * lost may have held the entry.
+   */
+  committedWithout(node: string, index: number): void {
+    const commit = this.#commits.find((one) => one.index >= index);
+    const wasHeld =
+      commit && this.#lost.get(node)?.some((disk) => disk.has(commit.index, commit.term));
+    check(
+      !wasHeld,
+      'I24',
+      () => `${node} votes again after entry ${index}, which its lost disk held`,
+    );
+  }
+
   get index(): number {
     return this.#commits.at(-1)?.index ?? 0;
   }

@@ -320,11 +320,14 @@ export class Watch implements Observer {
     this.commits.committed({ node, term, commitIndex, configuration });
   }
 
+  #blanknessEnded(node: string, cause: string): void {
+    this.#hit(cause.startsWith('it is no voter') ? 'blankNodeWasOutsider' : 'blankVoterSawNews');
+    const index = /^entry (\d+) was committed/.exec(cause)?.[1];
+    if (index !== undefined) this.commits.committedWithout(node, Number(index));
+  }
+
   #event(process: RunningProcess, view: ProcessView, event: RaftEvent): void {
-    if (event.type === 'blanknessEnded') {
-      const isOutsider = event.cause.startsWith('it is no voter');
-      this.#hit(isOutsider ? 'blankNodeWasOutsider' : 'blankVoterSawNews');
-    }
+    if (event.type === 'blanknessEnded') this.#blanknessEnded(view.node, event.cause);
     if (event.type !== 'roleChanged') return;
     const { role, term } = event;
     const { node } = view;

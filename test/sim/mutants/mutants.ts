@@ -32,6 +32,9 @@ export const mutants: readonly Mutant[] = [
     'return !isBlank(state) && displacedFrom(state) === undefined;':
       'return displacedFrom(state) === undefined;',
   }),
+  one('a blank voter takes a full request for the end of the log', `${raft}/membership/blank.ts`, {
+    'if (entries.length < entriesMax) {': 'if (entries.length <= entriesMax) {',
+  }),
   one('a copy of a disk votes', `${raft}/membership/relocation.ts`, {
     '.find((address) => !ownAddresses.has(address));': '.find(() => ownAddresses.size < 0);',
   }),

@@ -229,8 +229,19 @@ class Inbound implements Connection {
         if (this.#hasDialer) this.#transmit(ready);
       }
     });
-    process.receive(decoded.message);
+    process.receive(withKnownRoom(decoded.message, this.#world));
   }
+}
+
+/**
+ * Where no request reaches the limit in bytes, leaders fill requests as hashicorp/raft does, and the
+ * receiver is told so, as by src/node/transport/go-leader.ts.
+ */
+function withKnownRoom(request: RaftRequest, { profile }: World): RaftRequest {
+  const { settings, workload } = profile;
+  const onlyCounts = settings.appendBytesMax >= 1024 * 1024 && workload.valueBytesMax < 100;
+  if (request.type !== 'appendEntries' || !onlyCounts) return request;
+  return { ...request, entriesMax: settings.appendEntriesMax };
 }
 
 /**
@@ -249,12 +260,12 @@ function mayReplay(request: RaftRequest, bytes: Buffer, world: World): void {
   });
 }
 
-function deliver(bytes: Buffer, target: SimMachine, { marks }: World): void {
+function deliver(bytes: Buffer, target: SimMachine, world: World): void {
   const { process, id, address } = target;
   if (process === undefined) return;
-  marks.hit('duplicateRequestDelivered');
+  world.marks.hit('duplicateRequestDelivered');
   process.run(() => {
     const decoded = decodeRequest(bytes, { rpcId: process.nextInboundId(), id, address });
-    if (decoded.type === 'accepted') process.receive(decoded.message);
+    if (decoded.type === 'accepted') process.receive(withKnownRoom(decoded.message, world));
   });
 }

@@ -39,6 +39,7 @@ export function peersOnly(options: SecureContextOptions): TransportSecurity {
       .find((id) => id !== undefined);
   return {
     options: () => options,
+    listenerOptions: () => options,
     nodeIdOf,
     refusalOf: (certificate) =>
       nodeIdOf(certificate) === undefined ? 'its certificate names no peer' : undefined,

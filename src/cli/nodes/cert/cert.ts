@@ -14,7 +14,7 @@ import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { nodeNameOfHost } from '../../../shared/names.ts';
+import { anyServerName, nodeNameOfHost } from '../../../shared/names.ts';
 import { createGroup, refuseUnknownSubcommand } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { type OutputOptions, printResult } from '../../output/output.ts';
@@ -120,13 +120,21 @@ function registerPeer(cert: Command, context: CommandContext): void {
   });
   command.argument('<node>', 'name of the node');
   addHostOption(command);
-  addIssueOptions(command, '<node>-peer');
-  command.action((nodeId: string, options: IssueOptions) =>
-    issueCertificateFiles(context, options, {
-      identity: { type: 'peer', nodeId, hosts: options.host ?? [] },
-      base: `${nodeId}-peer`,
-    }),
+  command.option(
+    '--hosts-from <file>',
+    'add the names of this certificate; nodes of mökv expect those of their server.pem',
   );
+  addIssueOptions(command, '<node>-peer');
+  command.action(async (nodeId: string, options: IssueOptions) => {
+    const { host = [], hostsFrom } = options;
+    const copied = hostsFrom === undefined ? [] : await hostsOf(resolve(hostsFrom));
+    // With the name of all servers, clients would take the peer certificate for a server's.
+    const hosts = [...host, ...copied.filter((name) => name !== anyServerName)];
+    await issueCertificateFiles(context, options, {
+      identity: { type: 'peer', nodeId, hosts },
+      base: `${nodeId}-peer`,
+    });
+  });
 }
 
 function registerClient(cert: Command, context: CommandContext): void {
@@ -181,6 +189,7 @@ function splitHosts(text: string): readonly string[] {
 interface IssueOptions extends DirectoryOptions {
   readonly profiles?: string;
   readonly host?: readonly string[];
+  readonly hostsFrom?: string;
   readonly name?: string;
   readonly days?: number;
   readonly force?: boolean;
@@ -238,13 +247,16 @@ async function issueCertificateFiles(
  * A renewed certificate keeps the names of the old one. Without the name that clients use, nobody
  * would trust the node.
  */
-async function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
-  const { certificate } = certificatePaths(place);
-  const [facts] = await readCertificateFile(certificate, new Date()).catch((error: unknown) => {
+function hostsOfPair(place: CertificatePlace): Promise<readonly string[]> {
+  return hostsOf(certificatePaths(place).certificate).catch((error: unknown) => {
     // A missing or damaged certificate has no names; it is replaced anyway.
     if (error instanceof MokvError && error.code === 'CONFIG') return [];
     throw error;
   });
+}
+
+async function hostsOf(certificateFile: string): Promise<readonly string[]> {
+  const [facts] = await readCertificateFile(certificateFile, new Date());
   const names = facts?.names ?? [];
   return names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
 }

@@ -131,15 +131,21 @@ describe('a blank node is blank no more', () => {
       [
         append([configuration(1, 'voter'), command(2)], 2),
         append([], 2, 2),
+        append([], 2, 2),
         append([noop(3)], 2, 2),
         append([], 3, 3),
       ],
       true,
     ],
+    ['by that also under steady writes, when requests have room left', steadyWrites(3, 3), true],
+    ['not when the requests are full', steadyWrites(9, 2), false],
+    ['not when their room is unknown', steadyWrites(9), false],
+    ['not by the first end of the log that it sees, which may be old', steadyWrites(2, 3), false],
     [
       'not when that was of another term',
       [
         append([configuration(1, 'voter'), command(2)], 2),
+        append([], 2, 2),
         append([], 2, 2),
         { ...append([noop(3, 3)], 2, 2), term: 3 },
         { ...append([], 3, 3), prevLogTerm: 3, term: 3 },
@@ -209,6 +215,16 @@ function append(entries: readonly Entry[], leaderCommit: number, prevLogIndex = 
   const prevLogTerm = prevLogIndex === 0 ? 0 : 2;
   const place = { prevLogIndex, prevLogTerm, entries, leaderCommit };
   return { ...fromB, ...place, type: 'appendEntries', heartbeat: false };
+}
+
+/** Requests of two committed entries each, to a voter. */
+function steadyWrites(requests: number, entriesMax?: number): AppendEntries[] {
+  return Array.from({ length: requests }, (_, count) => {
+    const before = 2 * count;
+    const first = count === 0 ? configuration(1, 'voter') : command(before + 1);
+    const request = append([first, command(before + 2)], before + 2, before);
+    return entriesMax === undefined ? request : { ...request, entriesMax };
+  });
 }
 
 function noop(index: number, term = 2): Entry {

@@ -110,13 +110,20 @@ function isNewcomer({ id, log, membership }: RaftState, request: AppendEntries):
   return true;
 }
 
+/**
+ * A request with room for more entries shows where the leader's log ends. The first one may show an
+ * end from before the disk was lost: hashicorp/raft looks at its log, and then waits up to ten
+ * seconds for a peer that has failed. It looks again only after that request, so the second counts.
+ */
 function hasLaterCommit(state: RaftState, request: AppendEntries): boolean {
-  const { term, entries, prevLogIndex } = request;
-  if (state.caughtUp?.term !== term) {
-    // The request had room for entries and carries none, so the leader has none after prevLogIndex.
-    state.caughtUp = entries.length === 0 ? { term, index: prevLogIndex } : undefined;
+  const { term, entries, entriesMax = 1 } = request;
+  const known = state.caughtUp?.term === term ? state.caughtUp : undefined;
+  if (known?.isFresh) return state.commitIndex > known.index;
+  if (entries.length < entriesMax) {
+    const index = Math.max(lastIndexOf(request), known?.index ?? 0);
+    state.caughtUp = { term, index, isFresh: known !== undefined };
   }
-  return state.caughtUp !== undefined && state.commitIndex > state.caughtUp.index;
+  return false;
 }
 
 function end(state: RaftState, cause: string): void {

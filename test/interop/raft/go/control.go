@@ -82,6 +82,8 @@ func (n *node) execute(r request) (any, error) {
 		return nil, n.apply(commandSet, record{r.Key, r.Value})
 	case "delete":
 		return nil, n.apply(commandDelete, record{key: r.Key})
+	case "append":
+		return nil, n.raft.Apply(r.Value, applyTimeout).Error()
 	case "dump":
 		items, rejected := n.fsm.dump()
 		if rejected > 0 {

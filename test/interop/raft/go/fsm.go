@@ -26,11 +26,12 @@ type fsm struct {
 	mu    sync.Mutex
 	items map[string][]byte
 	// Commands that mökv does not know: where there are any, the nodes have diverged.
-	rejected int
+	rejected   int
+	valuesOnly bool
 }
 
-func newFSM() *fsm {
-	return &fsm{items: map[string][]byte{}}
+func newFSM(valuesOnly bool) *fsm {
+	return &fsm{items: map[string][]byte{}, valuesOnly: valuesOnly}
 }
 
 func (f *fsm) Apply(entry *raft.Log) any {
@@ -71,7 +72,7 @@ func (f *fsm) dump() (map[string][]byte, int) {
 // Snapshot takes an image; values are never changed in place, so copying the map suffices.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	items, _ := f.dump()
-	return snapshot(items), nil
+	return snapshot{items, f.valuesOnly}, nil
 }
 
 // Restore reads mökv's form of a snapshot: for each key an 8-byte big-endian length and an
@@ -110,14 +111,17 @@ func (f *fsm) Restore(source io.ReadCloser) error {
 	return nil
 }
 
-type snapshot map[string][]byte
+type snapshot struct {
+	items      map[string][]byte
+	valuesOnly bool
+}
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	writer := bufio.NewWriter(sink)
-	for key, value := range s {
-		bytes := encodeRecord(record{key, value})
-		if err := binary.Write(writer, binary.BigEndian, uint64(len(bytes))); err != nil {
-			return errors.Join(err, sink.Cancel())
+	for key, bytes := range s.items {
+		if !s.valuesOnly {
+			message := encodeRecord(record{key, bytes})
+			bytes = append(binary.BigEndian.AppendUint64(nil, uint64(len(message))), message...)
 		}
 		if _, err := writer.Write(bytes); err != nil {
 			return errors.Join(err, sink.Cancel())

@@ -24,6 +24,8 @@ const (
 type options struct {
 	id, addr, dir              string
 	certFile, keyFile, caFile  string
+	serverName                 string
+	valuesOnly                 bool
 	bootstrap                  bool
 	electionTimeout, leaseTime time.Duration
 	snapshotInterval           time.Duration
@@ -43,9 +45,11 @@ func parseFlags() options {
 	flag.StringVar(&o.id, "id", "", "server id")
 	flag.StringVar(&o.addr, "addr", "", "host:port to listen on, as the configuration has it")
 	flag.StringVar(&o.dir, "dir", "", "data directory")
-	flag.StringVar(&o.certFile, "cert", "", "peer certificate")
+	flag.StringVar(&o.certFile, "cert", "", "peer certificate; without one there is no TLS")
 	flag.StringVar(&o.keyFile, "key", "", "its key")
 	flag.StringVar(&o.caFile, "ca", "", "CA certificate")
+	flag.StringVar(&o.serverName, "server-name", "", "name that every peer's certificate must have, in place of its host")
+	flag.BoolVar(&o.valuesOnly, "values-only", false, "write snapshots as mökv writes them, not as it reads them")
 	flag.BoolVar(&o.bootstrap, "bootstrap", false, "found a cluster with this node as its voter")
 	flag.DurationVar(&o.electionTimeout, "election-timeout", time.Second, "heartbeat and election timeout")
 	flag.DurationVar(&o.leaseTime, "lease-timeout", 500*time.Millisecond, "leader lease timeout")
@@ -88,7 +92,7 @@ func startRaft(o options) (*node, error) {
 	if err != nil {
 		return nil, err
 	}
-	machine := newFSM()
+	machine := newFSM(o.valuesOnly)
 	r, err := raft.NewRaft(raftConfig(o, logger), machine, store, store, snapshots, transport)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -17,13 +18,20 @@ const raftByte = 1
 
 const firstByteTimeout = 5 * time.Second
 
-// stream is a raft.StreamLayer: TCP, the byte 1, then TLS with certificates on both sides.
+// stream is a raft.StreamLayer: TCP, the byte 1, then TLS with certificates on both sides, or plain text.
 type stream struct {
 	net.Listener
 	client, server *tls.Config
 }
 
 func listenStream(o options) (*stream, error) {
+	listener, err := net.Listen("tcp", o.addr)
+	if err != nil {
+		return nil, err
+	}
+	if o.certFile == "" {
+		return &stream{Listener: listener}, nil
+	}
 	certificate, err := tls.LoadX509KeyPair(o.certFile, o.keyFile)
 	if err != nil {
 		return nil, err
@@ -36,14 +44,10 @@ func listenStream(o options) (*stream, error) {
 	if !authority.AppendCertsFromPEM(pem) {
 		return nil, errors.New("no certificate in " + o.caFile)
 	}
-	listener, err := net.Listen("tcp", o.addr)
-	if err != nil {
-		return nil, err
-	}
 	certificates := []tls.Certificate{certificate}
 	return &stream{
 		Listener: listener,
-		client:   &tls.Config{Certificates: certificates, RootCAs: authority},
+		client:   &tls.Config{Certificates: certificates, RootCAs: authority, ServerName: o.serverName},
 		server: &tls.Config{
 			Certificates: certificates,
 			ClientCAs:    authority,
@@ -61,13 +65,16 @@ func (s *stream) Dial(address raft.ServerAddress, timeout time.Duration) (net.Co
 		conn.Close()
 		return nil, err
 	}
+	if s.client == nil {
+		return conn, nil
+	}
 	host, _, err := net.SplitHostPort(string(address))
 	if err != nil {
 		conn.Close()
 		return nil, err
 	}
 	config := s.client.Clone()
-	config.ServerName = host
+	config.ServerName = cmp.Or(config.ServerName, host)
 	return tls.Client(conn, config), nil
 }
 
@@ -81,6 +88,9 @@ func (s *stream) Accept() (net.Conn, error) {
 			fmt.Fprintln(os.Stderr, "connection refused:", err)
 			conn.Close()
 			continue
+		}
+		if s.server == nil {
+			return conn, nil
 		}
 		return tls.Server(conn, s.server), nil
 	}
