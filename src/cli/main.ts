@@ -22,7 +22,7 @@ if (major < 22 || (major === 22 && minor < 12)) {
  * all data, and SIGUSR2 ends the process. SIGHUP asks a node to reload, but would end it while it is loading.
  */
 function ignoreStraySignals(): void {
-  const isNode = process.argv.includes('serve');
+  const isNode = process.argv.some((word) => word === 'serve' || word.startsWith('--config-file'));
   for (const signal of ['SIGUSR1', 'SIGUSR2', ...(isNode ? ['SIGHUP'] : [])]) {
     process.on(signal, () => undefined);
   }

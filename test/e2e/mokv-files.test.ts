@@ -3,9 +3,9 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { hasProgram } from '../support/prerequisites.ts';
-import { NodeProcess } from '../support/processes/mokv-process.ts';
+import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 
 const run = promisify(execFile);
 
@@ -26,6 +26,8 @@ e = some(where (p.eft == allow))
 m = r.sub == p.sub && r.obj == p.obj && r.act == p.act`;
 const policy = 'p, root, *, produce\np, root, *, consume';
 
+const rightOfPeers = '\np, root, cluster, peer';
+
 const hasOpenssl = hasProgram('openssl', "tests with certificates of mökv's form");
 
 describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML", () => {
@@ -38,7 +40,7 @@ describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML
     await mkdir(dir);
     await makeCertificates(dir);
     await writeFile(join(dir, 'model.conf'), model);
-    await writeFile(join(dir, 'policy.csv'), policy);
+    await writeFile(join(dir, 'policy.csv'), policy + rightOfPeers);
     const config = join(home, 'config.yaml');
     await writeFile(config, yaml(home));
     node = await NodeProcess.create(home, ['--config-file', config]);
@@ -57,6 +59,28 @@ describe.runIf(hasOpenssl)("a node with mökv's certificates, ACL files and YAML
     });
     expect(await node.run(['get', 'a'])).toMatchObject({ code: 0, stdout: '1' });
     expect(await node.run(['servers'])).toMatchObject({ code: 0 });
+  });
+
+  it("is joined by a node that has a client's certificate as that of the peer, too", async () => {
+    const second = await NodeProcess.create(home, [
+      ...['--config-file', join(home, 'config.yaml'), '--node-name', 'my-node2', '--non-voter'],
+      ...['--data-dir', join(home, 'data2'), '--bootstrap=false'],
+      ...['--start-join-addrs', `127.0.0.1:${node.ports.gossip}`],
+    ]);
+    onTestFinished(async () => void (await second.end('SIGKILL')));
+    await second.start();
+    expect(await second.isReady()).toBe(true);
+  });
+
+  it("starts without a command, and refuses mökv's data directory", async () => {
+    await mkdir(join(home, 'old', 'raft'), { recursive: true });
+    await writeFile(join(home, 'old', 'raft', 'stable'), '');
+    const flags = ['--config-file', join(home, 'config.yaml'), '--data-dir', join(home, 'old')];
+    const ports = ['--rpc-port', `${node.ports.rpc}`, '--metrics-port', '0'];
+    expect(await mokv([...flags, ...ports], { env: { HOME: home } })).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining('which mokv does not open'),
+    });
   });
 
   it('denies nobody', async () => {
@@ -107,6 +131,7 @@ server-tls-ca-file: "$HOME/.mokv/ca.pem"
 peer-tls-cert-file: "$HOME/.mokv/root-client.pem"
 peer-tls-key-file: "$HOME/.mokv/root-client-key.pem"
 peer-tls-ca-file: "$HOME/.mokv/ca.pem"
+log-level: "INFO"
 insecure-gossip: true
 `;
 }

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -8,6 +9,7 @@ import { RawClient } from '../support/raw-client.ts';
 import { buildGoProgram, hasGo } from './go-program.ts';
 import { goDirectory } from './raft/mixed-cluster.ts';
 import { MovingCluster, type Wire } from './raft/moving-cluster.ts';
+import type { RaftProcess } from './raft/raft-process.ts';
 
 const votes = 'this node votes from now on';
 
@@ -29,7 +31,7 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
       const add = async (id: string) => {
         const node = await cluster.mokvNode(id);
         node.spawn();
-        await node.logged('listening');
+        await node.logged('serving');
         await go1.addVoter({ id, address: node.endpoint });
         await node.logged(votes);
         return node;
@@ -82,12 +84,57 @@ describe.runIf(hasGo())('a cluster of Go nodes', () => {
     });
   });
 
+  it("is refused when its log has a batch of mökv's", async () => {
+    const cluster = clusterWith('plain text');
+    const go1 = await cluster.bootstrap();
+    await go1.append(Buffer.from('\x01\0\0\0\0\x01\0\0\0k\x01\0\0\0v'));
+    expect(await refusalOf(cluster, go1)).toContain('entry 3 has the batch form of mökv');
+  });
+
+  it.each(['some text', '\0'.repeat(8), ''])(
+    'is refused when its snapshot is the bare value %j',
+    async (value) => {
+      const cluster = clusterWith('plain text');
+      const go1 = await cluster.bootstrap(
+        ...['--values-only', '--trailing-logs', '0', '--snapshot-threshold', '3'],
+        ...['--snapshot-interval', '20ms'],
+      );
+      await go1.set('k', Buffer.from(value));
+      await go1.until('has a snapshot', ({ snapshotIndex }) => snapshotIndex > 0);
+      expect(await refusalOf(cluster, go1)).toContain('values without keys');
+    },
+  );
+
+  it('is joined with an error in the log for a write that mokv cannot apply', async () => {
+    const cluster = clusterWith('plain text');
+    const go1 = await cluster.bootstrap();
+    await go1.set('', Buffer.from('x'));
+    await go1.set('large', Buffer.alloc(1024 * 1024 + 1));
+    const node = await cluster.mokvNode('n2');
+    node.spawn();
+    await go1.addNonvoter({ id: 'n2', address: node.endpoint });
+    await node.logged(votes);
+    expect(node.log).toMatch(/"error".*"index":3.*a write of mökv is left out/);
+    expect(node.log).toMatch(/"error".*"index":4.*a write of mökv is left out/);
+  });
+
   function clusterWith(wire: Wire): MovingCluster {
     const cluster = new MovingCluster(program.path, wire);
     onTestFinished(() => cluster.close());
     return cluster;
   }
 });
+
+/** Adds a mokv node, which must end by itself, and returns its last words. */
+async function refusalOf(cluster: MovingCluster, leader: RaftProcess): Promise<string> {
+  const node = await cluster.mokvNode('n2');
+  const ended = once(node.spawn(), 'close');
+  await leader.addNonvoter({ id: 'n2', address: node.endpoint });
+  expect(await ended).toEqual([78, null]);
+  const lastWords = node.log.slice(node.log.lastIndexOf('\nmokv: '));
+  expect(lastWords).toContain('mokv export --keys-from');
+  return lastWords;
+}
 
 /** Sixteen writers that set new keys, each to its own name, so often that no request of a leader is empty. */
 class Load {
@@ -99,7 +146,8 @@ class Load {
   constructor(target: Load['target']) {
     this.target = target;
     this.#writers = Array.from({ length: 16 }, (_, writer) => this.#write(writer));
-    onTestFinished(() => this.stop());
+    // After a failure, writes may hang until the nodes are ended.
+    onTestFinished(() => void this.stop());
   }
 
   /** Waits for more writes than can be under way now. */

@@ -11,7 +11,7 @@ export class RawClient {
   /** Without `home` it speaks plain text. */
   constructor(endpoint: string, home: string | undefined, user = 'root') {
     if (home === undefined) {
-      this.#client = new Client(endpoint, credentials.createInsecure());
+      this.channel = new Client(endpoint, credentials.createInsecure());
       return;
     }
     const read = (file: string): Buffer => readFileSync(join(home, '.mokv', file));

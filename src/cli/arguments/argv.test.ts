@@ -11,6 +11,11 @@ describe('splitCommandLine', () => {
     [['help', 'get'], 'get', ['--help']],
     [['help'], 'help', []],
     [['--version'], 'version', []],
+    [['--config-file', 'f', '--insecure'], 'serve', ['--config-file', 'f', '--insecure']],
+    [['--config-file=f'], 'serve', ['--config-file=f']],
+    [['--bootstrap'], 'serve', ['--bootstrap']],
+    [['--bootstrap', 'serve'], 'serve', ['--bootstrap']],
+    [['--data-dir=d', 'data', 'inspect'], 'data', ['inspect', '--data-dir=d']],
     [['--help'], undefined, ['--help']],
   ])('%j', (argv, name, rest) => {
     expect(splitCommandLine(argv)).toEqual({ name, rest });

@@ -19,6 +19,10 @@ const leadingFlags = new Set([
   '--color',
 ]);
 
+/** The flags of mökv that take a value. It has no commands, and always runs a node. */
+const nodeFlag =
+  /^--(config-file|data-dir|node-name|bind-addr|(rpc|metrics)-port|start-join-addrs|log-level|(acl|server-tls|peer-tls)-\w+-file)$/;
+
 export interface CommandLine {
   /** Undefined when there is none. */
   readonly name: string | undefined;
@@ -28,10 +32,11 @@ export interface CommandLine {
 
 /**
  * Finds the name of the command before its code is loaded. `help X` becomes `X --help`, `--version` becomes
- * `version`.
+ * `version`, and flags of a node without a command mean `serve`.
  */
 export function splitCommandLine(argv: readonly string[]): CommandLine {
   const index = commandIndex(argv);
+  if (startsNode(argv, index)) return { name: 'serve', rest: argv };
   // After the command, -c may be another flag of that command.
   const leading = argv.slice(0, index).map((word) => (word === '-c' ? '--context' : word));
   const [name, ...rest] = argv.slice(index);
@@ -42,6 +47,13 @@ export function splitCommandLine(argv: readonly string[]): CommandLine {
   const literals = rest.indexOf('--');
   const end = literals < 0 ? rest.length : literals;
   return { name, rest: [...rest.slice(0, end), ...leading, ...rest.slice(end)] };
+}
+
+/** `index` is that of the first word that is no flag. */
+function startsNode(argv: readonly string[], index: number): boolean {
+  if (index < argv.length) return nodeFlag.test(argv[index - 1] ?? '');
+  const names = argv.map((word) => word.replace(/=.*/s, ''));
+  return names.some((name) => name === '--bootstrap' || nodeFlag.test(name));
 }
 
 /** Returns the index of the command, or the length of `argv` if there is none. */

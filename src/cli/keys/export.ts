@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { Item } from '../../client/kv-api.ts';
+import type { CallOptions, Item } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
@@ -14,6 +15,11 @@ import { BufferedOutput } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';
 import { metaFields, valueFields } from '../output/value-output.ts';
+import { namesNoKeys, readKeyNames, readNamedKeys } from './named-keys.ts';
+
+interface ExportOptions extends ClientCommandOptions {
+  readonly keysFrom?: string;
+}
 
 export function register(program: Command, context: CommandContext): void {
   const command = program
@@ -27,14 +33,16 @@ export function register(program: Command, context: CommandContext): void {
       'mokv export app/ > app.ndjson',
       'mokv -c old export app/ | mokv -c new import -',
     ],
-    exitCodes: [0, 1, 2, 5, 6],
+    exitCodes: [0, 1, 2, 4, 5, 6],
   });
   command.addHelpText('after', `\n${consistencyHelp}`);
+  command.option(
+    '--keys-from <file>',
+    'for a server of mökv: its data directory, or a file with a key on each line',
+  );
   addOutputOptions(command, ['json', 'ndjson']);
   addTransferOptions(command);
-  command.action((prefix: string, options: ClientCommandOptions) =>
-    exportKeys(context, prefix, options),
-  );
+  command.action((prefix: string, options: ExportOptions) => exportKeys(context, prefix, options));
 }
 
 /** One document for each key. */
@@ -48,21 +56,47 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
 async function exportKeys(
   context: CommandContext,
   prefix: string,
-  options: ClientCommandOptions,
+  options: ExportOptions,
 ): Promise<void> {
+  const { keysFrom } = options;
+  const names = keysFrom === undefined ? undefined : await readKeyNames(context, keysFrom);
   const output = new BufferedOutput(context.stdout);
   const progress = createProgress(context, options, { label: 'exporting', unit: 'keys' });
   try {
     await withTransferClient(context, options, async (client, call) => {
-      for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
-        if (entry.type === 'group') continue;
-        await output.add(exportedLine(entry, Date.now()));
+      const lines =
+        names === undefined
+          ? rangeLines(client, prefix, call)
+          : namedLines(client, prefix, names, call);
+      for await (const line of lines) {
+        await output.add(line);
         progress.add(1);
       }
     });
-    await output.flush();
   } finally {
     progress.end();
+    await output.flush();
+  }
+}
+
+async function* rangeLines(client: KvClient, prefix: string, call: CallOptions) {
+  try {
+    for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
+      if (entry.type !== 'group') yield exportedLine(entry, Date.now());
+    }
+  } catch (error) {
+    throw error instanceof MokvError && error.code === 'UNIMPLEMENTED' ? namesNoKeys(error) : error;
+  }
+}
+
+async function* namedLines(
+  client: KvClient,
+  prefix: string,
+  names: readonly string[],
+  call: CallOptions,
+) {
+  for await (const item of readNamedKeys(client, names, call)) {
+    if (item.key.startsWith(prefix)) yield exportedLine(item, Date.now());
   }
 }
 

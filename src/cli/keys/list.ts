@@ -31,6 +31,7 @@ import {
   type ValueOutputOptions,
   valueFields,
 } from '../output/value-output.ts';
+import { namesNoKeys } from './named-keys.ts';
 
 interface ListOptions extends ConnectionOptions, ConsistencyOptions, ValueOutputOptions {
   readonly values?: boolean;
@@ -171,7 +172,7 @@ interface ListRequest extends CallOptions, Pick<ReadOptions, 'consistency' | 'ma
 const lastCharacter = '\u{10ffff}';
 
 /**
- * Lists the requested keys under `prefix` in order. A mökv server can only list all keys; the client then filters
+ * Lists the requested keys under `prefix` in order. A server that has only api.KV lists all keys; the client then filters
  * them.
  */
 async function* listEntries(
@@ -254,6 +255,7 @@ async function* filterAllKeys(
   const bound = after === undefined ? undefined : Buffer.from(after);
   let remaining = limit;
   for await (const item of client.list({ consistency, deadline, signal })) {
+    if (item.key === '') throw namesNoKeys();
     const key = Buffer.from(item.key);
     const isUnder = key.subarray(0, first.length).equals(first);
     if (!isUnder && key.compare(first) > 0) return;

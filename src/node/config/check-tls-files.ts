@@ -10,6 +10,7 @@ import {
 } from '../../pki/inspect-certificate.ts';
 import { type PemBlock, readPemFile } from '../../pki/pem-file.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import { anyServerName } from '../../shared/names.ts';
 import type { NodeConfig, TlsFiles } from './node-config.ts';
 import { plainTextWarnings } from './warnings.ts';
@@ -23,7 +24,7 @@ const limits = { expiryWarningDays: 14 } as const;
  */
 export async function checkTlsFiles(config: NodeConfig, now: Date): Promise<readonly string[]> {
   if (config.security === undefined) return plainTextWarnings(config);
-  const server = await checkPair(config.security.serverTls, now);
+  const server = await checkPair(config.security.serverTls, now).catch(explainMissing);
   const peer = await checkPair(config.security.peerTls, now);
   refuseWrongPurpose(server, 'serverAuth');
   refuseWrongPurpose(peer, 'clientAuth');
@@ -33,6 +34,15 @@ export async function checkTlsFiles(config: NodeConfig, now: Date): Promise<read
     ...peer.warnings,
     ...warningsOfNodeName(peer, config.nodeName),
   ];
+}
+
+/** A configuration without TLS files means plain text to mökv, and the default files to mokv. */
+function explainMissing(error: unknown): never {
+  if (!(error instanceof MokvError) || errnoCodeOf(error.cause) !== 'ENOENT') throw error;
+  throw new MokvError(error.code, error.message, {
+    hint: "'mokv cert init' makes the files of a first node; --insecure runs without TLS and access rules, as mökv does without certificates",
+    cause: error.cause,
+  });
 }
 
 interface CheckedPair {

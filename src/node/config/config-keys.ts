@@ -11,6 +11,7 @@ import {
   hostPortsRule,
   hostRule,
   keyPrefixesRule,
+  logLevelRule,
   nodeNamesRule,
   nodeNameValueRule,
   optionalPathRule,
@@ -206,7 +207,7 @@ export const configKeys = {
     help: 'port of the metrics, 0 for none',
   },
   'log-level': {
-    rule: choiceRule('debug', 'info', 'warn', 'error'),
+    rule: logLevelRule,
     default: 'info',
     help: 'the least severe messages to log',
   },

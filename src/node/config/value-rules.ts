@@ -172,6 +172,17 @@ export function choiceRule<const T extends string>(...choices: readonly [T, ...T
   };
 }
 
+const logLevels = choiceRule('debug', 'info', 'warn', 'error');
+
+/** mökv writes its levels in capitals. */
+export const logLevelRule: typeof logLevels = {
+  ...logLevels,
+  schema: z.preprocess(
+    (text) => (typeof text === 'string' ? text.toLowerCase() : text),
+    logLevels.schema,
+  ),
+};
+
 /** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
 export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
   form: 'text',

@@ -112,6 +112,12 @@ export class GossipAccess implements GossipOperations {
     return this.#leaving;
   }
 
+  /** Leaves the pool before the node fails, so that the leader does not go on counting it as a voter. */
+  withdraw(): Promise<void> {
+    this.#leaving ??= this.#opened?.pool.leave() ?? Promise.resolve();
+    return this.#leaving;
+  }
+
   async keys(operation: PoolKeyOperation, key: Uint8Array): Promise<readonly PoolKeyAnswer[]> {
     const pool = this.#pool;
     if (!pool.isEncrypted) {

@@ -49,6 +49,11 @@ export class SnapshotReader {
     return this.#items.size;
   }
 
+  /** Whether the pieces so far began as a snapshot of mokv does. */
+  get hasHeader(): boolean {
+    return this.#header !== undefined;
+  }
+
   push(piece: Uint8Array): void {
     try {
       this.#splitter.push(piece);

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
 import { inspectCertificate, mayServe } from '../../pki/inspect-certificate.ts';
-import { messageOf } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
@@ -19,6 +19,7 @@ import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
 import type { TransportSecurity } from '../transport/transport-security.ts';
+import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
 import type { Revocations } from './revocations.ts';
 import type { Shutdown } from './shutdown.ts';
 
@@ -38,6 +39,8 @@ export interface PeerTransportOptions {
   replica(): Replica;
   /** The same as in RaftTransportOptions. */
   acceptCalls(connection: AdmittedConnection): void;
+  /** The cluster is one of mökv whose data this node cannot take. May be called again. */
+  onCannotJoin(reason: MokvError): void;
 }
 
 /** Raft's connections to the other nodes, with the peer identity of this one. */
@@ -45,8 +48,11 @@ export async function startPeerTransport(
   shutdown: Shutdown,
   options: PeerTransportOptions,
 ): Promise<RaftTransport> {
-  const { config, log, settings, storage, replica, lastSeen } = options;
-  const transport = new RaftTransport({
+  const { config, log, settings, storage, replica, lastSeen, onCannotJoin } = options;
+  // A cluster with an id has no nodes of mökv, and the core refuses their requests.
+  const isGoMember = (id: string) =>
+    !transport.speaksMokv(id) && replica().status().cluster === undefined;
+  const transport: RaftTransport = new RaftTransport({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
     settings,
@@ -57,9 +63,18 @@ export async function startPeerTransport(
       sizeBytes: await storage.snapshotSize(meta),
       chunks: storage.readSnapshot(meta),
     }),
-    receiveSnapshot: (meta, _sizeBytes, chunks) => receiveSnapshot(storage, meta, chunks),
+    receiveSnapshot: (meta, _sizeBytes, chunks) =>
+      receiveSnapshot(storage, meta, chunks, (reason) => {
+        // A member that lags can still get a snapshot from a later mokv leader.
+        if (replica().status().lastIndex === 0) onCannotJoin(reason);
+      }),
     willRefuse: (request) => replica().willRefuse(request),
-    onMessage: (message) => replica().receive(message),
+    onMessage: (message) => {
+      const isOfGo = message.type === 'appendEntries' && isGoMember(message.from);
+      const reason = isOfGo ? checkGoEntries(message, log) : undefined;
+      if (reason === undefined) replica().receive(message);
+      else onCannotJoin(reason);
+    },
     onDisconnected: (id) => replica().peerDisconnected(id),
     onFailed: (to, rpcId) => replica().rpcFailed(to, rpcId),
     acceptCalls: options.acceptCalls,
@@ -74,6 +89,7 @@ async function receiveSnapshot(
   storage: Storage,
   meta: SnapshotMeta,
   chunks: AsyncIterable<Uint8Array>,
+  onWithoutKeys: (reason: MokvError) => void,
 ): Promise<void> {
   const reader = new SnapshotReader(meta.index);
   const sink = await storage.createSnapshot(meta);
@@ -83,10 +99,16 @@ async function receiveSnapshot(
       await sink.write(chunk);
     }
     reader.finish();
+    // Values that are empty or all zeros look like a snapshot of nothing.
+    if (!reader.hasHeader && reader.keys === 0) throw new MokvError('CORRUPT', 'it has no keys');
     await sink.commit();
   } catch (error) {
     await sink.abort();
-    throw error;
+    const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';
+    if (!isUnreadable || reader.hasHeader || meta.cluster !== undefined) throw error;
+    const reason = snapshotWithoutKeys(error);
+    onWithoutKeys(reason);
+    throw reason;
   }
 }
 

@@ -101,6 +101,7 @@ async function startParts(
   const access = new GossipAccess(config.nodeName, options.onLeft);
   const revocations = await followRevocations(shutdown, { config, log, journal, audit, reloads });
   const transport = await startPeerTransport(shutdown, {
+    onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
     lastSeen: (id: string) => access.rpcAddressOf(id),
     ...{ config, log, settings, authorization, storage, revocations, reloads, audit },
     ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
@@ -148,9 +149,8 @@ async function startParts(
     ...options,
     ...{ log, metrics, authorization, revocations, node, membership, readiness, reloads, audit },
     ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
-    gossip: access,
+    ...{ gossip: access, failure: () => failure },
     acceptPeer: (socket) => transport.accept(socket),
-    failure: () => failure,
   });
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
   await startGossip(shutdown, { ...options, ...joining });

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { writeFileAtomically } from './directory.ts';
+import { exists, writeFileAtomically } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 
 export function nodeFileIn(dataDir: string): string {
@@ -17,10 +17,15 @@ export function nodeFileIn(dataDir: string): string {
 export async function refuseForeignData(dataDir: string, nodeId: string): Promise<void> {
   const path = nodeFileIn(dataDir);
   try {
-    await checkNodeFile(path, nodeId);
+    if (await checkNodeFile(path, nodeId)) return;
+    if (!(await exists(join(dataDir, 'raft', 'stable')))) return;
   } catch (error) {
     throw diskError(path, error);
   }
+  // The node would begin empty beside the data, and seem to have lost it.
+  throw new MokvError('CONFIG', `${dataDir} holds the data of mökv, which mokv does not open`, {
+    hint: 'give another --data-dir, and join the running cluster or import its keys (docs/from-mokv.md)',
+  });
 }
 
 /**

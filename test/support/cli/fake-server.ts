@@ -48,6 +48,8 @@ export class FakeServer {
   /** How old the data of a stale read are. */
   ageMs = 0;
   isReady = true;
+  /** mökv lists only values. */
+  listsKeys = true;
   status: mokv.v1.IStatusResponse = {};
   servers: api.IServer[] = [];
   /** The response to Members. */
@@ -250,7 +252,9 @@ export class FakeServer {
         return;
       }
       const age = this.#age(call.request.consistency);
-      for (const [key, value] of this.items) call.write({ key, value, ...age });
+      for (const [key, value] of this.items) {
+        call.write({ key: this.listsKeys ? key : '', value, ...age });
+      }
       call.end();
     };
   }

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { keysOfGoBatch } from './go-batch.ts';
+
+const batch = Buffer.from('\x02\0\0\0' + '\0\x01\0\0\0a\x02\0\0\0xy' + '\0\x02\0\0\0bc\0\0\0\0');
+
+it('reads the keys of a batch', () => {
+  expect(keysOfGoBatch(batch)?.map(String)).toEqual(['a', 'bc']);
+});
+
+it('takes neither a part of a batch nor more for one', () => {
+  for (const end of batch.keys()) expect(keysOfGoBatch(batch.subarray(0, end))).toBeUndefined();
+  expect(keysOfGoBatch(Buffer.concat([batch, Buffer.of(0)]))).toBeUndefined();
+});
