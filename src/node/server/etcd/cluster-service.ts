@@ -33,7 +33,10 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
     onLeader: true,
     relay: member.relay,
     requires: { type: 'cluster', actions: ['admin'] },
-    audit: { type: 'admin' },
+    audit: {
+      type: 'admin',
+      objectOf: ({ ID }: { readonly ID: bigint }) => ({ member: ID.toString(16) }),
+    },
   } as const;
   return [
     unary({
@@ -48,6 +51,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
     unary({
       ...change,
       method: clusterMethods.add,
+      audit: { type: 'admin' },
       handle: (request, _, call) => add(context, request, call),
     }),
     unary({
@@ -131,8 +135,8 @@ async function add(
 /** Finds the server, and names it in the audit record of the call. */
 function changedServer(node: LocalNode, memberId: bigint, call: ServedCall): Server {
   const server = serverOfMember(node, memberId);
-  call.auditDetail = { member: server?.id ?? memberId.toString(16) };
   if (server === undefined) throw etcdError('NOT_FOUND', 'member not found');
+  call.auditDetail = { member: server.id };
   return server;
 }
 

@@ -10,6 +10,8 @@ import type { RequestBody } from './request-body.ts';
 const limits = {
   /** A smaller response is one chunk of HTTP/1.1, because some clients take each chunk of a watch for a message. */
   chunkBytes: 8 * 1024 * 1024,
+  /** Text becomes bytes at this length. A string of a million pieces would hold up the node when it is read. */
+  textChars: 16 * 1024,
 } as const;
 
 /** A response, or one of a stream. */
@@ -102,17 +104,24 @@ export class HttpCall implements CallStream {
 
   async #send(page: Page): Promise<void> {
     const slices = new TimeSlices();
+    const parts: Buffer[] = [];
+    let heldBytes = 0;
     let text = '';
     for (const piece of page.text) {
       if (this.#exchange.isClosed) return;
-      if (text.length >= limits.chunkBytes) {
-        await this.#sendChunk(page, Buffer.from(text), {});
+      if (text.length >= limits.textChars) {
+        parts.push(Buffer.from(text));
+        heldBytes += text.length;
         text = '';
+      }
+      if (heldBytes >= limits.chunkBytes) {
+        await this.#sendChunk(page, Buffer.concat(parts.splice(0)), {});
+        heldBytes = 0;
       }
       text += piece;
       if (slices.isOver()) await slices.next();
     }
-    const last = Buffer.from(text);
+    const last = Buffer.concat([...parts, Buffer.from(text)]);
     const length = this.#form.responseStream ? {} : { 'content-length': `${last.length}` };
     await this.#sendChunk(page, last, length);
   }
