@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
     'if (outcome.index <= appliedIndex)': 'if (appliedIndex >= 0)',
   }),
   one('a snapshot carries the index of the one before', `${replica}/snapshots.ts`, {
-    'index: view.appliedIndex,': 'index: view.appliedIndex - 1,',
+    'index: state.appliedIndex,': 'index: state.appliedIndex - 1,',
   }),
   one('a snapshot carries an uncommitted configuration', `${raft}/raft.ts`, {
     'this.#state.membership.at(index)': 'this.#state.membership.latest',
@@ -272,8 +272,9 @@ export const mutants: readonly Mutant[] = [
     patches: [
       {
         file: `${kv}/keyspace.ts`,
-        find: 'const { key, value, condition } = write;',
-        replace: 'const { key, value } = write;\n    const condition = undefined;',
+        find: 'const { key, condition } = write;\n    const cell = this.#items.cell(key);\n    const previous = cell?.item;',
+        replace:
+          'const { key } = write;\n    const condition = undefined;\n    const cell = this.#items.cell(key);\n    const previous = cell?.item;',
       },
       {
         file: `${replica}/replica.ts`,
@@ -302,11 +303,12 @@ export const mutants: readonly Mutant[] = [
       'return leaderContactAt === undefined ? undefined : Math.min(5, now - leaderContactAt);',
   }),
   one('keys end half a second early', `${kv}/apply-command.ts`, {
-    'if (Math.min(keyMs, leaseMs) > timeMs) return undefined;':
-      'if (Math.min(keyMs, leaseMs) > timeMs + 500) return undefined;',
+    'if (Math.min(keyMs, leaseMs) > 0) return undefined;':
+      'if (Math.min(keyMs, leaseMs) > 500) return undefined;',
   }),
   one('a store from a snapshot forgets when leases end', `${kv}/leases.ts`, {
-    'this.#expiries.add(expiresAtMs, id);\n      this.#bytes +=': 'this.#bytes +=',
+    'of terms.values()) this.#index(term);':
+      'of terms.values()) { this.#index(term); this.#expiries.delete(term.expiresAtMs, term.id); }',
   }),
 ];
 
