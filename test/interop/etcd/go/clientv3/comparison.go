@@ -67,6 +67,7 @@ func (c *comparison) send(request proto.Message) bool {
 		catchUp(node)
 	}
 	want, wantErr := call(c.etcd.ActiveConnection(), forEtcd(request))
+	wantErr = withInnerCode(request, wantErr)
 	got, gotErr := call(node.ActiveConnection(), request)
 	c.seen[fmt.Sprint(wantErr)] = true
 	if fmt.Sprint(wantErr) != fmt.Sprint(gotErr) {

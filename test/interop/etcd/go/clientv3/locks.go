@@ -5,9 +5,11 @@ import (
 	"math"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	electionpb "go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	lockpb "go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -60,4 +62,15 @@ func callLockService(conn *grpc.ClientConn, request proto.Message) (answer, erro
 		return elections.Resign(ctx, r)
 	}
 	panic(fmt.Sprintf("no method takes a %T", request))
+}
+
+// These services of etcd give the errors of KV the code Unknown. mokv keeps their codes on purpose.
+func withInnerCode(request proto.Message, err error) error {
+	switch request.(type) {
+	case *lockpb.LockRequest, *lockpb.UnlockRequest, *electionpb.CampaignRequest:
+		if known, is := rpctypes.Error(err).(rpctypes.EtcdError); is {
+			return status.Error(known.Code(), known.Error())
+		}
+	}
+	return err
 }
