@@ -27,6 +27,15 @@ describe('import', () => {
     expect(result).toEqual({ written: 2000, skipped: 3, revision: 0 });
   });
 
+  it('does not say that nothing was written when the leader is lost halfway', async () => {
+    const onProgress = () => {
+      context.cluster.leader = undefined;
+    };
+    const importing = context.client().import(numbered(2000), { onProgress, patienceMs: 2000 });
+    await expect(importing).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
+    expect(context.cluster.store.items.size).toBe(1024);
+  });
+
   it('imports nothing', async () => {
     expect(await context.client().import([])).toEqual({ written: 0, skipped: 0, revision: 0 });
   });

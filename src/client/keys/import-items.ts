@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { afterWrites } from '../../shared/leader-errors.ts';
 import { bytesOf, checkGiven, checkKey } from '../check-arguments.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -61,6 +62,8 @@ export async function importItems(
       onProgress?.({ sent: result.written + result.skipped });
       if ((await part).done) return result;
     }
+  } catch (error) {
+    throw dryRun ? error : afterWrites(error, result.written);
   } finally {
     over.abort();
     // This does not wait: the source ends after its next item, which may never come.

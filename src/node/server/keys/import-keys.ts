@@ -1,8 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { errorOfFailure, statusCodes } from '../../../api/status.ts';
-import { statusOf } from '../../../api/status-of-error.ts';
+import { errorOfFailure } from '../../../api/status.ts';
 import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { afterWrites } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { checkWrite } from './check-rights.ts';
@@ -180,14 +180,4 @@ class KeyImport {
       { hint: 'nothing was written; try the file in parts' },
     );
   }
-}
-
-/** The status UNAVAILABLE promises that nothing was applied, and clients repeat the call. */
-function afterWrites(error: unknown, written: number): unknown {
-  const { code, details } = statusOf(error);
-  if (written === 0 || code !== statusCodes.UNAVAILABLE) return error;
-  return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${details}`, {
-    hint: 'some of the keys are set; import them again',
-    cause: error,
-  });
 }
