@@ -243,11 +243,14 @@ export class Store {
     return this.clusterVersion >= clusterVersions.etcd;
   }
 
-  readonly #sharedPast: Past = (revision) => {
-    const { sharedRevision, compaction } = this.#history;
-    if (revision < Math.max(sharedRevision, compaction))
-      return { type: 'noRevision', why: 'compacted' };
-    return this.viewAt(revision) ?? { type: 'noRevision', why: 'future' };
+  readonly #sharedPast: Past = {
+    since: (revision) => this.#history.since(revision),
+    at: (revision) => {
+      const { sharedRevision, compaction } = this.#history;
+      if (revision < Math.max(sharedRevision, compaction))
+        return { type: 'noRevision', why: 'compacted' };
+      return this.viewAt(revision) ?? { type: 'noRevision', why: 'future' };
+    },
   };
 
   #answer(command: LoggedCommand): CommandOutcome {

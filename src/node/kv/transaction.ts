@@ -9,11 +9,24 @@ import type {
   TransactionResult,
 } from './command.ts';
 import { type Compare, compareHolds } from './condition.ts';
+import type { History } from './history.ts';
 import { entriesBetween, type ItemEntry, type ItemsView } from './items.ts';
 import type { Keyspace } from './keyspace.ts';
 
-/** The keys as they were at a revision, or why the store does not know them. */
-export type Past = (revision: number) => Pick<ItemsView, 'entries'> | Refused;
+const limits = {
+  /**
+   * The keys of compared ranges, and the events after each old revision but the first, of one transaction. Every node
+   * goes through them in one step. It is a rule of the state machine.
+   */
+  visitsMax: 250_000,
+} as const;
+
+type PastView = Pick<ItemsView, 'entries'>;
+
+export interface Past extends Pick<History, 'since'> {
+  /** The keys as they were at a revision, or why the store does not know them. */
+  at(revision: number): PastView | Refused;
+}
 
 /** What a transaction will do. Nothing of it can fail. */
 interface Plan {
@@ -36,7 +49,7 @@ export function transact(
   past: Past,
   transaction: Transaction<ByteString>,
 ): TransactionOutcome | Refused {
-  const plan = planOf(keys, past, transaction);
+  const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
   const outcome = run(keys, plan);
   keys.mergeEvents();
@@ -56,55 +69,88 @@ export function operationsOf<Value>({
   return operations;
 }
 
-function planOf(
-  keys: Keyspace,
-  past: Past,
-  { compares, success, failure }: Transaction<ByteString>,
-): Plan | { readonly refused: Refused } {
-  const succeeded = compares.every((compare) => holds(keys, compare));
-  const steps: Step[] = [];
-  for (const operation of succeeded ? success : failure) {
-    const step = stepOf(keys, past, operation);
-    if ('refused' in step) return step;
-    steps.push(step);
+type OrRefused<Part> = Part | { readonly refused: Refused };
+
+/** Decides on the branches of one transaction, and finds what would make it fail. */
+class Planner {
+  readonly #keys: Keyspace;
+  readonly #past: Past;
+  #views: Map<number, PastView> | undefined;
+  #visitsLeft: number = limits.visitsMax;
+
+  constructor(keys: Keyspace, past: Past) {
+    this.#keys = keys;
+    this.#past = past;
   }
-  return { type: 'plan', succeeded, steps };
+
+  plan({ compares, success, failure }: Transaction<ByteString>): OrRefused<Plan> {
+    const succeeded = compares.every((compare) => this.#holds(compare));
+    if (this.#visitsLeft < 0) return { refused: tooMuchWork };
+    const steps: Step[] = [];
+    for (const operation of succeeded ? success : failure) {
+      const step = this.#stepOf(operation);
+      if ('refused' in step) return step;
+      steps.push(step);
+    }
+    return { type: 'plan', succeeded, steps };
+  }
+
+  #stepOf(operation: TransactionOperation<ByteString>): OrRefused<Step> {
+    switch (operation.type) {
+      case 'txn':
+        return this.plan(operation);
+      case 'set': {
+        const refused = this.#keys.missingFor(operation);
+        return refused === undefined ? operation : { refused };
+      }
+      case 'range': {
+        const { revision, start, end } = operation;
+        if (revision === 0) return operation;
+        const view = this.#views?.get(revision) ?? this.#newView(revision);
+        return 'type' in view
+          ? { refused: view }
+          : { type: 'past', entries: entriesBetween(view, start, end) };
+      }
+      default:
+        return operation;
+    }
+  }
+
+  #newView(revision: number): PastView | Refused {
+    const view = this.#past.at(revision);
+    if ('type' in view) return view;
+    if (this.#views !== undefined) {
+      for (const { events } of this.#past.since(revision + 1))
+        this.#visitsLeft -= events.length || 1;
+    }
+    this.#views ??= new Map();
+    this.#views.set(revision, view);
+    return this.#visitsLeft < 0 ? tooMuchWork : view;
+  }
+
+  /** A comparison of a range must hold for each of its keys. A range without any is like an absent key. */
+  #holds(compare: Compare): boolean {
+    const { key, end } = compare;
+    if (!end) return compareHolds(compare, this.#keys.get(key)) === true;
+    let isEmpty = true;
+    for (const [, item] of entriesBetween(
+      this.#keys.items(),
+      key,
+      byteStringOf(end) || undefined,
+    )) {
+      // A long value takes as long to compare as many short ones.
+      this.#visitsLeft -= 1 + ((compare.value?.length ?? 0) >> 10);
+      if (this.#visitsLeft < 0 || !compareHolds(compare, item)) return false;
+      isEmpty = false;
+    }
+    return !isEmpty || compareHolds(compare, undefined) === true;
+  }
 }
 
-function stepOf(
-  keys: Keyspace,
-  past: Past,
-  operation: TransactionOperation<ByteString>,
-): Step | { readonly refused: Refused } {
-  switch (operation.type) {
-    case 'txn':
-      return planOf(keys, past, operation);
-    case 'set': {
-      const refused = keys.missingFor(operation);
-      return refused === undefined ? operation : { refused };
-    }
-    case 'range': {
-      if (operation.revision === 0) return operation;
-      const view = past(operation.revision);
-      if ('type' in view) return { refused: view };
-      return { type: 'past', entries: entriesBetween(view, operation.start, operation.end) };
-    }
-    default:
-      return operation;
-  }
-}
-
-/** A comparison of a range must hold for each of its keys. A range without any is like an absent key. */
-function holds(keys: Keyspace, compare: Compare): boolean {
-  const { key, end } = compare;
-  if (!end) return compareHolds(compare, keys.get(key)) === true;
-  let isEmpty = true;
-  for (const [, item] of entriesBetween(keys.items(), key, byteStringOf(end) || undefined)) {
-    if (!compareHolds(compare, item)) return false;
-    isEmpty = false;
-  }
-  return !isEmpty || compareHolds(compare, undefined) === true;
-}
+const tooMuchWork: Refused = {
+  type: 'rejected',
+  reason: `the transaction looks at more than ${limits.visitsMax} keys and events: compare smaller ranges, or read fewer old revisions`,
+};
 
 function run(keys: Keyspace, { succeeded, steps }: Plan): TransactionOutcome {
   const results = steps.map((step) => resultOf(keys, step));

@@ -76,7 +76,7 @@ export function transactionOf(request: pb.ITxnRequest): Transaction {
     0,
   );
   if (parts > limits.partsMax) throw tooManyOperations();
-  writesOf(transaction);
+  if (parts > 1) writesOf(transaction);
   return transaction;
 }
 
@@ -197,16 +197,18 @@ function writesOf(operation: TransactionOperation): Writes {
 
 function writesOfAll(operations: readonly TransactionOperation[]): Writes {
   const all: Writes = { set: [], deleted: [] };
-  const deletesSet = ({ deleted }: Writes, { set }: Writes): boolean =>
-    deleted.some((bounds) => set.some((key) => contains(bounds, key)));
+  const set = new Set<ByteString>();
+  const deletesSet = (one: Writes, other: Writes): boolean =>
+    one.deleted.some((bounds) => other.set.some((key) => contains(bounds, key)));
   for (const writes of operations.map(writesOf)) {
     if (
-      writes.set.some((key) => all.set.includes(key)) ||
+      writes.set.some((key) => set.has(key)) ||
       deletesSet(all, writes) ||
       deletesSet(writes, all)
     ) {
       throw invalid('duplicate key given in txn request');
     }
+    for (const key of writes.set) set.add(key);
     all.set.push(...writes.set);
     all.deleted.push(...writes.deleted);
   }
