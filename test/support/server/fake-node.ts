@@ -16,7 +16,7 @@ import { raiseVersion } from '../kv/store-model.ts';
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
-  readonly term = 3;
+  term = 3;
   clusterId: string | undefined;
   /** Where clients reach servers, by name, when not where the configuration has them. */
   readonly clientAddresses = new Map<string, string>();

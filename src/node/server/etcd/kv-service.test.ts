@@ -129,6 +129,45 @@ describe("the keys of etcd's API", () => {
     );
   });
 
+  it('take no transaction that would hold up every node', async () => {
+    await call(client, kvMethods.range, { key });
+    server.node.putAll(Array.from({ length: 5000 }, (_, at) => [`app/${at}`, '']));
+    const times = <Part>(length: number, part: (at: number) => Part) =>
+      Array.from({ length }, (_, at) => part(at));
+    const codeOf = async (compare: pb.ICompare[], reads: pb.IRequestOp[]) =>
+      (await call(client, kvMethods.txn, { compare, success: [...reads, { requestPut: { key } }] }))
+        .code;
+    const exists = () => ({ ...app, result: pb.Compare.CompareResult.GREATER });
+    expect(await codeOf(times(51, exists), [])).toBe('INVALID_ARGUMENT');
+    expect(
+      await codeOf(
+        [],
+        times(60, (at) => ({ requestRange: { key, revision: at + 1 } })),
+      ),
+    ).toBe('INVALID_ARGUMENT');
+    expect(server.node.revision).toBe(5001);
+    expect(
+      await codeOf(
+        times(50, exists),
+        times(60, () => ({ requestRange: { key, revision: 1 } })),
+      ),
+    ).toBe('OK');
+  });
+
+  it('stay with a lease whose renewal went to a leader that fell silent', async () => {
+    const { node } = server;
+    await call(client, leaseMethods.grant, { ID: 1n, TTL: 5 });
+    const { proposal } = node;
+    node.proposal = () => {
+      node.proposal = proposal;
+      node.term += 1;
+      return new Promise(() => {});
+    };
+    expect((await readAll(client, leaseMethods.keepAlive, { ID: 1n })).response).toMatchObject([
+      { TTL: 5 },
+    ]);
+  });
+
   it('fail in the words of etcd when the store is full, or the fate of a write is open', async () => {
     await call(client, kvMethods.put, { key, value: Buffer.alloc(1536 * 1024) });
     expect(await call(client, kvMethods.put, { key })).toMatchObject({

@@ -26,6 +26,8 @@ const limits = {
   ttlMax: 9_000_000_000,
   /** The leases of one stream that are being kept alive at once. */
   renewalsMax: 256,
+  /** How often a renewal that waits looks for a new leader. */
+  lookMs: 100,
 } as const;
 
 export const leaseMethods = {
@@ -195,21 +197,26 @@ async function keepAlive(
 
 const responseBytes = 64;
 
-/** Returns the seconds for which the lease lives on; 0 when it does not exist. */
+/**
+ * Returns the seconds for which the lease lives on; 0 when it does not exist. A new leader is asked at once: the lease
+ * could end before the call to a silent one does, and a second renewal does no harm.
+ */
 async function renew(context: EtcdContext, call: ServedCall, id: bigint): Promise<number> {
+  const { node, leaderCalls } = context;
   const lease = await find(context, call, id);
   if (lease === undefined) return 0;
+  const { term } = node;
+  const newTerm = Promise.withResolvers<undefined>();
+  const timer = setInterval(() => node.term !== term && newTerm.resolve(undefined), limits.lookMs);
   try {
-    const { ttlMs } = await callLeader(
-      context.leaderCalls,
-      keysService.keepLease,
-      { leaseId: lease.id },
-      call,
-    );
-    return secondsOf(ttlMs);
+    const renewal = callLeader(leaderCalls, keysService.keepLease, { leaseId: lease.id }, call);
+    const renewed = await Promise.race([renewal, newTerm.promise]);
+    return renewed === undefined ? renew(context, call, id) : secondsOf(renewed.ttlMs);
   } catch (error) {
     if (error instanceof MokvError && error.code === 'NOT_FOUND') return 0;
     throw error;
+  } finally {
+    clearInterval(timer);
   }
 }
 
