@@ -1,12 +1,13 @@
-import { setImmediate } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { outcomeOf } from '../keys/key-audit.ts';
-import { accepted, etcdError } from './errors.ts';
+import { TimeSlices } from '../time-slices.ts';
+import { accepted } from './errors.ts';
 import { auditorOf, checkUse, usesKeys, usesOf } from './key-access.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -15,8 +16,8 @@ import { select } from './range.ts';
 import { partsOf, ResponseEncoder, type Result } from './responses.ts';
 
 const limits = {
-  /** A read whose response grows beyond this counts as one of its user's lists. */
-  smallBytesMax: 16 * 1024 * 1024,
+  /** A streamed range of more keys counts as one of its user's lists. */
+  fewKeysMax: 50_000,
 } as const;
 
 export const kvMethods = {
@@ -94,18 +95,20 @@ async function answer(
   request: pb.IRequestOp,
   operation: Operation,
 ): Promise<Uint8Array> {
-  if (call.hasTooMuchUnread) throw etcdError('RESOURCE_EXHAUSTED', 'too many requests');
   const result = await execute(context, call, request, operation);
-  let place: Disposable | undefined;
-  const encoder = new ResponseEncoder((bytes) => {
-    // What was written is answered in any case.
-    if (bytes <= limits.smallBytesMax || queryOf(operation) === undefined) return;
-    place ??= context.lists.take(call.user);
-  });
+  using room = context.largeResponses.roomFor(call);
   try {
-    return await encoder.encode(request, result, context.member.header(result.revision));
-  } finally {
-    place?.[Symbol.dispose]();
+    return await new ResponseEncoder(room).encode(
+      request,
+      result,
+      context.member.header(result.revision),
+    );
+  } catch (error) {
+    if (!(error instanceof MokvError) || queryOf(operation) !== undefined) throw error;
+    // Any other code would say that nothing was written.
+    throw new MokvError('OUTCOME_UNKNOWN', `the write is done, but ${error.message}`, {
+      cause: error,
+    });
   }
 }
 
@@ -117,7 +120,12 @@ async function streamRange(
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
-  const { entries, more, count } = await select(request, result.entries);
+  const slices = new TimeSlices();
+  let place: Disposable | undefined;
+  using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
+  const { entries, more, count } = await select(request, result.entries, slices, (held) => {
+    if (held > limits.fewKeysMax) place ??= context.lists.take(call.user);
+  });
   const summary = { header: context.member.header(result.revision), more, count };
   let left = entries.length;
   if (left === 0) stream.write({ rangeResponse: summary }, 0);
@@ -126,7 +134,7 @@ async function streamRange(
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.
     stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);
     await stream.drained();
-    await setImmediate();
+    await slices.next();
     if (stream.cancelled) return;
   }
 }

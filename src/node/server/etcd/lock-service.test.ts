@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { leaseMethods } from './lease-service.ts';
 import { lockMethods } from './lock-service.ts';
 
@@ -54,6 +55,14 @@ describe("the locks and elections of etcd's API", () => {
     earlier.cancel();
     await cancelled();
     expect(keys()).toEqual(['job/a', 'job/b']);
+  });
+
+  it('stay with their holder when it repeats its call, and that fails', async () => {
+    await messagesOf(await queue(10n), 1);
+    server.node.readBarrier = () => Promise.reject(new MokvError('UNAVAILABLE', 'no quorum'));
+    expect((await call(client, lockMethods.lock, { name, lease: 10n })).code).toBe('UNAVAILABLE');
+    expect((await call(client, lockMethods.lock, { name, lease: 11n })).code).toBe('UNAVAILABLE');
+    expect(keys()).toEqual(['job/a']);
   });
 
   it('show each leader and its values, and let no former one proclaim', async () => {

@@ -135,7 +135,7 @@ class Contender {
     this.#call = call;
   }
 
-  /** Resolves when the caller's key is the oldest one. A call that fails takes its key away. */
+  /** Resolves when the caller's key is the oldest one. */
   async campaign(
     request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
@@ -153,15 +153,8 @@ class Contender {
     try {
       return { header: await this.#untilFirst(leader), leader };
     } catch (error) {
-      // The key stays if the caller has tried again meanwhile. If this fails, too, the key ends with its lease.
-      const isOwn = {
-        key,
-        target: pb.Compare.CompareTarget.MOD,
-        modRevision: kv?.modRevision ?? 0,
-      };
-      await Promise.allSettled([
-        this.transact({ compare: [isOwn], success: [{ requestDeleteRange: { key } }] }),
-      ]);
+      // If this fails, too, the key ends with its lease.
+      await Promise.allSettled([this.transact(withdrawalOf(leader, kv?.modRevision ?? 0))]);
       throw error;
     }
   }
@@ -231,12 +224,33 @@ class Contender {
     using _subscription = this.#feed.subscribe(watch);
     watch.missed(watch.startRevision);
     while (!this.#call.cancelled) {
-      if ((await watch.next(this.#context.node.history))?.events.length !== 0) return;
+      using room = this.#context.largeResponses.roomFor(this.#call);
+      if ((await watch.next(this.#context.node.history, room))?.events.length !== 0) return;
       due = Promise.withResolvers();
       if (!watch.isDue)
         await Promise.race([due.promise, delay(limits.lookMs, undefined, { ref: false })]);
     }
   }
+}
+
+/**
+ * Deletes the key that a failed call has written at this revision, unless another call with the same lease counts on
+ * it: a later one, or an earlier one that may have got the lock.
+ */
+function withdrawalOf({ name, key, rev }: election.LeaderKey, modRevision: number): pb.ITxnRequest {
+  const { CompareResult, CompareTarget } = pb.Compare;
+  const deletion = [{ requestDeleteRange: { key } }];
+  const isFirst = {
+    ...byAge(name),
+    target: CompareTarget.CREATE,
+    result: CompareResult.GREATER,
+    createRevision: rev - 1,
+  };
+  return {
+    compare: [{ key, target: CompareTarget.MOD, modRevision }],
+    success:
+      modRevision === rev ? deletion : [{ requestTxn: { compare: [isFirst], failure: deletion } }],
+  };
 }
 
 function queueOf(name: Uint8Array): KeyBounds {

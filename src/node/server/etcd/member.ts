@@ -9,6 +9,7 @@ import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { KeyContext } from '../keys/key-context.ts';
+import type { LargeResponses } from './large-responses.ts';
 import { etcdMethod } from './method.ts';
 
 const limits = {
@@ -26,6 +27,7 @@ export const timeToLiveMethod = etcdMethod(
 /** What the services of etcd's API share. */
 export interface EtcdContext extends KeyContext {
   readonly leaderCalls: LeaderCalls;
+  readonly largeResponses: LargeResponses;
   readonly member: Member;
 }
 

@@ -1,7 +1,7 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
-import { TimeSlices } from '../time-slices.ts';
+import type { TimeSlices } from '../time-slices.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 
@@ -18,20 +18,21 @@ export interface Selection {
   readonly count: number;
 }
 
-/** Filters, sorts and limits the entries of a range, with pauses for other calls. */
+/** Filters, sorts and limits the entries of a range, with pauses for other calls. Each pause tells how many are held. */
 export async function select(
   request: pb.IRangeRequest,
   range: Iterable<ItemEntry>,
+  slices: TimeSlices,
+  paused: (held: number) => Promise<void> | void,
 ): Promise<Selection> {
   const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
   const order = orderOf(request);
-  const slices = new TimeSlices();
   let entries: ItemEntry[] = [];
   let count = 0;
   let passed = 0;
   for (const entry of range) {
     count += 1;
-    if (slices.isOver()) await slices.next();
+    if (slices.isOver()) await Promise.all([slices.next(), paused(entries.length)]);
     if (!passes(request, entry[1])) continue;
     passed += 1;
     if (order !== undefined || passed <= limit) entries.push(entry);

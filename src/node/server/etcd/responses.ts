@@ -1,13 +1,12 @@
-import { setImmediate } from 'node:timers/promises';
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import { wideLeaseId } from '../../kv/leases.ts';
-import { messageLimits } from './method.ts';
-import { select } from './range.ts';
+import { TimeSlices } from '../time-slices.ts';
+import type { ResponseRoom } from './large-responses.ts';
+import { type Selection, select } from './range.ts';
 
 // A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
 // that follow each other as one.
@@ -67,12 +66,11 @@ export function* partsOf(
 
 /** Encodes the response to one call of the service KV. */
 export class ResponseEncoder {
-  readonly #grown: (bytes: number) => void;
-  #bytes = 0;
+  readonly #room: ResponseRoom;
+  readonly #slices = new TimeSlices();
 
-  /** `grown` learns the size of the response so far, and may throw. */
-  constructor(grown: (bytes: number) => void) {
-    this.#grown = grown;
+  constructor(room: ResponseRoom) {
+    this.#room = room;
   }
 
   /** Rejects with RESOURCE_EXHAUSTED when the response is too large. */
@@ -84,12 +82,12 @@ export class ResponseEncoder {
     switch (result.type) {
       case 'set': {
         const [prevKv = null] = previousOf(request.requestPut, result.previous);
-        this.#add(prevKv?.value?.length ?? 0);
+        if (result.previous) await this.#room.grow(result.previous.value.length);
         return pb.PutResponse.encode({ header, prevKv }).finish();
       }
       case 'delete': {
         const prevKvs = previousOf(request.requestDeleteRange, result.previous);
-        this.#add(result.previous?.value.length ?? 0);
+        if (result.previous) await this.#room.grow(result.previous.value.length);
         return pb.DeleteRangeResponse.encode({
           header,
           deleted: Number(result.existed),
@@ -106,7 +104,7 @@ export class ResponseEncoder {
       case 'range': {
         const { encode } = pb.RangeResponse;
         const range = request.requestRange ?? {};
-        const { entries, more, count } = await select(range, result.entries);
+        const { entries, more, count } = await this.#select(range, result.entries);
         return this.#withKeys(encode({ header, more, count }), partsOf(entries, range), (kvs) =>
           encode({ kvs }),
         );
@@ -153,23 +151,16 @@ export class ResponseEncoder {
   ): Promise<Buffer> {
     const encoded = [head.finish()];
     for (const [keys, bytes] of parts) {
-      this.#add(bytes);
+      await this.#room.grow(bytes);
       encoded.push(encode(keys).finish());
-      if (this.#bytes >= limits.partBytesMin) await setImmediate();
+      if (bytes >= limits.partBytesMin) await this.#slices.next();
     }
     return Buffer.concat(encoded);
   }
 
-  #add(bytes: number): void {
-    this.#bytes += bytes;
-    this.#grown(this.#bytes);
-    if (this.#bytes <= messageLimits.responseBytesMax) return;
-    throw new MokvError(
-      'RESOURCE_EXHAUSTED',
-      `the answer is larger than ${messageLimits.responseBytesMax} bytes`,
-      {
-        hint: 'what the call writes is written; read with a limit, or by RangeStream',
-      },
+  #select(request: pb.IRangeRequest, entries: Iterable<ItemEntry>): Promise<Selection> {
+    return select(request, entries, this.#slices, (held) =>
+      this.#room.expect(held * limits.entryBytes),
     );
   }
 }

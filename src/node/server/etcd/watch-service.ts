@@ -207,7 +207,8 @@ class WatchStream {
     } = this.#context;
     const open = this.#open.get(watch.id);
     if (open?.watch !== watch) return;
-    const delivery = await watch.next(history);
+    using room = this.#context.largeResponses.roomFor(this.#call);
+    const delivery = await watch.next(history, room);
     if (delivery === undefined) {
       this.#cancel(watch.id, {
         header: member.header(0),
@@ -240,7 +241,7 @@ class WatchStream {
    */
   #handOver(): void {
     const { revision, history } = this.#context.node;
-    if (history.compactedRevision === 0 || this.#call.hasTooMuchUnread) return;
+    if (history.compactedRevision === 0) return;
     const middle = (history.compactedRevision + revision) / 2;
     if ([...this.#open.values()].some(({ knownRevision }) => knownRevision < middle))
       this.#sendProgress();
@@ -279,11 +280,6 @@ class WatchStream {
   }
 
   #send(response: pb.IWatchResponse, events: readonly Uint8Array[] = []): void {
-    if (this.#call.hasTooMuchUnread)
-      throw new MokvError(
-        'RESOURCE_EXHAUSTED',
-        "too many responses to this user's calls wait for somebody to read",
-      );
     const head = pb.WatchResponse.encode({
       header: this.#context.member.header(),
       ...response,

@@ -3,6 +3,7 @@ import { bytesOf } from '../../../shared/byte-string.ts';
 import type { History, KeyEvent, RevisionChange } from '../../kv/history.ts';
 import { contains, type KeyBounds } from '../access/key-bounds.ts';
 import { TimeSlices } from '../time-slices.ts';
+import type { ResponseRoom } from './large-responses.ts';
 import type { Subscriber } from './range-feed.ts';
 import { keyValueOf } from './responses.ts';
 
@@ -75,7 +76,7 @@ export class Watch implements Subscriber {
   }
 
   /** The next response, made with pauses for other calls; undefined when the history does not reach back to it. */
-  async next(history: History): Promise<Delivery | undefined> {
+  async next(history: History, room: ResponseRoom): Promise<Delivery | undefined> {
     if (this.#queue.length === 0 && !this.#refill(history)) return undefined;
     const slices = new TimeSlices();
     const events: Uint8Array[] = [];
@@ -88,6 +89,7 @@ export class Watch implements Subscriber {
         const encoded = this.#encode(event, change.revision);
         events.push(encoded);
         bytes += encoded.length;
+        await room.expect(bytes);
       }
       taken += 1;
       if (bytes >= limits.responseBytesMin) break;

@@ -234,6 +234,9 @@ function needsLeader<Request, Response>(
   return !(request instanceof MokvError) && onLeader(request);
 }
 
+/** The leader cannot see whether the caller reads. A larger response is dropped when too many wait for it here. */
+const relayedBytesMax = 4 * 1024 * 1024;
+
 interface ForwardedExchange {
   readonly relay: ((response: Buffer) => Buffer) | undefined;
   readonly context: CallContext;
@@ -258,6 +261,16 @@ async function isForwarded({ context, call, message, relay }: ForwardedExchange)
       },
     });
     if (ending.type === 'refused') return false;
+    if (
+      ending.type === 'response' &&
+      ending.response.length > relayedBytesMax &&
+      context.hasTooMuchUnread
+    ) {
+      throw new MokvError(
+        'OUTCOME_UNKNOWN',
+        'the call is done, but this user does not read its answers',
+      );
+    }
     if (ending.type === 'response') call.sendOnly(relay?.(ending.response) ?? ending.response);
     else call.sendStatus(ending.status);
     context.forwarded(ending.type === 'response' ? statusCodes.OK : ending.status.code);
