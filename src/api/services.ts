@@ -164,15 +164,6 @@ export const gossipService = {
 };
 
 /** grpc.health.v1.Health, the standard health protocol. */
-/** The only method of reflection, in both versions of its protocol. */
-export const reflectionMethods = ['v1', 'v1alpha'].map((version) =>
-  bidiStream(
-    `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`,
-    grpc.reflection.v1.ServerReflectionRequest,
-    grpc.reflection.v1.ServerReflectionResponse,
-  ),
-);
-
 export const healthService = {
   check: method(
     '/grpc.health.v1.Health/Check',

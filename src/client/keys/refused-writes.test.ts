@@ -36,7 +36,7 @@ describe('writes that are issued together', () => {
   it('end with RESOURCE_EXHAUSTED when they are too large, and do not affect others', async () => {
     const client = await clientOf('some');
     const mib = 1024 * 1024;
-    const sizes = [1, mib + 1, 1, 3.9 * mib, 1, 5 * mib, 1];
+    const sizes = [1, 1.5 * mib + 1, 1, 3.9 * mib, 1, 5 * mib, 1];
     const writes = sizes.map((size, number) =>
       client.set(`app/${number}`, new Uint8Array(Math.round(size))),
     );

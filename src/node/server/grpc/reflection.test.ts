@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import type { grpc } from '../../../api/gen/messages.js';
-import { accessService, kvService, reflectionMethods } from '../../../api/services.ts';
+import { accessService, kvService } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { reflectionRpcs } from './reflection.ts';
+import { reflectionMethods, reflectionRpcs } from './reflection.ts';
 
 const descriptorType = protobuf.Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
 

@@ -1,9 +1,18 @@
-import type { grpc } from '../../../api/gen/messages.js';
-import { reflectionMethods } from '../../../api/services.ts';
+import { grpc } from '../../../api/gen/messages.js';
+import { method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { FileDescriptors } from './file-descriptors.ts';
 import { bidiStream, type Rpc, servicesOf } from './rpc.ts';
+
+/** The only method of reflection, in both versions of its protocol. */
+export const reflectionMethods = ['v1', 'v1alpha'].map((version) =>
+  method(
+    `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`,
+    grpc.reflection.v1.ServerReflectionRequest,
+    grpc.reflection.v1.ServerReflectionResponse,
+  ),
+);
 
 type Request = grpc.reflection.v1.ServerReflectionRequest;
 type Response = grpc.reflection.v1.IServerReflectionResponse;
