@@ -105,11 +105,13 @@ async function answer(
     );
   } catch (error) {
     if (!(error instanceof MokvError) || queryOf(operation) !== undefined) throw error;
-    // Any other code would say that nothing was written.
-    throw new MokvError('OUTCOME_UNKNOWN', `the write is done, but ${error.message}`, {
-      cause: error,
-    });
+    throw unanswered(error);
   }
+}
+
+/** Any other code would say that nothing was written. */
+function unanswered(cause: MokvError): MokvError {
+  return new MokvError('OUTCOME_UNKNOWN', `the write is done, but ${cause.message}`, { cause });
 }
 
 async function streamRange(
@@ -175,7 +177,7 @@ async function resultOf(
   );
   // A transaction that only compares has not asked for less than a linearizable answer.
   if (revisions.length > 0 && readsOnly(request, ({ serializable }) => serializable === true)) {
-    await member.serializable(call, Math.max(...revisions));
+    await member.serializable(Math.max(...revisions));
   } else await reads.barrier();
   const outcome = accepted(node.query(query), 'txn');
   const [first] = outcome.results;

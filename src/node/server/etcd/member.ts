@@ -3,7 +3,6 @@ import { api } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
@@ -67,9 +66,8 @@ export class Member {
   }
 
   /** Resolves when the store may answer a serializable read, which asks for this revision unless it is 0. */
-  async serializable(call: ServedCall, revision: number): Promise<void> {
+  async serializable(revision: number): Promise<void> {
     const { node, reads } = this.#context;
-    if (call.requiresLeader && node.leader === undefined) throw notLeader(undefined);
     if (revision > node.revision) return reads.barrier();
     // A member of etcd has applied the writes that it has answered.
     if (this.#relayedRevision > node.revision) await this.catchUp();

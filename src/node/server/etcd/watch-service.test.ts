@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { type Client, Metadata } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
@@ -136,7 +137,9 @@ describe("a watch of etcd's API", () => {
       watchMethod.responseDeserialize,
       metadata,
     );
+    await once(strict, 'metadata');
     server.node.hasLeader = false;
+    server.node.leaderContactMs = 4000;
     await expect(strict.toArray()).rejects.toThrow('UNAVAILABLE: etcdserver: no leader');
     expect(await patient.first(({ created }) => !created)).toMatchObject({
       header: { revision: 1 },

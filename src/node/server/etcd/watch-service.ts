@@ -1,7 +1,7 @@
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { isForLeader, notLeader } from '../../../shared/leader-errors.ts';
+import { isForLeader } from '../../../shared/leader-errors.ts';
 import { serialQueue } from '../../../shared/serial-queue.ts';
 import { isEmpty } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
@@ -21,8 +21,6 @@ const limits = {
   tickMs: 1000,
   /** A watch that asks for progress learns it when it has had no event for so long. */
   progressTicks: 5,
-  /** A stream that requires a leader ends when there was none for so long. An election takes less. */
-  leaderlessTicks: 4,
   /** The pause of a node that has no leader to become ready with. */
   retryMs: 100,
 } as const;
@@ -68,7 +66,6 @@ class WatchStream {
   /** All open watches are allowed by this one. */
   #policy: Policy | undefined;
   #nextId = 0n;
-  #leaderlessTicks = 0;
   #isDelivering = false;
   #owesProgress = false;
   #isEnded = false;
@@ -254,10 +251,8 @@ class WatchStream {
 
   #tick(): void {
     const { node } = this.#context;
-    this.#leaderlessTicks = node.leader === undefined ? this.#leaderlessTicks + 1 : 0;
     if (node.status().raft.isRemoved) throw removedNode(node.id);
-    if (this.#call.requiresLeader && this.#leaderlessTicks >= limits.leaderlessTicks)
-      throw notLeader(undefined);
+    this.#call.checkLeader();
     for (const [watchId, open] of this.#open) {
       open.quietTicks += 1;
       const isTime =

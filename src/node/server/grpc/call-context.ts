@@ -4,6 +4,7 @@ import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { isClusterId } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { AuthContext, Authentication } from '../access/authentication.ts';
 import { type Authorization, noKeyAllowed, permissionDenied } from '../access/authorization.ts';
@@ -14,6 +15,9 @@ import { checkKeySize } from '../keys/command-of-request.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { UserMemory } from './per-user-limits.ts';
+
+/** Time for two rounds of an election. */
+const electionMs = 4000;
 
 /** The rights that a method demands of its caller. */
 export type Requirement<Request> =
@@ -60,7 +64,7 @@ export interface CallRecord {
 
 /** The checks and records that every call passes. */
 export interface Gate {
-  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader'> & ClientAddresses;
+  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader' | 'status'> & ClientAddresses;
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Authorization;
   readonly audit: AuditRecorder;
@@ -135,9 +139,12 @@ export class CallContext {
     return this.#call.cancelled;
   }
 
-  /** Whether the caller wants no answer from a node that knows no leader. */
-  get requiresLeader(): boolean {
-    return this.#call.requiresLeader === true;
+  /** @throws NO_LEADER if the caller requires a leader, and this node has had none for longer than an election takes. */
+  checkLeader(): void {
+    const { node } = this.#gate;
+    if (!this.#call.requiresLeader || node.leader !== undefined) return;
+    const { leaderContactMs = electionMs } = node.status().raft;
+    if (leaderContactMs >= electionMs) throw notLeader(undefined);
   }
 
   /** Whether so many responses wait for this user that no large one should be added. */
@@ -169,6 +176,7 @@ export class CallContext {
         checkUser(this.#gate, user, requirement);
     }
     this.#checkDeadline();
+    this.checkLeader();
     this.#isAdmitted = true;
     return request;
   }
@@ -176,6 +184,7 @@ export class CallContext {
   admitUser(requirement: UserRequirement): void {
     checkUser(this.#gate, this.#authenticate(requirement.type), requirement);
     this.#checkDeadline();
+    this.checkLeader();
     this.#isAdmitted = true;
   }
 

@@ -48,7 +48,7 @@ export type ServedCall = Pick<
   | 'caller'
   | 'auditDetail'
   | 'cancelled'
-  | 'requiresLeader'
+  | 'checkLeader'
   | 'hasTooMuchUnread'
   | 'leaderCalls'
   | 'deadline'
