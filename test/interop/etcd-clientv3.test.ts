@@ -23,7 +23,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
   let program: string;
   let mokv: MokvCluster;
   let etcd: Cluster;
-  let killed: readonly ClusterNode[] = [];
+  let away: readonly ClusterNode[] = [];
   /** After a failure nobody knows what the stores hold, so the next scenario gets new ones. */
   let isSpoiled = false;
 
@@ -55,6 +55,7 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
     ['mirrors keys while they change', 'mirror'],
     ['reads its own writes at every node', 'ordering'],
     ['keeps its watches without a gap, and its session, while nodes are killed', 'failover'],
+    ['keeps a watch without a gap at a node that catches up by a snapshot', 'lagging'],
     ['is told that there is no leader if it requires one', 'require-leader'],
   ] as const)('%s', async ([, scenario]) => {
     expect(await play(scenario)).toEqual(passed);
@@ -101,20 +102,45 @@ describe.runIf(hasEtcdPrograms('tests with clientv3'))("etcd's client on three n
         return startKilled();
       case 'restart all':
         return kill(mokv.nodes).then(startKilled);
+      case 'pause the last':
+        return pauseLast();
+      case 'resume the last':
+        return resumeLast();
       case 'write snapshots':
-        return Promise.all(mokv.nodes.filter((node) => !killed.includes(node)).map(snapshot));
+        return Promise.all(mokv.nodes.filter((node) => !away.includes(node)).map(snapshot));
     }
     throw new Error(`there is no fault "${fault}"`);
   }
 
   async function kill(nodes: readonly ClusterNode[]): Promise<void> {
-    killed = nodes;
+    away = nodes;
     await Promise.all(nodes.map((node) => node.kill()));
   }
 
   async function startKilled(): Promise<void> {
-    await Promise.all(killed.map((node) => node.start()));
-    killed = [];
+    await Promise.all(away.map((node) => node.start()));
+    away = [];
+  }
+
+  async function pauseLast(): Promise<void> {
+    if ((await mokv.leader()).name !== 'n1') {
+      await mokv.client.cluster.transferLeadership('n1', { deadline: Date.now() + 10_000 });
+    }
+    away = mokv.nodes.slice(-1);
+    signalLast('SIGSTOP');
+  }
+
+  async function resumeLast(): Promise<void> {
+    const restores = () => mokv.nodes.at(-1)?.log().split('snapshot restored').length;
+    const before = restores();
+    signalLast('SIGCONT');
+    away = [];
+    await until('a snapshot to be restored', () => restores() !== before || undefined);
+  }
+
+  function signalLast(signal: NodeJS.Signals): void {
+    const pid = mokv.processes.at(-1)?.pid;
+    if (pid !== undefined) process.kill(pid, signal);
   }
 
   function snapshot({ name, url }: ClusterNode): Promise<number> {

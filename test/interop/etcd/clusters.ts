@@ -42,6 +42,7 @@ export interface ClusterNode {
 export interface MokvCluster extends Cluster {
   /** mokv's own client, as root. It is closed with the cluster. */
   readonly client: KvClient;
+  readonly processes: readonly NodeProcess[];
 }
 
 /** The flags with which etcdctl talks to these nodes. */
@@ -83,7 +84,7 @@ export async function startMokvCluster(
     client.close();
     return endNodes(home, nodes);
   };
-  return started({ home, nodes, tls, client, leader, end });
+  return started({ home, nodes, tls, client, processes, leader, end });
 }
 
 function mokvFlags(shape: ClusterShape, home: string, name: string, seed?: NodeProcess) {

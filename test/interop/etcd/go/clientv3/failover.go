@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -33,7 +34,7 @@ func failover() {
 	watchers := append(connectEach(), client)
 	histories := make(chan []*clientv3.Event)
 	for _, watcher := range watchers {
-		go func() { histories <- history(watcher, start) }()
+		go func() { histories <- history(watchFrom(watcher, start), start) }()
 	}
 	load := startWriters(client)
 	for _, fault := range []string{
@@ -57,7 +58,8 @@ func failover() {
 	same := func(a, b *clientv3.Event) bool { return proto.Equal(a, b) }
 	for _, node := range connectEach() {
 		expect(slices.EqualFunc(first, <-histories, same), "two watches have seen different events")
-		expect(slices.EqualFunc(first, history(node, start), same), "%v has another history", node.Endpoints())
+		replayed := history(watchFrom(node, start), start)
+		expect(slices.EqualFunc(first, replayed, same), "%v has another history", node.Endpoints())
 	}
 
 	until("the end of a lease that nobody renews", func() bool {
@@ -71,9 +73,31 @@ func failover() {
 	check(session.Close())
 }
 
-// history watches up to the last write. Every revision must come once, in order, with what it replaced.
-func history(client *clientv3.Client, start int64) (events []*clientv3.Event) {
-	watch := client.Watch(ctx, "failover/", clientv3.WithPrefix(), clientv3.WithRev(start), clientv3.WithPrevKV())
+// lagging watches at a node that misses so much of the log that it is sent a snapshot.
+func lagging() {
+	clients := connectEach()
+	writer, paused := clients[0], clients[len(clients)-1]
+	start := must(writer.Delete(ctx, "failover/", clientv3.WithPrefix())).Header.Revision + 1
+	watch := watchFrom(paused, start)
+	ask("pause the last")
+	// The branch that is not taken fills the log and leaves the history small.
+	filler := clientv3.OpPut("never", strings.Repeat("x", 1<<20))
+	for turn := range 30 {
+		must(writer.Txn(ctx).Then(clientv3.OpPut("failover/0", fmt.Sprint(turn))).Else(filler).Commit())
+	}
+	ask("write snapshots")
+	ask("resume the last")
+	must(writer.Put(ctx, "failover/done", ""))
+	history(watch, start)
+	history(watchFrom(paused, start), start)
+}
+
+func watchFrom(client *clientv3.Client, start int64) clientv3.WatchChan {
+	return client.Watch(ctx, "failover/", clientv3.WithPrefix(), clientv3.WithRev(start), clientv3.WithPrevKV())
+}
+
+// history reads up to the last write. Every revision must come once, in order, with what it replaced.
+func history(watch clientv3.WatchChan, start int64) (events []*clientv3.Event) {
 	latest, written := map[string]*clientv3.Event{}, map[string]bool{}
 	for latest["failover/done"] == nil {
 		for _, event := range nextEvents(watch) {

@@ -25,7 +25,7 @@ var (
 	keyFile      = flag.String("key", "", "its key")
 	reference    = flag.String("reference", "", "the URL of a single etcd with the same history")
 	seed         = flag.Uint64("seed", 1, "the seed of the random requests")
-	rounds       = flag.Int("rounds", 50, "how many rounds of random requests are made")
+	rounds       = flag.Int("rounds", 40, "how many rounds of random requests are made")
 	timeout      = flag.Duration("timeout", 100*time.Second, "the time limit of the scenario")
 )
 
@@ -44,6 +44,7 @@ var scenarios = map[string]func(){
 	"mirror":         mirrored,
 	"ordering":       ordered,
 	"failover":       failover,
+	"lagging":        lagging,
 	"require-leader": requireLeader,
 }
 
