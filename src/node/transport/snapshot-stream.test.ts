@@ -22,8 +22,9 @@ afterEach(async () => {
 });
 
 describe('snapshots', () => {
-  const chunkBytes = 64 * 1024;
-  const sizeBytes = 20 * 1024 * 1024;
+  // The timeout is reckoned from the size, so that is no round number.
+  const chunkBytes = 64 * 1024 + 1;
+  const sizeBytes = 320 * chunkBytes;
 
   it('of 20 MB arrive whole, and no faster than a slow reader takes them', async () => {
     const chunk = Buffer.alloc(chunkBytes, 'mokv');

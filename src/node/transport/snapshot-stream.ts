@@ -57,7 +57,7 @@ export async function sendSnapshot(
 
 /** Returns the timeout for a snapshot, including its restore on the other node. */
 function snapshotTimeoutMs(sizeBytes: number, rpcTimeoutMs: number): number {
-  const portions = Math.max(1, sizeBytes / limits.bytesPerTimeout);
+  const portions = Math.ceil(sizeBytes / limits.bytesPerTimeout);
   return Math.max(limits.timeoutMsMin, rpcTimeoutMs * portions);
 }
 
