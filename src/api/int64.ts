@@ -20,8 +20,9 @@ export function readInt64(reader: Reader): bigint {
 
 /** The two halves, as the writer of protobufjs takes them. */
 export function longOf(number: bigint): { readonly low: number; readonly high: number } {
-  return {
-    low: Number(BigInt.asUintN(32, number)),
-    high: Number(BigInt.asUintN(32, number >> 32n)),
-  };
+  // Every response has two ids, and shifts would make new bigints.
+  scratch.setBigUint64(0, number);
+  return { low: scratch.getUint32(4), high: scratch.getUint32(0) };
 }
+
+const scratch = new DataView(new ArrayBuffer(8));

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import protobuf from 'protobufjs/minimal.js';
+import { bufferOf } from '../shared/byte-string.ts';
 
 type Uint64 = ReturnType<protobuf.Reader['uint64']>;
 
@@ -14,9 +15,11 @@ export class StrictReader extends protobuf.BufferReader {
   }
 
   override string(): string {
-    const bytes = this.bytes();
-    if (!isUtf8(bytes)) throw new RangeError('a string is not valid UTF-8');
-    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
+    const bytes = bufferOf(this.bytes());
+    const text = bytes.toString();
+    if (text.includes('\ufffd') && !isUtf8(bytes))
+      throw new RangeError('a string is not valid UTF-8');
+    return text;
   }
 
   override uint64(): Uint64 {

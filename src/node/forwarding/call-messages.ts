@@ -1,9 +1,10 @@
 import { mokv } from '../../api/gen/messages.js';
 import { StrictReader } from '../../api/strict-reader.ts';
+import { bufferOf } from '../../shared/byte-string.ts';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
 
 /** A call as it arrives at the leader. */
-export interface ReceivedCall extends Omit<ForwardedCall, 'cancelled'> {
+export interface ReceivedCall extends ForwardedCall {
   readonly id: number;
   /** The cluster of the node that passes the call on. */
   readonly clusterId: string | undefined;
@@ -30,11 +31,12 @@ export function encodeCall(
 }
 
 /** @throws for bytes that are no message */
-export function decodeCall(bytes: Buffer): ReceivedCall {
+export function decodeCall(bytes: Buffer, isCancelled: () => boolean): ReceivedCall {
   const call = mokv.v1.ForwardedCall.decode(StrictReader.over(bytes));
   const { certificateSerial: serialNumber, certificateSha256: fingerprint256 } = call;
   const auth = fingerprint256 && { sslPeerCertificate: { serialNumber, fingerprint256 } };
   return {
+    isCancelled,
     id: call.id,
     method: call.method,
     request: bufferOf(call.request),
@@ -63,8 +65,4 @@ export function decodeEnding(bytes: Buffer): { readonly id: number; readonly end
   if (code === 0) return { id, ending: { type: 'response', response: bufferOf(response) } };
   const fields = trailers.map(({ name, value }) => [name ?? '', value ?? ''] as const);
   return { id, ending: { type: 'failure', status: { code, details, trailers: fields } } };
-}
-
-function bufferOf({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, byteLength);
 }

@@ -98,7 +98,7 @@ export class Forwarding implements LeaderCalls {
       if (ending.type !== 'failure' || !isRefusal(ending)) return ending;
       if (Date.now() >= giveUpMs) return ending;
       await this.#untilLater();
-      if (call.cancelled || this.#isClosed) return ending;
+      if (call.isCancelled() || this.#isClosed) return ending;
     }
   }
 

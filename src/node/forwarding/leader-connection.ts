@@ -16,7 +16,7 @@ const ping: ForwardedCall = {
   request: Buffer.alloc(0),
   caller: { user: undefined, peer: '', auth: {} },
   deadline: Number.POSITIVE_INFINITY,
-  cancelled: false,
+  isCancelled: () => false,
 };
 
 export interface LeaderConnectionOptions {
@@ -55,7 +55,7 @@ export class LeaderConnection {
   async call(call: ForwardedCall): Promise<CallEnding | 'refused'> {
     const dialled = await this.#dialled;
     if (dialled !== 'open') return dialled;
-    if (call.cancelled) return failureOf(new MokvError('CANCELLED', 'the caller has left'));
+    if (call.isCancelled()) return failureOf(new MokvError('CANCELLED', 'the caller has left'));
     return this.#send(call);
   }
 

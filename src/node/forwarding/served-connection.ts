@@ -20,20 +20,11 @@ export function serveCalls(socket: Duplex, execute: Execute): void {
     else if (socket.isPaused()) socket.resume();
   };
   const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
-    const { id, clusterId, ...call } = decodeCall(message);
+    const call = decodeCall(message, () => socket.destroyed);
     open += 1;
-    const executed = execute(
-      {
-        ...call,
-        get cancelled() {
-          return socket.destroyed;
-        },
-      },
-      clusterId,
-    );
-    void executed.then((ending) => {
+    void execute(call, call.clusterId).then((ending) => {
       open -= 1;
-      messages.send(encodeEnding(id, ending));
+      messages.send(encodeEnding(call.id, ending));
       regulate();
     });
     regulate();

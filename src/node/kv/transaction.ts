@@ -61,7 +61,7 @@ export function operationsOf<Value>({
   success,
   failure,
 }: Transaction<Value>): TransactionOperation<Value>[] {
-  const operations = success.concat(failure);
+  const operations = [...success, ...failure];
   // The loop goes on to what it adds.
   for (const operation of operations) {
     if (operation.type === 'txn') operations.push(...operation.success, ...operation.failure);

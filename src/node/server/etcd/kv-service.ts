@@ -9,6 +9,7 @@ import { outcomeOf } from '../keys/key-audit.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { accepted } from './errors.ts';
 import { auditorOf, checkUse, usesKeys, usesOf } from './key-access.ts';
+import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
@@ -96,7 +97,7 @@ async function answer(
   operation: Operation,
 ): Promise<Uint8Array> {
   const result = await execute(context, call, request, operation);
-  using room = context.largeResponses.roomFor(call);
+  using room = new ResponseRoom(context.largeResponses, call);
   try {
     return await new ResponseEncoder(room).encode(
       request,
@@ -172,13 +173,11 @@ async function resultOf(
     invariant(operation.type !== 'range', 'a range is a query');
     return accepted(await writes.propose(call.user, operation), operation.type);
   }
-  const revisions = operationsOf(query).flatMap((each) =>
-    each.type === 'range' ? each.revision : [],
-  );
+  const isSerializable = readsOnly(request, ({ serializable }) => serializable === true);
+  const ranges = isSerializable ? operationsOf(query).filter((each) => each.type === 'range') : [];
   // A transaction that only compares has not asked for less than a linearizable answer.
-  if (revisions.length > 0 && readsOnly(request, ({ serializable }) => serializable === true)) {
-    await member.serializable(Math.max(...revisions));
-  } else await reads.barrier();
+  if (ranges.length === 0) await reads.barrier();
+  else await member.serializable(Math.max(...ranges.map(({ revision }) => revision)));
   const outcome = accepted(node.query(query), 'txn');
   const [first] = outcome.results;
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;

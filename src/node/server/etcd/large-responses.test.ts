@@ -1,26 +1,24 @@
 import { describe, expect, it } from 'vitest';
-import { LargeResponses } from './large-responses.ts';
+import { serialQueue } from '../../../shared/serial-queue.ts';
+import { ResponseRoom } from './large-responses.ts';
 
 const large = 3 * 2 ** 20;
 const callOf = (user: string) => ({ user, cancelled: false, hasTooMuchUnread: false });
 
 describe('large responses', () => {
   it('to a user wait for each other and for their reader, and hold up nothing else', async () => {
-    const responses = new LargeResponses();
+    const responses = serialQueue();
     const call = callOf('a');
     const order: string[] = [];
     const ofOther = async () => {
-      using room = responses.roomFor(callOf('b'));
+      using room = new ResponseRoom(responses, callOf('b'));
       await room.grow(large);
       order.push('other');
     };
-    const first = responses.roomFor(call);
+    const first = new ResponseRoom(responses, call);
     await first.grow(large);
-    const second = responses
-      .roomFor(call)
-      .grow(large)
-      ?.then(() => order.push('second'));
-    expect(responses.roomFor(call).grow(1)).toBeUndefined();
+    const second = new ResponseRoom(responses, call).grow(large)?.then(() => order.push('second'));
+    expect(new ResponseRoom(responses, call).grow(1)).toBeUndefined();
     await ofOther();
     call.hasTooMuchUnread = true;
     first[Symbol.dispose]();
@@ -32,7 +30,7 @@ describe('large responses', () => {
   });
 
   it('have a limit', () => {
-    expect(() => new LargeResponses().roomFor(callOf('a')).grow(2 ** 28 + 1)).toThrow(
+    expect(() => new ResponseRoom(serialQueue(), callOf('a')).grow(2 ** 28 + 1)).toThrow(
       'larger than',
     );
   });

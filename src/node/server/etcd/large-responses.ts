@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
+import type { serialQueue } from '../../../shared/serial-queue.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { messageLimits } from './method.ts';
 
@@ -12,43 +12,47 @@ const limits = {
 
 type Call = Pick<ServedCall, 'user' | 'cancelled' | 'hasTooMuchUnread'>;
 
-/** The memory of one response while it is being made. */
-export interface ResponseRoom extends Disposable {
-  /** Returns a promise if the response must wait before it grows. @throws RESOURCE_EXHAUSTED, or rejects with it */
-  grow(bytes: number): Promise<void> | undefined;
-  /** The same for bytes that are not counted yet, or never against the limit of one message. */
-  expect(bytes: number): Promise<void> | undefined;
-}
-
 /** A small request can ask for hundreds of megabytes, so the large responses to a user are made one after the other. */
-export class LargeResponses {
-  readonly #queue = serialQueue();
+export type LargeResponses = ReturnType<typeof serialQueue>;
 
-  roomFor(call: Call): ResponseRoom {
-    let size = 0;
-    let turn: PromiseWithResolvers<void> | undefined;
-    const expect = (bytes: number): Promise<void> | undefined => {
-      if (size + bytes <= limits.smallBytesMax || turn !== undefined) return undefined;
-      turn = Promise.withResolvers();
-      return this.#take(call, turn.promise);
-    };
-    return {
-      expect,
-      grow: (bytes) => {
-        size += bytes;
-        if (size > messageLimits.responseBytesMax) throw tooLarge();
-        return expect(0);
-      },
-      [Symbol.dispose]: () => turn?.resolve(),
-    };
+/** The memory of one response while it is being made. */
+export class ResponseRoom {
+  readonly #queue: LargeResponses;
+  readonly #call: Call;
+  #bytes = 0;
+  #turn: PromiseWithResolvers<void> | undefined;
+
+  constructor(queue: LargeResponses, call: Call) {
+    this.#queue = queue;
+    this.#call = call;
   }
 
-  async #take(call: Call, released: Promise<void>): Promise<void> {
+  /** Returns a promise if the response must wait before it grows. @throws RESOURCE_EXHAUSTED, or rejects with it */
+  grow(bytes: number): Promise<void> | undefined {
+    this.#bytes += bytes;
+    if (this.#bytes > messageLimits.responseBytesMax) throw tooLarge();
+    return this.expect(0);
+  }
+
+  /** Waits as `grow` would for so many more bytes, and does not count them. */
+  expect(bytes: number): Promise<void> | undefined {
+    if (this.#bytes + bytes <= limits.smallBytesMax || this.#turn !== undefined) return undefined;
+    this.#turn = Promise.withResolvers();
+    return this.#take(this.#turn.promise);
+  }
+
+  [Symbol.dispose](): void {
+    this.#turn?.resolve();
+  }
+
+  async #take(released: Promise<void>): Promise<void> {
+    const call = this.#call;
     const hasRoom = (): true | undefined => call.cancelled || !call.hasTooMuchUnread || undefined;
     const waited = this.#queue(() => poll(limits.waitMs, hasRoom), call.user);
     void this.#queue(() => released, call.user);
-    if (!(await waited))
+    if (!(await waited)) {
       throw new MokvError('RESOURCE_EXHAUSTED', 'this user does not read the answers to its calls');
+    }
     if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }
 }

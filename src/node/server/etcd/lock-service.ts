@@ -14,6 +14,7 @@ import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { recipeError } from './errors.ts';
 import { usesKeys } from './key-access.ts';
 import { kvMethods } from './kv-service.ts';
+import { ResponseRoom } from './large-responses.ts';
 import { leaseMethods } from './lease-service.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -224,7 +225,7 @@ class Contender {
     using _subscription = this.#feed.subscribe(watch);
     watch.missed(watch.startRevision);
     while (!this.#call.cancelled) {
-      using room = this.#context.largeResponses.roomFor(this.#call);
+      using room = new ResponseRoom(this.#context.largeResponses, this.#call);
       if ((await watch.next(this.#context.node.history, room))?.events.length !== 0) return;
       due = Promise.withResolvers();
       if (!watch.isDue)

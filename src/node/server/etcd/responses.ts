@@ -95,18 +95,18 @@ export class ResponseEncoder {
         }).finish();
       }
       case 'deleteRange': {
-        const { encode } = pb.DeleteRangeResponse;
-        const head = encode({ header, deleted: result.deleted });
-        return this.#withKeys(head, partsOf(result.previous ?? [], {}), (prevKvs) =>
-          encode({ prevKvs }),
+        const parts = partsOf(result.previous ?? [], {});
+        return this.#withKeys(parts, (prevKvs, isFirst) =>
+          pb.DeleteRangeResponse.encode(
+            isFirst ? { header, deleted: result.deleted, prevKvs } : { prevKvs },
+          ),
         );
       }
       case 'range': {
-        const { encode } = pb.RangeResponse;
         const range = request.requestRange ?? {};
         const { entries, more, count } = await this.#select(range, result.entries);
-        return this.#withKeys(encode({ header, more, count }), partsOf(entries, range), (kvs) =>
-          encode({ kvs }),
+        return this.#withKeys(partsOf(entries, range), (kvs, isFirst) =>
+          pb.RangeResponse.encode(isFirst ? { header, kvs, more, count } : { kvs }),
         );
       }
       case 'txn':
@@ -145,17 +145,18 @@ export class ResponseEncoder {
   }
 
   async #withKeys(
-    head: Writer,
     parts: ReturnType<typeof partsOf>,
-    encode: (keys: mvccpb.IKeyValue[]) => Writer,
-  ): Promise<Buffer> {
-    const encoded = [head.finish()];
+    encode: (keys: mvccpb.IKeyValue[], isFirst: boolean) => Writer,
+  ): Promise<Uint8Array> {
+    const encoded: Uint8Array[] = [];
     for (const [keys, bytes] of parts) {
-      await this.#room.grow(bytes);
-      encoded.push(encode(keys).finish());
+      const wait = this.#room.grow(bytes);
+      if (wait !== undefined) await wait;
+      encoded.push(encode(keys, encoded.length === 0).finish());
       if (bytes >= limits.partBytesMin) await this.#slices.next();
     }
-    return Buffer.concat(encoded);
+    const [first = encode([], true).finish()] = encoded;
+    return encoded.length > 1 ? Buffer.concat(encoded) : first;
   }
 
   #select(request: pb.IRangeRequest, entries: Iterable<ItemEntry>): Promise<Selection> {

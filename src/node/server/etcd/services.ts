@@ -1,8 +1,8 @@
+import { serialQueue } from '../../../shared/serial-queue.ts';
 import type { Rpc } from '../grpc/rpc.ts';
 import { authRpcs } from './auth-service.ts';
 import { etcdClusterRpcs } from './cluster-service.ts';
 import { kvRpcs } from './kv-service.ts';
-import { LargeResponses } from './large-responses.ts';
 import { leaseRpcs } from './lease-service.ts';
 import { lockRpcs } from './lock-service.ts';
 import { type MaintenanceContext, maintenanceRpcs } from './maintenance-service.ts';
@@ -12,7 +12,7 @@ import { watchRpc } from './watch-service.ts';
 
 /** All methods of etcd's API. */
 export function etcdRpcs(options: Omit<MaintenanceContext, 'member' | 'largeResponses'>): Rpc[] {
-  const shared = { ...options, largeResponses: new LargeResponses() };
+  const shared = { ...options, largeResponses: serialQueue() };
   const context = { ...shared, member: new Member(shared) };
   const feed = new RangeFeed(context.node);
   return [

@@ -10,6 +10,7 @@ import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
 import { removedNode } from '../keys/store-reads.ts';
 import { noRevision } from './errors.ts';
 import { beginUse, checkUse, readOf, usesKeys } from './key-access.ts';
+import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod, messageLimits } from './method.ts';
 import { boundsOf, keyOf } from './operations.ts';
@@ -204,7 +205,7 @@ class WatchStream {
     } = this.#context;
     const open = this.#open.get(watch.id);
     if (open?.watch !== watch) return;
-    using room = this.#context.largeResponses.roomFor(this.#call);
+    using room = new ResponseRoom(this.#context.largeResponses, this.#call);
     const delivery = await watch.next(history, room);
     if (delivery === undefined) {
       this.#cancel(watch.id, {

@@ -72,7 +72,7 @@ class ExecutedCall implements UnaryCall {
   }
 
   get cancelled(): boolean {
-    return this.#call.cancelled;
+    return this.#call.isCancelled();
   }
 
   getDeadline(): number {

@@ -27,7 +27,7 @@ export interface ForwardedCall {
   /** Unix milliseconds; Infinity if there is none. */
   readonly deadline: number;
   /** Whether nobody waits for the answer any more. */
-  readonly cancelled: boolean;
+  isCancelled(): boolean;
 }
 
 /** How the leader has ended a call. */
@@ -76,9 +76,7 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
     request: method.requestSerialize(request),
     caller: options.caller,
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
-    get cancelled() {
-      return options.cancelled ?? false;
-    },
+    isCancelled: () => options.cancelled ?? false,
   });
   switch (ending.type) {
     case 'response':

@@ -256,9 +256,7 @@ async function isForwarded({ context, call, message, relay }: ForwardedExchange)
       request: message,
       caller: context.caller,
       deadline: call.getDeadline(),
-      get cancelled() {
-        return call.cancelled;
-      },
+      isCancelled: () => call.cancelled,
     });
     if (ending.type === 'refused') return false;
     if (

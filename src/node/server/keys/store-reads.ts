@@ -164,18 +164,13 @@ export function compacted(node: LocalNode, revision: number): MokvError {
 }
 
 /** The outcome of the promise, or after `ms` milliseconds an error. The promise itself goes on. */
-async function within<Result>(
+function within<Result>(
   promise: Promise<Result>,
   ms: number,
   late: () => MokvError,
 ): Promise<Result> {
-  let timer: NodeJS.Timeout | undefined;
-  const deadline = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(late()), ms);
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(late()), ms);
+    void promise.then(resolve, reject).then(() => clearTimeout(timer));
   });
-  try {
-    return await Promise.race([promise, deadline]);
-  } finally {
-    clearTimeout(timer);
-  }
 }
