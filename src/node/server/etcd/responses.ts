@@ -9,7 +9,7 @@ import type { ResponseRoom } from './large-responses.ts';
 import { type Selection, select } from './range.ts';
 
 // A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
-// that follow each other as one.
+// that follow each other as one. The gateway needs the keys in one run, with no other field between them.
 
 const limits = {
   /** A part is complete when it has reached this size. */
@@ -106,7 +106,10 @@ export class ResponseEncoder {
         const range = request.requestRange ?? {};
         const { entries, more, count } = await this.#select(range, result.entries);
         return this.#withKeys(partsOf(entries, range), (kvs, isFirst) =>
-          pb.RangeResponse.encode(isFirst ? { header, kvs, more, count } : { kvs }),
+          pb.RangeResponse.encode(
+            { kvs },
+            isFirst ? pb.RangeResponse.encode({ header, more, count }) : undefined,
+          ),
         );
       }
       case 'txn':

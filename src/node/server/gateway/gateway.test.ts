@@ -125,12 +125,22 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await health('?serializable=true&exclude=NOSPACE')).toMatchObject({ health: 'true' });
   });
 
-  it('sends a range of several chunks', async () => {
+  it('sends all keys of a large range, transaction and deletion', async () => {
     using root = await clientOf('root');
     const values = [...'abcdefgh'].map((letter) => letter.repeat(1_000_000));
     for (const value of values) server.node.put(value.charAt(0), value);
-    const { body } = await root.ask('/v3/kv/range', { key: 'AA==', range_end: 'AA==' });
-    expect(body.kvs).toMatchObject(values.map((value) => ({ value: btoa(value) })));
+    const kvs = values.map((value) => ({ value: btoa(value) }));
+    const all = { key: 'AA==', range_end: 'AA==' };
+    const range = await root.ask('/v3/kv/range', all);
+    expect(range.body).toMatchObject({ kvs, count: '8' });
+    const txn = await root.ask('/v3/kv/txn', {
+      success: [{ request_range: { ...all, limit: 3 } }],
+    });
+    expect(txn.body.responses).toMatchObject([
+      { response_range: { kvs: kvs.slice(0, 3), more: true, count: '8' } },
+    ]);
+    const deletion = await root.ask('/v3/kv/deleterange', { ...all, prev_kv: true });
+    expect(deletion.body).toMatchObject({ prev_kvs: kvs, deleted: '8' });
   });
 
   it('answers each request of a stream when it arrives, until one is malformed', async () => {

@@ -1,7 +1,7 @@
 import protobuf from 'protobufjs';
 import { readInt64, readUint64 } from '../../../api/int64.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { InvariantViolation } from '../../../shared/invariant.ts';
+import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
 
 const { Enum, Type } = protobuf;
 
@@ -17,12 +17,18 @@ export function jsonOfMessage(type: protobuf.Type, message: Buffer): Iterable<st
 function* objectOf(type: protobuf.Type, reader: StrictReader, end: number): Iterable<string> {
   let text = '{';
   let last: protobuf.Field | undefined;
+  const written: protobuf.Field[] = [];
   while (reader.pos < end) {
     const tag = reader.uint32();
     const field = type.fieldsById[tag >>> 3];
     if (field === undefined || isDefault(field, reader)) {
       reader.skipType(tag & 7);
       continue;
+    }
+    if (field !== last) {
+      // Readers of JSON would drop the first of two equal names without a word.
+      invariant(!written.includes(field), 'the elements of a list follow each other');
+      written.push(field);
     }
     text += between(last, field);
     last = field;
@@ -46,7 +52,7 @@ function isDefault({ repeated, resolvedType }: protobuf.Field, reader: StrictRea
   return reader.buf[reader.pos] === 0 && !repeated && !(resolvedType instanceof Type);
 }
 
-/** What stands before a value. The encoders of this server write the elements of a list one after the other. */
+/** What stands before a value. */
 function between(last: protobuf.Field | undefined, next: protobuf.Field): string {
   if (last === next) return ',';
   const name = `"${next.name}":${next.repeated ? '[' : ''}`;
