@@ -13,6 +13,8 @@ const limits = {
    */
   busyShare: 0.5,
   pollMs: 250,
+  /** The share is averaged over about so many polls, so that a snapshot does not count as load. */
+  averagedPolls: 8,
 } as const;
 
 /**
@@ -28,11 +30,13 @@ export function keepHeapSteady(): void {
     setFlagsFromString(`--${name}=${value}`);
   };
   let before = performance.eventLoopUtilization();
+  let busyShare = 0;
   const timer = setInterval(() => {
     const now = performance.eventLoopUtilization();
     const { utilization } = performance.eventLoopUtilization(now, before);
     before = now;
-    set('heap-growing-percent', utilization > limits.busyShare ? 0 : 50);
+    busyShare += (utilization - busyShare) / limits.averagedPolls;
+    set('heap-growing-percent', busyShare > limits.busyShare ? 0 : 50);
     set('semi-space-growth-factor', newSpaceBytes() < limits.newSpaceBytesMax ? 2 : 1);
   }, limits.pollMs);
   timer.unref();

@@ -77,9 +77,10 @@ export class RecentChanges implements History {
     return this.#compaction;
   }
 
-  /** The memory of all events, about. */
-  get bytes(): number {
-    return this.#bytes;
+  /** What the events take in a snapshot, about: it holds one of the two values of each. */
+  get storedBytes(): number {
+    const revisions = this.#revision - this.#compactedRevision;
+    return Math.max(this.#bytes - revisions * limits.eventBytes, 0) / 2;
   }
 
   /** Every node knows the changes above this revision. What a command does depends on no others. */

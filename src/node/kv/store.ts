@@ -119,9 +119,9 @@ export class Store {
     return this.#cluster?.version ?? clusterVersions.first;
   }
 
-  /** The memory of the history, about. */
+  /** What the history takes in a snapshot, about. */
   get historyBytes(): number {
-    return this.#history.bytes;
+    return this.#history.storedBytes;
   }
 
   /** The time of the first batch at which something has expired, Unix milliseconds; undefined when nothing will. */
