@@ -264,12 +264,13 @@ export const configKeys = {
   },
   'connections-max': {
     rule: countRule(64, 1_000_000),
-    default: '1024',
+    default: '2048',
     help: 'connections to rpc-port that clients and other nodes together may have open',
   },
   'connections-per-addr-max': {
     rule: countRule(32, 1_000_000),
-    default: '256',
+    // Programs for etcd open many: `etcdctl check perf` up to 1,000.
+    default: '1024',
     help: 'those of them that may come from one IP address, such as that of a proxy',
   },
 } as const satisfies Readonly<Record<string, ConfigKey>>;

@@ -53,8 +53,8 @@ it('shows every key with its value and its source', async () => {
     'lists-per-user-max        4                        default',
     'watches-per-user-max      1000                     default',
     'watches-max               20000                    default',
-    'connections-max           1024                     default',
-    'connections-per-addr-max  256                      default',
+    'connections-max           2048                     default',
+    'connections-per-addr-max  1024                     default',
   ]);
 });
 

@@ -63,8 +63,8 @@ describe('loadConfig without a file', () => {
         listsPerUserMax: 4,
         watchesPerUserMax: 1000,
         watchesMax: 20_000,
-        connectionsMax: 1024,
-        connectionsPerAddressMax: 256,
+        connectionsMax: 2048,
+        connectionsPerAddressMax: 1024,
       },
       removeDeadAfterMs: undefined,
     });

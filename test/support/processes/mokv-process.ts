@@ -91,6 +91,8 @@ export class NodeProcess {
   readonly ports: NodePorts;
   /** The mokv.js that its next start runs. */
   program = presentProgram;
+  /** As that of a command. */
+  prefix: readonly string[] = [];
   readonly #flags: readonly string[];
   #child: ChildProcess | undefined;
   #log = '';
@@ -141,7 +143,8 @@ export class NodeProcess {
     const { rpc, gossip, metrics } = this.ports;
     const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
     const flags = [...ports, '--metrics-port', `${metrics}`, ...this.#flags];
-    const child = spawn(process.execPath, [this.program, 'serve', ...lastOfEach(flags)], {
+    const [command = '', ...words] = [...this.prefix, process.execPath, this.program];
+    const child = spawn(command, [...words, 'serve', ...lastOfEach(flags)], {
       env: baseEnv({ HOME: this.home }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });

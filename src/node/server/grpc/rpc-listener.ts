@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { messageOf } from '../../../shared/errors.ts';
 import { listenOn } from '../../../shared/listen.ts';
@@ -9,6 +10,8 @@ const limits = {
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
+  /** Of the files that the process may open. A node stops when none is left for its log or a snapshot. */
+  openFilesShare: 0.75,
 } as const;
 
 const firstByte = { raft: 0x01, tls: 0x16 } as const;
@@ -22,11 +25,16 @@ const firstBytesOfHttp = Buffer.from('DGHOP');
  */
 export type ConnectionHandler = (socket: Socket, established: () => void) => void;
 
+interface ConnectionLimits {
+  readonly connectionsMax: number;
+  readonly connectionsPerAddressMax: number;
+}
+
 export interface RpcListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly log: Logger;
-  readonly limits: { readonly connectionsMax: number; readonly connectionsPerAddressMax: number };
+  readonly limits: ConnectionLimits;
   /** Takes connections that begin with a TLS client hello, which is unread: gRPC. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
   /** Takes connections that begin with HTTP in plain text, which is unread: clients of a node without TLS. */
@@ -49,6 +57,7 @@ export interface RpcListener {
 export async function listenRpc(options: RpcListenerOptions): Promise<RpcListener> {
   const { host, port, log } = options;
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
+  const { connectionsMax, connectionsPerAddressMax } = await withinOpenFiles(options.limits, log);
   const connections = new ConnectionsPerAddress();
   const unproven = new Set<Socket>();
   const server = createServer({
@@ -56,7 +65,7 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
     keepAlive: true,
     keepAliveInitialDelay: limits.tcpKeepAliveMs,
   });
-  server.maxConnections = options.limits.connectionsMax;
+  server.maxConnections = connectionsMax;
   server.on('drop', (connection) => {
     warn(
       { peer: connection?.remoteAddress, limit: 'connections-max' },
@@ -68,7 +77,7 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
     socket.on('error', (error) =>
       log.debug({ peer, reason: messageOf(error) }, 'connection failed'),
     );
-    if (!connections.take(socket, peer, options.limits.connectionsPerAddressMax)) {
+    if (!connections.take(socket, peer, connectionsPerAddressMax)) {
       warn(
         { peer, limit: 'connections-per-addr-max' },
         'connection refused: too many connections from one address',
@@ -87,6 +96,20 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
       server.close();
     },
   };
+}
+
+/** Lowers both limits alike if the process may not open so many files. Only Linux tells how many it may. */
+async function withinOpenFiles(wanted: ConnectionLimits, log: Logger): Promise<ConnectionLimits> {
+  const table = await readFile('/proc/self/limits', 'latin1').catch(() => '');
+  const openFiles = Number(/^Max open files +(\d+)/m.exec(table)?.[1] ?? Number.POSITIVE_INFINITY);
+  const connectionsMax = Math.floor(openFiles * limits.openFilesShare);
+  if (connectionsMax >= wanted.connectionsMax) return wanted;
+  log.warn(
+    { open_files: openFiles, connections: connectionsMax },
+    'too few open files for connections-max: raise their hard limit (ulimit -Hn)',
+  );
+  const share = wanted.connectionsPerAddressMax / wanted.connectionsMax;
+  return { connectionsMax, connectionsPerAddressMax: Math.ceil(connectionsMax * share) };
 }
 
 /** Limits the connections of one address, so that it cannot use up those of others. */
