@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const limits = {
@@ -8,12 +7,12 @@ const limits = {
    */
   newSpaceBytesMax: 16 * 1024 * 1024,
   /**
-   * Share of time. When the event loop is busier, V8 decides how often it collects garbage, which
-   * makes writes a fifth cheaper.
+   * A small heap costs time in proportion to how fast its old space fills. Above this rate V8
+   * decides how often it collects garbage, which makes writes a fifth cheaper.
    */
-  busyShare: 0.5,
+  oldBytesPerSecondMax: 3 * 1024 * 1024,
   pollMs: 250,
-  /** The share is averaged over about so many polls, so that a snapshot does not count as load. */
+  /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
 } as const;
 
@@ -29,20 +28,26 @@ export function keepHeapSteady(): void {
     flags.set(name, value);
     setFlagsFromString(`--${name}=${value}`);
   };
-  let before = performance.eventLoopUtilization();
-  let busyShare = 0;
+  let before = spaceBytes();
+  let rate = 0;
   const timer = setInterval(() => {
-    const now = performance.eventLoopUtilization();
-    const { utilization } = performance.eventLoopUtilization(now, before);
+    const now = spaceBytes();
+    const latest = ((now.old - before.old) * 1000) / limits.pollMs;
     before = now;
-    busyShare += (utilization - busyShare) / limits.averagedPolls;
-    set('heap-growing-percent', busyShare > limits.busyShare ? 0 : 50);
-    set('semi-space-growth-factor', newSpaceBytes() < limits.newSpaceBytesMax ? 2 : 1);
+    // A collection hides what was added meanwhile.
+    if (latest >= 0) rate += (latest - rate) / limits.averagedPolls;
+    set('heap-growing-percent', rate > limits.oldBytesPerSecondMax ? 0 : 50);
+    set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
   }, limits.pollMs);
   timer.unref();
 }
 
-function newSpaceBytes(): number {
-  const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-  return space?.space_size ?? 0;
+/** The size of the new space, and what the old one holds with its large objects. */
+function spaceBytes(): { readonly new: number; readonly old: number } {
+  const spaces = new Map(getHeapSpaceStatistics().map((space) => [space.space_name, space]));
+  const used = (name: string): number => spaces.get(name)?.space_used_size ?? 0;
+  return {
+    new: spaces.get('new_space')?.space_size ?? 0,
+    old: used('old_space') + used('large_object_space'),
+  };
 }
