@@ -8,6 +8,7 @@ import {
   configFileKey,
   configKeyNames,
   configKeys,
+  defaultHelpOf,
   isSwitch,
 } from '../../node/config/config-keys.ts';
 import type { ConfigInput } from '../../node/config/config-source.ts';
@@ -91,8 +92,8 @@ const signalHelp = `Signals: SIGTERM and SIGINT stop the node in order. SIGHUP r
 rules and log-level again; what is bad is logged, and the old one stays.`;
 
 function configOption(key: (typeof configKeyNames)[number]): Option {
-  const { help, default: value, defaultHelp } = { defaultHelp: undefined, ...configKeys[key] };
-  const shown = defaultHelp ?? (typeof value === 'string' && value !== '' ? value : undefined);
+  const { help } = configKeys[key];
+  const shown = defaultHelpOf(key);
   const description = shown === undefined ? help : `${help} (default: ${shown})`;
   return new Option(`--${key} ${isSwitch(key) ? '[true|false]' : '<value>'}`, description);
 }

@@ -1,9 +1,11 @@
 import { nodeNameOfHost } from '../../shared/names.ts';
 import {
   advertisedAddressRule,
+  backupIntervalRule,
   choiceRule,
   ciphersRule,
   clusterIdRule,
+  commandRule,
   countRule,
   deadServerTimeoutRule,
   fileOrStreamRule,
@@ -34,8 +36,11 @@ export interface DefaultSituation {
 
 export interface ConfigKey<T = unknown> {
   readonly rule: ValueRule<T>;
-  /** The default as text, in the form in which a user would write it. */
-  readonly default: string | ((situation: DefaultSituation) => string);
+  /** The default as text, in the form in which a user would write it, or the name of a file in cert-dir. */
+  readonly default:
+    | string
+    | ((situation: DefaultSituation) => string)
+    | { readonly inCertDir: string };
   /** Describes the default in help texts if its text alone does not explain it. */
   readonly defaultHelp?: string;
   readonly help: string;
@@ -45,7 +50,7 @@ export interface ConfigKey<T = unknown> {
  * All keys of the configuration, in the order in which they are shown. The key `rpc-port` is also the flag
  * `--rpc-port` and the environment variable `MOKV_RPC_PORT`. mökv does not have these keys: the advertised addresses,
  * founders, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
- * metrics-addr, log-format, the audit keys, reflection and the limits.
+ * cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {
@@ -118,44 +123,49 @@ export const configKeys = {
     default: 'false',
     help: 'no TLS, no certificates, no users: whoever reaches rpc-port may do everything',
   },
+  'cert-dir': {
+    rule: pathRule,
+    default: '~/.mokv',
+    help: 'directory of the certificates, keys and access rules that no other key names',
+  },
   'acl-model-file': {
     rule: pathRule,
-    default: '~/.mokv/model.conf',
+    default: { inCertDir: 'model.conf' },
     help: 'Casbin model of the access control',
   },
   'acl-policy-file': {
     rule: pathRule,
-    default: '~/.mokv/policy.csv',
+    default: { inCertDir: 'policy.csv' },
     help: 'Casbin policy: who may do what',
   },
   'server-tls-cert-file': {
     rule: pathRule,
-    default: '~/.mokv/server.pem',
+    default: { inCertDir: 'server.pem' },
     help: 'certificate shown to clients',
   },
   'server-tls-key-file': {
     rule: pathRule,
-    default: '~/.mokv/server-key.pem',
+    default: { inCertDir: 'server-key.pem' },
     help: 'its private key',
   },
   'server-tls-ca-file': {
     rule: pathRule,
-    default: '~/.mokv/ca.pem',
+    default: { inCertDir: 'ca.pem' },
     help: 'CA certificates that client certificates must come from',
   },
   'peer-tls-cert-file': {
     rule: pathRule,
-    default: '~/.mokv/peer.pem',
+    default: { inCertDir: 'peer.pem' },
     help: 'certificate shown to other nodes',
   },
   'peer-tls-key-file': {
     rule: pathRule,
-    default: '~/.mokv/peer-key.pem',
+    default: { inCertDir: 'peer-key.pem' },
     help: 'its private key',
   },
   'peer-tls-ca-file': {
     rule: pathRule,
-    default: '~/.mokv/ca.pem',
+    default: { inCertDir: 'ca.pem' },
     help: 'CA certificates that the certificates of other nodes must come from',
   },
   'tls-crl-file': {
@@ -177,7 +187,7 @@ export const configKeys = {
   },
   'gossip-key-file': {
     rule: pathRule,
-    default: '~/.mokv/gossip.key',
+    default: { inCertDir: 'gossip.key' },
     help: 'key that encrypts gossip, the same on all members (base64 of 16, 24 or 32 bytes)',
   },
   'insecure-gossip': {
@@ -231,6 +241,28 @@ export const configKeys = {
     rule: keyPrefixesRule,
     default: '',
     help: 'prefixes of the keys whose reads are recorded, * for all',
+  },
+  'backup-dir': {
+    rule: optionalPathRule,
+    default: '',
+    defaultHelp: 'none',
+    help: 'directory into which the cluster saves backups by itself',
+  },
+  'backup-every': {
+    rule: backupIntervalRule,
+    default: '24h',
+    help: 'time from one backup to the next',
+  },
+  'backup-keep': {
+    rule: countRule(1, 100_000),
+    default: '7',
+    help: 'backups to keep in backup-dir; older ones are removed',
+  },
+  'backup-command': {
+    rule: commandRule,
+    default: '',
+    defaultHelp: 'none',
+    help: 'shell command to run after each backup, to upload it for example',
   },
   reflection: {
     rule: switchRule,
@@ -290,8 +322,12 @@ export function isSwitch(key: ConfigKeyName): boolean {
 /** The flag and the environment variable that name the configuration file. The file itself has no such key. */
 export const configFileKey = 'config-file';
 
-/** The default directory of the data, certificates and access rules. The first start creates it. */
-export const defaultDirectory = '~/.mokv';
+/** The default of a key as help texts show it; undefined if there is nothing to show. */
+export function defaultHelpOf(key: ConfigKeyName): string | undefined {
+  const { default: value, defaultHelp }: ConfigKey = configKeys[key];
+  if (typeof value === 'object') return `${value.inCertDir} in cert-dir`;
+  return defaultHelp ?? (typeof value === 'string' && value !== '' ? value : undefined);
+}
 
 export function environmentNameOf(key: ConfigKeyName | typeof configFileKey): string {
   return `MOKV_${key.replaceAll('-', '_').toUpperCase()}`;

@@ -115,7 +115,11 @@ function unknownKey(key: string, place: string): MokvError {
 }
 
 /** A wrong flag is an error in the command (USAGE); any other wrong value is an error in the configuration (CONFIG). */
-export function wrongValue(source: ConfigSource, message: string): MokvError {
+export function wrongValue(
+  source: ConfigSource,
+  message: string,
+  hint = 'mokv serve --help explains every key',
+): MokvError {
   const code: ErrorCode = source.type === 'flag' ? 'USAGE' : 'CONFIG';
-  return new MokvError(code, message, { hint: 'mokv serve --help explains every key' });
+  return new MokvError(code, message, { hint });
 }

@@ -1,26 +1,21 @@
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { readConfigFile } from './config-file.ts';
-import {
-  type ConfigKeyName,
-  configKeyNames,
-  configKeys,
-  type DefaultSituation,
-  defaultDirectory,
-} from './config-keys.ts';
+import { type ConfigKey, type ConfigKeyName, configKeyNames, configKeys } from './config-keys.ts';
 import {
   type ConfigInput,
   type ConfigSource,
   configFilePath,
   describeSource,
+  locate,
   type WrittenValue,
   writtenEntries,
   writtenFlags,
   writtenVariables,
+  wrongValue,
 } from './config-source.ts';
-import { expandPath } from './expand-path.ts';
 import {
   auditFileIn,
   type ConfigValues,
@@ -37,7 +32,7 @@ export interface LoadedConfig {
   readonly values: ConfigValues;
   readonly sources: ConfigSources;
   /**
-   * The directory in which certificates, ACL files and a gossip key are created if they are missing. Undefined if
+   * cert-dir, in which certificates, ACL files and a gossip key are created if they are missing. Undefined if
    * there is a configuration file, if the node joins or founds a cluster with others (which need one common CA), if
    * any certificate or ACL file is configured, or if the node runs without TLS.
    */
@@ -67,14 +62,28 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     file === undefined && !isListed(checked, 'start-join-addrs') && !isListed(checked, 'founders');
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
   const situation = { hostname: input.hostname, alone, keyless };
-  for (const written of missingDefaults(checked, situation)) check(written);
-  return assemble(checked, alone ? input : undefined);
+  // Without HOME, cert-dir has no default. That only matters if a file in it is used.
+  if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
+    checked.set('cert-dir', { value: '', source: byDefault });
+  }
+  for (const key of configKeyNames.filter((name) => !checked.has(name))) {
+    const given: ConfigKey['default'] = configKeys[key].default;
+    if (typeof given !== 'object') {
+      check({ key, raw: typeof given === 'string' ? given : given(situation), source: byDefault });
+      continue;
+    }
+    const directory = String(checked.get('cert-dir')?.value);
+    checked.set(key, { value: directory && join(directory, given.inCertDir), source: byDefault });
+  }
+  return assemble(checked, alone);
 }
 
 interface CheckedValue {
   readonly value: unknown;
   readonly source: ConfigSource;
 }
+
+const byDefault: ConfigSource = { type: 'default' };
 
 type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 
@@ -97,17 +106,16 @@ function isListed(checked: CheckedValues, key: 'start-join-addrs' | 'founders'):
   return Array.isArray(values) && values.length > 0;
 }
 
-function missingDefaults(checked: CheckedValues, situation: DefaultSituation): WrittenValue[] {
-  const missing = configKeyNames.filter((key) => !checked.has(key));
-  return missing.map((key): WrittenValue => {
-    const given = configKeys[key].default;
-    const raw = typeof given === 'string' ? given : given(situation);
-    return { key, raw, source: { type: 'default' } };
-  });
+/** Whether the node reads a file whose path is left to the default. */
+function usesCertDir(checked: CheckedValues): boolean {
+  const isInsecure = checked.get('insecure')?.value === true;
+  const isGossipPlain = checked.get('insecure-gossip')?.value ?? isInsecure;
+  if (!isGossipPlain && !checked.has('gossip-key-file')) return true;
+  return !isInsecure && securityKeys.some((key) => !checked.has(key));
 }
 
-/** `provisioning` is undefined if the node must not create its own certificates. */
-function assemble(checked: CheckedValues, provisioning: ConfigInput | undefined): LoadedConfig {
+/** Only a node that is alone may create its own certificates. */
+function assemble(checked: CheckedValues, isAlone: boolean): LoadedConfig {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
   // The types are right because each value passed the schema of its key.
@@ -118,20 +126,11 @@ function assemble(checked: CheckedValues, provisioning: ConfigInput | undefined)
   const config = nodeConfigOf(values);
   refuseContradictions(config, sources);
   refuseIdleCiphers(values, sources);
+  if (config.backup === undefined) refuseBackupKeys(sources);
   const untouched = securityKeys.every((key) => sources[key].type === 'default');
-  const mayProvision = untouched && config.security !== undefined;
-  return {
-    config,
-    values,
-    sources,
-    provisionDirectory: mayProvision ? directoryOf(provisioning) : undefined,
-  };
-}
-
-function directoryOf(input: ConfigInput | undefined): string | undefined {
-  if (input === undefined) return undefined;
-  const expanded = expandPath(defaultDirectory, { home: input.home, base: input.cwd });
-  return expanded.type === 'path' ? expanded.path : undefined;
+  const mayProvision = isAlone && untouched && config.security !== undefined;
+  const provisionDirectory = mayProvision ? values['cert-dir'] : undefined;
+  return { config, values, sources, provisionDirectory };
 }
 
 function refuseContradictions(config: NodeConfig, sources: ConfigSources): void {
@@ -196,6 +195,16 @@ function refuseIdleCiphers(values: ConfigValues, sources: ConfigSources): void {
   throw new MokvError('CONFIG', `tls-ciphers names none of TLS 1.3 (${place})`, {
     hint: 'tls-min-version allows no other version: leave out tls-ciphers, or name TLS_AES_256_GCM_SHA384',
   });
+}
+
+/** Refuses the other backup keys without backup-dir, because whoever sets them expects backups. */
+function refuseBackupKeys(sources: ConfigSources): void {
+  const keys = ['backup-every', 'backup-keep', 'backup-command'] as const;
+  const given = keys.find((key) => sources[key].type !== 'default');
+  if (given === undefined) return;
+  const source = sources[given];
+  const message = `${locate(source, given)}: without backup-dir there are no backups`;
+  throw wrongValue(source, message, `set backup-dir, or leave out ${given}`);
 }
 
 function refuseHalfPair(

@@ -4,6 +4,7 @@ import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
+import { durationMsOf } from './value-rules.ts';
 
 export interface TlsFiles {
   readonly certFile: string;
@@ -19,6 +20,15 @@ export interface NodeSecurity {
   readonly tlsProtocol: TlsProtocol;
   /** Undefined if no revocation list is configured. */
   readonly crlFile: string | undefined;
+}
+
+/** The backups that the cluster makes by itself. */
+export interface BackupSettings {
+  readonly directory: string;
+  readonly everyMs: number;
+  readonly keep: number;
+  /** A command for the shell; undefined if there is none. */
+  readonly command: string | undefined;
 }
 
 /** The checked configuration of a node, with absolute paths. */
@@ -58,6 +68,8 @@ export interface NodeConfig {
     readonly writes: readonly string[];
     readonly reads: readonly string[];
   };
+  /** Undefined without backup-dir. */
+  readonly backup: BackupSettings | undefined;
   readonly reflection: boolean;
   /** Undefined if gossip is not encrypted (`insecure-gossip`). */
   readonly gossipKeyFile: string | undefined;
@@ -110,6 +122,7 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
       writes: values['audit-writes'],
       reads: values['audit-reads'],
     },
+    backup: values['backup-dir'] === '' ? undefined : backupOf(values),
     reflection: values.reflection,
     gossipKeyFile: values['insecure-gossip'] ? undefined : values['gossip-key-file'],
     leaveOnTerminate: values['leave-on-terminate'],
@@ -123,6 +136,15 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
       connectionsPerAddressMax: values['connections-per-addr-max'],
     },
     removeDeadAfterMs: values['remove-dead-after'],
+  };
+}
+
+function backupOf(values: ConfigValues): BackupSettings {
+  return {
+    directory: values['backup-dir'],
+    everyMs: durationMsOf(values['backup-every']),
+    keep: values['backup-keep'],
+    command: values['backup-command'] || undefined,
   };
 }
 

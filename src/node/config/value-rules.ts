@@ -147,6 +147,28 @@ export const deadServerTimeoutRule: ValueRule<number | undefined> = {
   placeholder: 'TIME',
 };
 
+/** The time stays a text, so that it is shown as it was written. `durationMsOf` converts it. */
+export const backupIntervalRule: ValueRule<string> = {
+  form: 'text',
+  schema: z.string().refine((text) => {
+    const intervalMs = durationMsOf(text);
+    return intervalMs >= limits.backupIntervalMsMin && intervalMs <= limits.backupIntervalMsMax;
+  }),
+  expected: 'a time such as 30m, 6h or 1d, from 1s to 24d',
+  placeholder: 'TIME',
+};
+
+/** A command for the shell, or an empty text for none. It may have several lines. */
+export const commandRule: ValueRule<string> = {
+  form: 'text',
+  schema: z
+    .string()
+    .trim()
+    .refine((text) => !text.includes('\0')),
+  expected: 'a command for the shell, as one text',
+  placeholder: 'COMMAND',
+};
+
 export function countRule(min: number, max: number): ValueRule<number> {
   return {
     form: 'text',
@@ -239,14 +261,27 @@ const limits = {
   patienceMsMin: 10_000,
   /** Gossip forgets a failed member after a day (serf-wire §6), so a longer time would never remove anybody. */
   patienceMsMax: 23 * 3_600_000,
+  backupIntervalMsMin: 1000,
+  /** A timer of Node waits for at most 24.8 days. */
+  backupIntervalMsMax: 24 * 86_400_000,
 } as const;
 
-const unitMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000 };
+const unitMs: Readonly<Record<string, number>> = {
+  s: 1000,
+  m: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+/** The milliseconds of a time such as `10m`; 0 for any other text. */
+export function durationMsOf(text: string): number {
+  const [, digits = '', unit = ''] = /^(\d{1,7})([smhd])$/.exec(text) ?? [];
+  return Number(digits) * (unitMs[unit] ?? 0);
+}
 
 function parsePatience(text: string): { readonly patienceMs: number | undefined } | undefined {
   if (text === 'never') return { patienceMs: undefined };
-  const [, digits = '', unit = ''] = /^(\d{1,7})([smh])$/.exec(text) ?? [];
-  const patienceMs = Number(digits) * (unitMs[unit] ?? 0);
+  const patienceMs = durationMsOf(text);
   const isSane = patienceMs >= limits.patienceMsMin && patienceMs <= limits.patienceMsMax;
   return isSane ? { patienceMs } : undefined;
 }
