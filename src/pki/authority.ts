@@ -78,8 +78,9 @@ export async function createAuthority(
  * pair.
  */
 export async function loadAuthority(pair: KeyedCertificate): Promise<Authority> {
-  const certificate = parsed('CA certificate', () => new X509Certificate(pair.certificatePem));
+  const bundle = parsed('CA certificate', () => certificatesIn(pair.certificatePem));
   const key = parsed('CA key', () => createPrivateKey(pair.keyPem));
+  const certificate = bundle.find((one) => one.checkPrivateKey(key)) ?? bundle[0];
   if (!certificate.ca) {
     throw new MokvError('CONFIG', 'the certificate to sign with is not a CA certificate');
   }
@@ -95,6 +96,12 @@ export async function loadAuthority(pair: KeyedCertificate): Promise<Authority> 
     key: key.toCryptoKey(algorithm, false, ['sign']),
     notAfter: certificate.validToDate,
   };
+}
+
+function certificatesIn(pem: string): [X509Certificate, ...X509Certificate[]] {
+  const [, ...others] =
+    pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  return [new X509Certificate(pem), ...others.map((text) => new X509Certificate(text))];
 }
 
 /** Issues a certificate with a new ECDSA P-256 key. The certificate expires with its CA at the latest. */

@@ -44,7 +44,7 @@ export async function writeKeyedCertificate(
   return [key, certificate];
 }
 
-/** Reads `ca.pem` and `ca-key.pem` of a directory. */
+/** Reads `ca.pem` and `ca-key.pem` of a directory. Of several CAs in `ca.pem`, the one with that key signs. */
 export async function readAuthority(directory: string): Promise<Authority> {
   const { certificate, key } = certificatePaths({ directory, base: authorityBase });
   return loadAuthority({
@@ -88,7 +88,7 @@ async function keepOld(path: string): Promise<void> {
   }
 }
 
-async function readText(path: string): Promise<string> {
+export async function readText(path: string): Promise<string> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {

@@ -53,13 +53,15 @@ const hostNamePattern =
   /^(\*\.)?[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?(\.[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?)*$/;
 const uriPattern = /^[a-z][a-z0-9+.-]*:\/\/[\x21-\x7e]+$/;
 
+export function isHostName(name: string): boolean {
+  return name.length <= hostNameBytesMax && hostNamePattern.test(name);
+}
+
 /** A host as people write it: an IP address (IPv6 without brackets), a DNS name or a URI. */
 export function subjectAltNameOf(host: string): SubjectAltName {
   if (isIP(host) !== 0) return { type: 'ip', value: canonicalAddress(host) };
   if (uriPattern.test(host)) return { type: 'uri', value: host };
-  if (host.length <= hostNameBytesMax && hostNamePattern.test(host)) {
-    return { type: 'dns', value: host };
-  }
+  if (isHostName(host)) return { type: 'dns', value: host };
   throw new MokvError('INVALID_ARGUMENT', `host ${quoted(host)} is neither a name nor an address`, {
     hint: 'give a DNS name such as node1.example.com or an address such as 10.0.0.1 or ::1, without a port',
   });

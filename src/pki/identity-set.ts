@@ -38,17 +38,20 @@ export interface MadeFiles {
  * Rejects with CONFIG if a certificate is there without its key or the other way round, or if a certificate has to be
  * issued and the CA's key is missing.
  */
-export async function makeIdentitySet(set: IdentitySet): Promise<MadeFiles> {
+export async function makeIdentitySet(
+  set: IdentitySet,
+  wanted: readonly LeafBase[] = leafBases,
+): Promise<MadeFiles> {
   const { directory } = set;
   await makePrivateDirectory(directory);
-  const plan = planIdentitySet(await filesPresent(directory));
+  const plan = planIdentitySet(await filesPresent(directory), wanted);
   const made = plan.authority === 'not needed' ? [] : await makeCertificates(set, plan);
   for (const name of plan.files) made.push(await writePlainFile(set, name));
   return { made, kept: plan.kept.map((name) => join(directory, name)) };
 }
 
 const leafBases = ['server', 'peer', 'root-client', 'nobody-client'] as const;
-const plainFileNames = ['model.conf', 'policy.csv', 'gossip.key'] as const;
+export const plainFileNames = ['model.conf', 'policy.csv', 'gossip.key'] as const;
 
 type LeafBase = (typeof leafBases)[number];
 type PlainFile = (typeof plainFileNames)[number];
@@ -67,9 +70,12 @@ interface IdentityPlan {
 }
 
 /** Plans what has to be created, given the names of the existing files. */
-export function planIdentitySet(present: ReadonlySet<string>): IdentityPlan {
-  for (const base of leafBases) assertWholePair(base, present);
-  const leaves = leafBases.filter((base) => !present.has(pairNames(base).certificate));
+export function planIdentitySet(
+  present: ReadonlySet<string>,
+  wanted: readonly LeafBase[] = leafBases,
+): IdentityPlan {
+  for (const base of wanted) assertWholePair(base, present);
+  const leaves = wanted.filter((base) => !present.has(pairNames(base).certificate));
   return {
     authority: planAuthority(leaves, present),
     leaves,
@@ -87,7 +93,7 @@ function planAuthority(
   if (leaves.length === 0 && present.has(certificate)) return 'not needed';
   assertWholePair(authorityBase, present);
   if (present.has(key)) return 'load';
-  if (leaves.length === leafBases.length) return 'create';
+  if (!leafBases.some((base) => present.has(pairNames(base).certificate))) return 'create';
   throw new MokvError(
     'CONFIG',
     `${certificate} and ${key} are missing beside certificates of theirs`,

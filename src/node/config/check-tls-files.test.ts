@@ -270,7 +270,7 @@ describe('checkTlsFiles with damaged files', () => {
   });
 
   it.each([
-    [0o640, '0640'],
+    [0o660, '0660'],
     [0o604, '0604'],
     [0o666, '0666'],
   ])('refuses a key of mode %o', async (mode, shown) => {

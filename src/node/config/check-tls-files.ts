@@ -1,5 +1,4 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
@@ -8,14 +7,15 @@ import {
   inspectCertificate,
   mayServe,
 } from '../../pki/inspect-certificate.ts';
-import { type PemBlock, readPemFile } from '../../pki/pem-file.ts';
+import { type PemBlock, parsePem, readPemFile } from '../../pki/pem-file.ts';
+import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import { anyServerName } from '../../shared/names.ts';
 import type { NodeConfig, TlsFiles } from './node-config.ts';
 import { plainTextWarnings } from './warnings.ts';
 
-const limits = { expiryWarningDays: 14 } as const;
+const limits = { expiryWarningDays: 14, keyBytesMax: 1024 * 1024 } as const;
 
 /**
  * Finds problems before the node starts that would otherwise show in the first TLS handshake, or when a certificate
@@ -107,8 +107,8 @@ function certificateOf({ label, text, line }: PemBlock, path: string): X509Certi
 }
 
 async function readKey(path: string): Promise<KeyObject> {
-  const { blocks, stats } = await readPemFile(path);
-  refuseOpenKey(path, stats);
+  const bytes = await readSecretFile(path, limits.keyBytesMax);
+  const blocks = parsePem(bytes.toString('latin1'), path);
   // openssl writes the curve of an EC key in a block of its own before the key.
   const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
   if (block === undefined) throw new MokvError('CONFIG', `${path} holds no private key`);
@@ -122,19 +122,6 @@ async function readKey(path: string): Promise<KeyObject> {
   } catch (error) {
     throw unreadable(`${path}:${block.line}: the private key is damaged`, error);
   }
-}
-
-/**
- * Refuses a key that others can read. If root owns the file, the node's group may read it, because containers that do
- * not run as root get their secrets this way.
- */
-function refuseOpenKey(path: string, { mode, uid }: Stats): void {
-  const isLent = uid === 0 && process.getuid?.() !== 0;
-  if ((mode & (isLent ? 0o037 : 0o077)) === 0) return;
-  const shown = (mode & 0o777).toString(8).padStart(4, '0');
-  throw new MokvError('CONFIG', `${path} has mode ${shown}: a key must be its owner's alone`, {
-    hint: `chmod 600 ${path}`,
-  });
 }
 
 function refuseWrongTime(pair: Pair, now: Date): void {

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { createAuthority, type Identity, issueIdentity } from '../../../pki/authority.ts';
 import {
   authorityBase,
@@ -12,7 +12,6 @@ import {
 import { type MadeFiles, makeIdentitySet } from '../../../pki/identity-set.ts';
 import { readCertificateFile } from '../../../pki/inspect-certificate.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
-import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { anyServerName, nodeNameOfHost } from '../../../shared/names.ts';
 import { createGroup, refuseUnknownSubcommand } from '../../arguments/subcommands.ts';
@@ -20,14 +19,18 @@ import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { type OutputOptions, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {
+  addDaysOption,
   addDirectoryCommand,
+  addHostOption,
+  addProfilesOption,
   type DirectoryOptions,
   dayMs,
   directoryOf,
-  parseDays,
+  profilesOf,
 } from './directory.ts';
 import { expirySchemas, registerExpiry } from './expiry.ts';
 import { inspectSchemas, registerInspect } from './inspect.ts';
+import { registerNode } from './node.ts';
 import { registerRevoke, revokeSchemas } from './revoke.ts';
 
 /** `mokv cert`: a small certificate authority in a directory, by default `~/.mokv`. */
@@ -36,8 +39,8 @@ export function register(program: Command, context: CommandContext): void {
     sentence: 'Make and inspect the certificates of nodes and users.',
     examples: [
       'mokv cert init',
+      'mokv cert node n1 n2 n3',
       'mokv cert client alice',
-      'mokv cert peer n2 --host 10.0.0.2',
       'mokv cert inspect',
       'mokv cert expiry',
       'mokv cert revoke alice-client.pem',
@@ -45,6 +48,7 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 2, 4, 5, 6, 8],
   });
   registerInit(cert, context);
+  registerNode(cert, context);
   registerAuthority(cert, context);
   registerServer(cert, context);
   registerPeer(cert, context);
@@ -61,6 +65,7 @@ export const schemas: SchemasOf = (parts) => {
 
   return {
     'cert init': { json: files },
+    'cert node': { json: files },
     'cert ca': { json: files },
     'cert server': { json: files },
     'cert peer': { json: files },
@@ -153,37 +158,16 @@ function registerClient(cert: Command, context: CommandContext): void {
   );
 }
 
-function addHostOption(command: Command): void {
-  command.option(
-    '--host <names>',
-    'names and addresses of the node, separated by commas',
-    splitHosts,
-  );
-}
-
-function addProfilesOption(command: Command): void {
-  command.option(
-    '--profiles <dir>',
-    'take subjects, hosts and expiry from cfssl files of this directory',
-  );
-}
-
 function addForceOption(command: Command): void {
   command.option('--force', 'replace what is there, which stays beside it as .old');
 }
 
 function addIssueOptions(command: Command, base: string): void {
   command.option('--name <name>', `files are <name>.pem and <name>-key.pem (default: ${base})`);
-  command.addOption(
-    new Option('--days <n>', 'how long it is valid (default: a year)').argParser(parseDays),
-  );
+  addDaysOption(command, 'a year');
   addForceOption(command);
   addProfilesOption(command);
   addOutputOptions(command);
-}
-
-function splitHosts(text: string): readonly string[] {
-  return text.split(',').map((host) => host.trim());
 }
 
 interface IssueOptions extends DirectoryOptions {
@@ -259,10 +243,6 @@ async function hostsOf(certificateFile: string): Promise<readonly string[]> {
   const [facts] = await readCertificateFile(certificateFile, new Date());
   const names = facts?.names ?? [];
   return names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
-}
-
-async function profilesOf({ profiles }: { readonly profiles?: string }): Promise<Profiles> {
-  return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
 }
 
 function checkedBase(name: string): string {

@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { parseWholeNumber } from '../../arguments/parse-argument.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
@@ -10,6 +11,35 @@ import type { OutputOptions } from '../../output/output.ts';
 export function addDirectoryCommand(cert: Command, name: string, topic: HelpTopic): Command {
   const command = addSubcommand(cert, name, topic);
   return command.option('--dir <dir>', 'directory of the certificates (default: ~/.mokv)');
+}
+
+export function addHostOption(command: Command): void {
+  command.option(
+    '--host <names>',
+    'names and addresses of the node, separated by commas',
+    splitHosts,
+  );
+}
+
+export function addProfilesOption(command: Command): void {
+  command.option(
+    '--profiles <dir>',
+    'take subjects, hosts and expiry from cfssl files of this directory',
+  );
+}
+
+function splitHosts(text: string): readonly string[] {
+  return text.split(',').map((host) => host.trim());
+}
+
+export async function profilesOf({ profiles }: { readonly profiles?: string }): Promise<Profiles> {
+  return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
+}
+
+export function addDaysOption(command: Command, byDefault: string): void {
+  command.addOption(
+    new Option('--days <n>', `how long it is valid (default: ${byDefault})`).argParser(parseDays),
+  );
 }
 
 /** At most a century: later dates cannot be read everywhere. */

@@ -8,6 +8,7 @@ import {
   readAuthority,
 } from '../../../pki/certificate-files.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
+import { crlName } from '../../../pki/node-folders.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import {
   normalSerial,
@@ -61,9 +62,6 @@ export const revokeSchemas: SchemasOf = ({ z }) => ({
     }),
   },
 });
-
-/** The file stands beside the certificates. */
-const crlName = 'crl.pem';
 
 interface RevokeOptions extends DirectoryOptions {
   readonly days: number;

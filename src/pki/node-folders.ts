@@ -1,0 +1,122 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MokvError } from '../shared/errors.ts';
+import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
+import { type Identity, issueIdentity } from './authority.ts';
+import {
+  authorityBase,
+  certificatePaths,
+  isPresent,
+  readAuthority,
+  readText,
+  writeKeyedCertificate,
+} from './certificate-files.ts';
+import { isHostName, peerUri, subjectAltNameOf } from './certificate-names.ts';
+import { type MadeFiles, makeIdentitySet, plainFileNames } from './identity-set.ts';
+import { makePrivateDirectory, writeNewFile } from './private-file.ts';
+import type { Profiles } from './profiles.ts';
+
+/** The file of the revocation lists stands beside the certificates. */
+export const crlName = 'crl.pem';
+
+export interface NodeSet {
+  /** Where the CA is, or is made. */
+  readonly directory: string;
+  readonly nodeIds: readonly string[];
+  /** Names and addresses that each of the nodes has, in addition to the hosts of the profiles. */
+  readonly hosts: readonly string[];
+  readonly profiles: Profiles;
+  /** How long the certificates of the nodes are valid, if not as the profiles say. */
+  readonly validityMs: number | undefined;
+  readonly now: Date;
+}
+
+export function nodeFolder(directory: string, nodeId: string): string {
+  return join(directory, 'nodes', nodeId);
+}
+
+/** The folders of all nodes of a directory, sorted. */
+async function nodeFolders(directory: string): Promise<string[]> {
+  const parent = join(directory, 'nodes');
+  const entries = await readdir(parent, { withFileTypes: true }).catch((error: unknown) => {
+    if (errnoCodeOf(error) === 'ENOENT') return [];
+    throw fileErrorOf(error, 'read', parent);
+  });
+  const names = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  return names.sort().map((name) => join(parent, name));
+}
+
+/**
+ * Creates what is missing of the CA, the user root, the access rules and the gossip key, and for each node a folder
+ * with all that it needs. The key of the CA is in none of them. Existing files are kept.
+ */
+export async function makeNodeFolders(set: NodeSet): Promise<MadeFiles> {
+  // A wrong name must be found before the first file is written.
+  set.nodeIds.forEach(checkFolderName);
+  set.hosts.forEach(subjectAltNameOf);
+  await refuseSecondAuthority(set.directory);
+  const shared = await makeIdentitySet({ ...set, nodeId: '' }, ['root-client']);
+  const files = { made: [...shared.made], kept: [...shared.kept] };
+  for (const nodeId of new Set(set.nodeIds)) await fillFolder(set, nodeId, files);
+  return files;
+}
+
+function checkFolderName(nodeId: string): void {
+  peerUri(nodeId);
+  if (nodeId !== '.' && nodeId !== '..') return;
+  throw new MokvError('INVALID_ARGUMENT', `node name "${nodeId}" cannot be the name of a folder`);
+}
+
+/** Nodes of two CAs would refuse each other. */
+async function refuseSecondAuthority(directory: string): Promise<void> {
+  const { certificate } = certificatePaths({ directory, base: authorityBase });
+  const [folder] = await nodeFolders(directory);
+  if (folder === undefined || (await isPresent(certificate))) return;
+  throw new MokvError('CONFIG', `${certificate} is missing, and ${folder} was made with it`, {
+    hint: 'put the CA back; for another cluster give another --dir',
+  });
+}
+
+async function fillFolder(
+  set: NodeSet,
+  nodeId: string,
+  { made, kept }: { readonly made: string[]; readonly kept: string[] },
+): Promise<void> {
+  const folder = nodeFolder(set.directory, nodeId);
+  for (const identity of identitiesOf(nodeId, set.hosts)) {
+    const place = { directory: folder, base: identity.type };
+    const { certificate, key } = certificatePaths(place);
+    if ((await isPresent(certificate)) && (await isPresent(key))) {
+      kept.push(key, certificate);
+      continue;
+    }
+    const profile = set.profiles[identity.type];
+    const issued = await issueIdentity(await readAuthority(set.directory), identity, {
+      profile: { ...profile, validityMs: set.validityMs ?? profile.validityMs },
+      now: set.now,
+    });
+    await makePrivateDirectory(folder);
+    // Half of a pair is of no use. An interrupted run may have left it.
+    made.push(...(await writeKeyedCertificate(place, issued, 'replace')));
+  }
+  const hasList = await isPresent(join(set.directory, crlName));
+  for (const name of [`${authorityBase}.pem`, ...plainFileNames, ...(hasList ? [crlName] : [])]) {
+    const path = join(folder, name);
+    if (await isPresent(path)) {
+      kept.push(path);
+      continue;
+    }
+    const text = await readText(join(set.directory, name));
+    const access = name === 'gossip.key' ? 'private' : 'public';
+    await writeNewFile({ path, text, access, ifPresent: 'refuse' });
+    made.push(path);
+  }
+}
+
+/** Clients other than mokv's check the host that they dial, which is often the name of the node. */
+function identitiesOf(nodeId: string, hosts: readonly string[]): Identity[] {
+  return [
+    { type: 'server', hosts: isHostName(nodeId) ? [nodeId, ...hosts] : hosts },
+    { type: 'peer', nodeId, hosts },
+  ];
+}
