@@ -26,9 +26,17 @@ interface Manifest {
 
 /** Which packages dist/ holds, with their licences, and which npm installs beside it. */
 export function writePackageLists(chunks: readonly OutputChunk[]): void {
-  const packages = bundledPackages(chunks);
-  writeLicenses(packages);
-  writeBillOfMaterials(packages);
+  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', joinLicenses(licensesOf(chunks)));
+  writeBillOfMaterials(bundledPackages(chunks));
+}
+
+/** The licences of the packages whose code these chunks hold. */
+export function licensesOf(chunks: readonly OutputChunk[]): string[] {
+  return bundledPackages(chunks).map(licenseOf);
+}
+
+export function joinLicenses(texts: readonly string[]): string {
+  return texts.join(`\n${'-'.repeat(80)}\n\n`);
 }
 
 /** The innermost package that a file belongs to. */
@@ -42,12 +50,6 @@ function bundledPackages(chunks: readonly OutputChunk[]): BundledPackage[] {
     const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
     return { ...(manifest as Omit<BundledPackage, 'directory'>), directory };
   });
-}
-
-/** dist/THIRD-PARTY-LICENSES.txt: the bundled packages, with the licence of each. */
-function writeLicenses(packages: readonly BundledPackage[]): void {
-  const texts = packages.map(licenseOf);
-  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', texts.join(`\n${'-'.repeat(80)}\n\n`));
 }
 
 function licenseOf({ directory, name, version, license }: BundledPackage): string {

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { isSea } from 'node:sea';
 import { fileErrorOf } from '../../shared/file-error.ts';
 
 const limits = { stopMs: 10_000 } as const;
@@ -26,10 +27,10 @@ export class DevProcess {
     this.name = name;
     this.logFile = logFile;
     const log = openLog(logFile);
-    const [program = ''] = process.argv.slice(1, 2);
+    const script = isSea() ? [] : process.argv.slice(1, 2);
     // The node has a process group of its own, so that Ctrl-C at the terminal does not reach it
     // directly.
-    const args = [program, 'serve', '--config-file', configFile];
+    const args = [...script, 'serve', '--config-file', configFile];
     this.#child = spawn(process.execPath, args, {
       env,
       stdio: ['ignore', log, log],

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
+import { getAsset, getAssetKeys, isSea } from 'node:sea';
 import protobuf from 'protobufjs';
 import descriptorProto from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' };
 import { invariant } from '../../../shared/invariant.ts';
@@ -20,14 +21,12 @@ interface ProtoFile {
 export class FileDescriptors {
   readonly #descriptorType = Root.fromJSON(descriptorProto).lookupType('FileDescriptorProto');
   readonly root = new Root();
+  readonly #sources = protoSources();
   readonly #files = new Map<string, ProtoFile>();
   readonly #fileOfSymbol = new Map<string, string>();
 
   constructor() {
-    const directory = protoDirectory();
-    for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
-      if (path.endsWith('.proto')) this.#read(directory, path.replaceAll(sep, '/'));
-    }
+    for (const name of this.#sources.keys()) this.#read(name);
     this.root.resolveAll();
   }
 
@@ -50,13 +49,13 @@ export class FileDescriptors {
     return descriptors;
   }
 
-  #read(directory: string, name: string): void {
+  #read(name: string): void {
     if (this.#files.has(name)) return;
     const wellKnown = protobuf.common.get(name)?.nested;
     if (wellKnown) this.root.addJSON(wellKnown);
     const { package: packageName = '', imports = [] } = wellKnown
       ? { package: 'google.protobuf' }
-      : protobuf.parse(readFileSync(join(directory, name), 'utf8'), this.root, { keepCase: true });
+      : protobuf.parse(this.#sources.get(name) ?? '', this.root, { keepCase: true });
     const definitions = this.root
       .define(packageName)
       .nestedArray.filter(
@@ -64,8 +63,22 @@ export class FileDescriptors {
       );
     for (const symbol of definitions.flatMap(symbolsOf)) this.#fileOfSymbol.set(symbol, name);
     this.#files.set(name, { package: packageName, imports, definitions });
-    for (const imported of imports) this.#read(directory, imported);
+    for (const imported of imports) this.#read(imported);
   }
+}
+
+/** The text of each .proto file, by the name that imports it. The single executable carries them as assets. */
+function protoSources(): ReadonlyMap<string, string> {
+  const isProto = (name: string): boolean => name.endsWith('.proto');
+  if (isSea()) {
+    const names = getAssetKeys().filter(isProto);
+    return new Map(names.map((name) => [name, getAsset(name, 'utf8')]));
+  }
+  const directory = protoDirectory();
+  const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(isProto);
+  return new Map(
+    paths.map((path) => [path.replaceAll(sep, '/'), readFileSync(join(directory, path), 'utf8')]),
+  );
 }
 
 /** Finds the package's proto/ in a parent directory, because this module runs from src/ and, bundled, from dist/. */

@@ -1,0 +1,50 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { promisify } from 'node:util';
+import { version } from '../../src/cli/version.ts';
+import type { Architecture } from './executable.ts';
+
+/** Packs the install tree into release/. Returns the name of the package, or nothing on a machine without dpkg. */
+export async function writeDebianPackage(
+  tree: string,
+  architecture: Architecture,
+  scratch: string,
+): Promise<string[]> {
+  if (spawnSync('dpkg-deb', ['--version']).error !== undefined) {
+    process.stderr.write('the .deb is left out: it needs the command dpkg-deb\n');
+    return [];
+  }
+  const root = join(scratch, 'deb');
+  const at = (path: string): string => join(root, path);
+  cpSync(tree, at('usr'), { recursive: true });
+  // Debian's zsh looks into site-functions only below /usr/local.
+  renameSync(at('usr/share/zsh/site-functions'), at('usr/share/zsh/vendor-completions'));
+  cpSync(at('usr/share/mokv/mokv.yaml'), at('etc/mokv/mokv.yaml'));
+  const files = filesIn(at('usr')).map((path) => ({ path, content: readFileSync(path) }));
+
+  mkdirSync(at('DEBIAN'));
+  for (const script of ['postinst', 'prerm', 'postrm']) {
+    writeFileSync(at(`DEBIAN/${script}`), readFileSync(`deploy/debian/${script}`), { mode: 0o755 });
+  }
+  writeFileSync(at('DEBIAN/conffiles'), '/etc/mokv/mokv.yaml\n');
+  const sums = files.map(
+    ({ path, content }) =>
+      `${createHash('md5').update(content).digest('hex')}  ${relative(root, path)}\n`,
+  );
+  writeFileSync(at('DEBIAN/md5sums'), sums.join(''));
+  const sizeKib = files.reduce((sum, { content }) => sum + Math.ceil(content.length / 1024), 0);
+  const fields = `Version: ${version}\nArchitecture: ${architecture}\nInstalled-Size: ${sizeKib}\n`;
+  writeFileSync(at('DEBIAN/control'), readFileSync('deploy/debian/control', 'utf8') + fields);
+
+  const name = `mokv_${version}_${architecture}.deb`;
+  const build = ['--root-owner-group', '-Zgzip', '-z6', '--build', root, join('release', name)];
+  await promisify(execFile)('dpkg-deb', build);
+  return [name];
+}
+
+function filesIn(directory: string): string[] {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
+  return entries.flatMap((one) => (one.isFile() ? [join(one.parentPath, one.name)] : [])).sort();
+}

@@ -1,0 +1,40 @@
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { completionScripts } from '../../src/cli/command-line/completion.ts';
+import { manPages } from '../build/man-pages.ts';
+import { type Architecture, addonOf, writeExecutable } from './executable.ts';
+
+/** Files of the repository, by their places in the tree. */
+const copies = {
+  'lib/systemd/system/mokv.service': 'deploy/systemd/mokv.service',
+  'lib/sysusers.d/mokv.conf': 'deploy/systemd/sysusers.conf',
+  'lib/tmpfiles.d/mokv.conf': 'deploy/systemd/tmpfiles.conf',
+  'share/mokv/mokv.yaml': 'deploy/systemd/mokv.yaml',
+  'share/doc/mokv/copyright': 'LICENSE',
+  'share/doc/mokv/sbom.cdx.json': 'dist/sbom.cdx.json',
+} as const;
+
+/** Writes all that is installed, laid out as under /usr or /usr/local. `scratch` is an empty directory. */
+export async function writeInstallTree(
+  tree: string,
+  architecture: Architecture,
+  scratch: string,
+): Promise<void> {
+  const write = (path: string, content: string | Buffer): void => {
+    mkdirSync(dirname(join(tree, path)), { recursive: true });
+    writeFileSync(join(tree, path), content);
+  };
+  mkdirSync(join(tree, 'bin'), { recursive: true });
+  const licenses = await writeExecutable(join(tree, 'bin/mokv'), architecture, scratch);
+  write('lib/mokv/classic-level.node', readFileSync(addonOf(architecture)));
+  write('share/doc/mokv/THIRD-PARTY-LICENSES.txt', licenses);
+  for (const [path, source] of Object.entries(copies)) write(path, readFileSync(source));
+  for (const page of globSync(['*.md', 'docs/**/*.md'])) {
+    write(`share/doc/mokv/${page}`, readFileSync(page));
+  }
+  for (const [name, page] of await manPages()) write(`share/man/man1/${name}.1.gz`, gzipSync(page));
+  write('share/bash-completion/completions/mokv', completionScripts.bash);
+  write('share/zsh/site-functions/_mokv', completionScripts.zsh);
+  write('share/fish/vendor_completions.d/mokv.fish', completionScripts.fish);
+}

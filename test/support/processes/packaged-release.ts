@@ -1,0 +1,32 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { version } from '../../../src/cli/version.ts';
+
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+export interface PackagedRelease {
+  /** Has bin/mokv, lib/ and share/. */
+  readonly directory: string;
+  readonly archive: string;
+  readonly deb: string;
+}
+
+/** Whether what `npm run package` makes runs on this machine. Says so when not, because tests are skipped then. */
+export function runsPackages(what: string): boolean {
+  const runs = process.platform === 'linux' && process.arch === 'x64';
+  if (!runs) process.stderr.write(`${what} are skipped: they need Linux on x64\n`);
+  return runs;
+}
+
+/** Packs dist/ as `npm run package` does, once for all test files that ask after a build. */
+export async function packagedRelease(): Promise<PackagedRelease> {
+  const script = '[ release/SHA256SUMS -nt dist/mokv.js ] || "$0" scripts/package.ts';
+  await promisify(execFile)('flock', ['build.lock', 'sh', '-c', script, process.execPath], {
+    cwd: root,
+  });
+  const directory = join(root, `release/mokv_${version}_linux_amd64`);
+  const deb = join(root, `release/mokv_${version}_amd64.deb`);
+  return { directory, archive: `${directory}.tar.gz`, deb };
+}
