@@ -3,6 +3,13 @@ import { MokvError } from './errors.ts';
 /** The `reason` in the metadata of an error: leadership moves, nothing was done, and the next leader can do it. */
 export const leaderChange = 'leader-change';
 
+/** The `reason` in the metadata of an error: the limit that was reached is that of the node, not that of a user. */
+export const overload = 'overload';
+
+export function overloaded(message: string, hint: string): MokvError {
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
+}
+
 /** Why a node that does not lead refuses a call. `leader` is undefined while it knows none. */
 export function notLeader(
   leader: { readonly id: string; readonly address: string } | undefined,

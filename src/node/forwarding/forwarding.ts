@@ -1,8 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { statusCodes } from '../../api/status.ts';
-import { errorOfCallStatus } from '../../api/status-of-error.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { isForLeader, notLeader } from '../../shared/leader-errors.ts';
+import { notLeader } from '../../shared/leader-errors.ts';
 import type { Gate } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';
 import {
@@ -11,6 +9,7 @@ import {
   type ForwardedCall,
   failureOf,
   isLeader,
+  isRefusal,
   type LeaderCalls,
   leaderWait,
 } from '../server/grpc/leader-calls.ts';
@@ -123,9 +122,4 @@ export class Forwarding implements LeaderCalls {
     });
     return this.#pause;
   }
-}
-
-/** Whether a node has refused the call because it does not lead, or leads no longer. */
-function isRefusal({ status }: CallEnding & { readonly type: 'failure' }): boolean {
-  return status.code === statusCodes.UNAVAILABLE && isForLeader(errorOfCallStatus(status));
 }

@@ -1,7 +1,7 @@
 import { majorityOf } from '../../shared/majority.ts';
 import type { Member } from '../gossip/output.ts';
 import { isVoter, type ServerId, votersOf } from '../raft/membership/configuration.ts';
-import type { RaftStatus } from '../raft/status.ts';
+import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import type { StopVerdict } from '../server/administration/cluster-service.ts';
 
 const limits = {
@@ -32,8 +32,12 @@ export function okToStop(status: RaftStatus, stopping: readonly ServerId[]): Sto
 function isHealthy({ leader, peers, commitIndex }: RaftStatus, id: ServerId): boolean {
   if (id === leader?.id) return true;
   const peer = peers.find((one) => one.id === id);
-  if (peer?.lastContactMs === undefined || peer.lastContactMs > limits.contactMs) return false;
+  if (peer === undefined || !isReachable(peer)) return false;
   return commitIndex - peer.matchIndex <= limits.lagEntriesMax;
+}
+
+export function isReachable({ lastContactMs }: PeerStatus): boolean {
+  return lastContactMs !== undefined && lastContactMs <= limits.contactMs;
 }
 
 /** For how long a leader has not heard from other servers, in milliseconds. */

@@ -43,7 +43,7 @@ interface Answer {
  * loopback or in a private network. @throws CONFIG or FILE_PERMISSION when the address cannot be bound.
  */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
-  const registry = Registry.merge([processMetrics(), options.registry]);
+  processMetrics(); // it measures the event loop from now on
   const server = createServer(
     {
       headersTimeout: limits.requestMs,
@@ -52,7 +52,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
       keepAliveTimeout: limits.idleMs,
       maxHeaderSize: limits.headerBytesMax,
     },
-    (request, response) => void respond({ ...options, registry }, request, response),
+    (request, response) => void respond(options, request, response),
   );
   server.maxConnections = limits.connectionsMax;
   server.maxRequestsPerSocket = limits.requestsPerConnectionMax;
@@ -89,8 +89,11 @@ async function answerTo(
 ): Promise<Answer> {
   if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
   switch (url?.split('?', 1)[0]) {
-    case '/metrics':
-      return { code: 200, type: registry.contentType, body: await registry.metrics() };
+    case '/metrics': {
+      // Merged each time, because parts that start later add metrics.
+      const all = Registry.merge([processMetrics(), registry]);
+      return { code: 200, type: all.contentType, body: await all.metrics() };
+    }
     case '/livez': {
       const reason = failure();
       return reason === undefined ? plain(200, 'ok') : plain(503, reason);

@@ -1,6 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { keysService } from '../../api/services.ts';
+import { statusCodes } from '../../api/status.ts';
+import { statusOf } from '../../api/status-of-error.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { notLeader } from '../../shared/leader-errors.ts';
+import { errorOfRefusal } from '../replica/proposals.ts';
 import { Statistics, type StatisticsBucket } from './operation-statistics.ts';
 
 describe('statistics', () => {
@@ -17,8 +22,9 @@ describe('statistics', () => {
   }
 
   it('tell for each kind how many there were, how many failed, and how long they took', async () => {
-    for (let count = 1; count <= 100; count += 1) statistics.operationEnded('get', count, false);
-    statistics.operationEnded('set', 2, true);
+    for (let count = 1; count <= 100; count += 1)
+      statistics.operationEnded('get', count, undefined);
+    statistics.operationEnded('set', 2, { code: 'OUTCOME_UNKNOWN' });
     const { operations, keys, revision, appliedIndex } = await nextBucket();
     expect({ keys, revision, appliedIndex }).toEqual({ keys: 3, revision: 7, appliedIndex: 9 });
     const [get, set] = operations;
@@ -30,16 +36,49 @@ describe('statistics', () => {
     expect(set).toMatchObject({ kind: 'set', count: 1, errors: 1 });
   });
 
-  it('count calls by their method, and an absent key as no error', async () => {
-    const absent = new MokvError('NOT_FOUND', 'absent');
-    const broken = new MokvError('NO_LEADER', 'no leader');
-    statistics.callEnded({ method: '/api.KV/Get', durationMs: 1, error: absent });
-    statistics.callEnded({ method: '/api.KV/Get', durationMs: 1, error: broken });
-    statistics.callEnded({ method: '/mokv.v1.Cluster/Status', durationMs: 1, error: undefined });
-    const { operations } = await nextBucket();
-    expect(operations.map(({ kind, count, errors }) => [kind, count, errors])).toEqual([
-      ['get', 2, 1],
-    ]);
+  /** How the call is counted: the kind and the outcome. */
+  function countedAs(method: string, error: unknown, code = statusOf(error).code): string[] {
+    statistics.callEnded({ method, code, durationMs: 1, error });
+    return statistics
+      .totals()
+      .flatMap(({ kind, outcomes }) =>
+        Object.entries(outcomes).flatMap(([outcome, count]) =>
+          count > 0 ? `${kind} ${outcome}` : [],
+        ),
+      );
+  }
+
+  const exhausted = (reason: string) =>
+    new MokvError('RESOURCE_EXHAUSTED', reason, { metadata: { reason } });
+  const unavailable = (reason: string) =>
+    new MokvError('UNAVAILABLE', reason, { metadata: { reason } });
+
+  it.each([
+    ['a redirect', notLeader({ id: 'n2', address: 'host:2' }), []],
+    ['a write during a handover', errorOfRefusal({ type: 'transferring' }), []],
+    ['an absent key', new MokvError('NOT_FOUND', 'absent'), ['set ok']],
+    ['a condition', new MokvError('CONDITION_FAILED', 'no'), ['set ok']],
+    ['a denial', new MokvError('PERMISSION_DENIED', 'no'), ['set refused']],
+    ['the limit of a user', new MokvError('RESOURCE_EXHAUSTED', 'many'), ['set refused']],
+    ['a call for another cluster', unavailable('other-cluster'), ['set refused']],
+    ['no leader', notLeader(undefined), ['set failed']],
+    ['a full store', exhausted('store-full'), ['set failed']],
+    ['overload', errorOfRefusal({ type: 'overloaded' }), ['set failed']],
+    ['a bug', new TypeError('undefined is no function'), ['set failed']],
+  ])('count as an error only what is the fault of the cluster: %s', (_what, error, counted) => {
+    expect(countedAs('/api.KV/Set', error)).toEqual(counted);
+  });
+
+  it.each([
+    ['/api.KV/Get', 'OK', ['get ok']],
+    ['/api.KV/Get', 'CANCELLED', ['get refused']],
+    ['/api.KV/Get', 'DEADLINE_EXCEEDED', ['get failed']],
+    [keysService.watch.path, 'CANCELLED', ['watch ok']],
+    [keysService.watch.path, 'DEADLINE_EXCEEDED', ['watch ok']],
+    [keysService.import.path, 'OK', []],
+    ['/mokv.v1.Cluster/Status', 'OK', []],
+  ] as const)('count %s that ends %s as %j', (method, code, counted) => {
+    expect(countedAs(method, undefined, statusCodes[code])).toEqual(counted);
   });
 
   it('tell followers of each second when it is over', async () => {

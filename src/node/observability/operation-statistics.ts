@@ -1,6 +1,8 @@
 import { createHistogram, monitorEventLoopDelay, type RecordableHistogram } from 'node:perf_hooks';
 import { keysService, kvService } from '../../api/services.ts';
+import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
 
 const limits = {
   /** One bucket for each second of 15 minutes. */
@@ -9,16 +11,31 @@ const limits = {
   loopResolutionMs: 10,
 } as const;
 
+/** The upper bounds of the buckets in which Prometheus gets the durations of calls and operations. */
+export const durationBoundsSeconds: readonly number[] = [
+  0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
+];
+
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
 export type OperationKind = (typeof operationKinds)[number];
 
 export interface OperationBucket {
   readonly kind: OperationKind;
   readonly count: number;
+  /** Those that failed by the fault of the cluster. */
   readonly errors: number;
   readonly p50Us: number;
   readonly p99Us: number;
   readonly maxUs: number;
+}
+
+/** What a node did since it started. */
+export interface OperationTotals {
+  readonly kind: OperationKind;
+  readonly outcomes: Readonly<Record<Outcome, number>>;
+  /** How many fell into each bucket of `durationBoundsSeconds`, and last how many took longer. */
+  readonly byDuration: readonly number[];
+  readonly seconds: number;
 }
 
 /** What a node did in one second. */
@@ -36,6 +53,7 @@ export interface StatisticsBucket extends NodeGauges {
 
 interface Ended {
   readonly method: string;
+  readonly code: number;
   readonly durationMs: number;
   readonly error: unknown;
 }
@@ -50,7 +68,6 @@ const kindOfMethod: Readonly<Record<string, OperationKind | undefined>> = {
   [keysService.touch.path]: 'set',
   [keysService.txn.path]: 'txn',
   [keysService.watch.path]: 'watch',
-  [keysService.import.path]: 'other',
   [keysService.grantLease.path]: 'other',
   [keysService.keepLease.path]: 'other',
   [keysService.revokeLease.path]: 'other',
@@ -63,11 +80,6 @@ const kindOfMethod: Readonly<Record<string, OperationKind | undefined>> = {
   '/etcdserverpb.Lease/LeaseGrant': 'other',
   '/etcdserverpb.Lease/LeaseRevoke': 'other',
 };
-
-/** A missing key or a failed condition is a normal answer and no error of the node. */
-export function isAnswer(code: string): boolean {
-  return code === 'NOT_FOUND' || code === 'CONDITION_FAILED';
-}
 
 /** The values that are read once a second. */
 export interface NodeGauges {
@@ -93,16 +105,19 @@ export class Statistics {
     this.#timer = setInterval(() => this.#closeBucket(), limits.tickMs);
   }
 
-  /** Counts a call that is one operation. Batches and pipelines count each of their operations themselves. */
-  callEnded({ method, durationMs, error }: Ended): void {
-    const kind = kindOfMethod[method];
-    if (kind === undefined) return;
-    const failed = error !== undefined && !(error instanceof MokvError && isAnswer(error.code));
-    this.operationEnded(kind, durationMs, failed);
+  /** Counts a call that is one operation. Batches, pipelines and imports count each of their operations themselves. */
+  callEnded(call: Ended): void {
+    const kind = kindOfMethod[call.method];
+    if (kind !== undefined) this.operationEnded(kind, call.durationMs, failureOf(call, kind));
   }
 
-  operationEnded(kind: OperationKind, durationMs: number, failed: boolean): void {
-    this.#counters.get(kind)?.record(durationMs, failed);
+  operationEnded(kind: OperationKind, durationMs: number, failure: Failure | undefined): void {
+    const outcome = outcomeOf(failure);
+    if (outcome !== undefined) this.#counters.get(kind)?.record(durationMs, outcome);
+  }
+
+  totals(): readonly OperationTotals[] {
+    return [...this.#counters.values()];
   }
 
   /** Returns the last completed seconds, oldest first. */
@@ -148,18 +163,37 @@ export class Statistics {
   }
 }
 
-class OperationCounter {
-  readonly #kind: OperationKind;
+function failureOf({ code, error }: Ended, kind: OperationKind): Failure | undefined {
+  // Its caller ends a watch in one of these ways. To another call they happen before it has an answer.
+  const hasLeft = code === statusCodes.CANCELLED;
+  const isLate = code === statusCodes.DEADLINE_EXCEEDED;
+  if (kind === 'watch' && (hasLeft || isLate)) return undefined;
+  if (hasLeft || isLate) return { code: isLate ? 'DEADLINE_EXCEEDED' : 'CANCELLED' };
+  if (error === undefined || error instanceof MokvError) return error;
+  return { code: 'INTERNAL' };
+}
+
+class OperationCounter implements OperationTotals {
+  readonly kind: OperationKind;
+  readonly outcomes = { ok: 0, refused: 0, failed: 0 };
+  readonly byDuration = new Array<number>(durationBoundsSeconds.length + 1).fill(0);
+  seconds = 0;
   readonly #durations: RecordableHistogram = createHistogram();
   #errors = 0;
 
   constructor(kind: OperationKind) {
-    this.#kind = kind;
+    this.kind = kind;
   }
 
-  record(durationMs: number, failed: boolean): void {
+  record(durationMs: number, outcome: Outcome): void {
     this.#durations.record(Math.max(1, Math.round(durationMs * 1000)));
-    if (failed) this.#errors += 1;
+    if (outcome === 'failed') this.#errors += 1;
+    this.outcomes[outcome] += 1;
+    const seconds = durationMs / 1000;
+    this.seconds += seconds;
+    let bucket = 0;
+    while (seconds > (durationBoundsSeconds[bucket] ?? seconds)) bucket += 1;
+    this.byDuration[bucket] = (this.byDuration[bucket] ?? 0) + 1;
   }
 
   /** Returns what was counted since the last call. */
@@ -167,7 +201,7 @@ class OperationCounter {
     const { count, max } = this.#durations;
     if (count === 0) return [];
     const bucket = {
-      kind: this.#kind,
+      kind: this.kind,
       count,
       errors: this.#errors,
       p50Us: this.#durations.percentile(50),

@@ -4,7 +4,7 @@ import type { RaftEvent, RoleName } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
 import type { ChangeFeed } from '../start/local-node.ts';
 import type { Journal } from './journal.ts';
-import type { Metrics } from './metrics.ts';
+import type { ElectionCause, Metrics } from './metrics.ts';
 
 const limits = {
   /** A synced write that takes longer is recorded in the journal, but at most one in `slowWriteIntervalMs`. */
@@ -29,11 +29,13 @@ export type ForeignCluster = Extract<RaftEvent, { readonly type: 'foreignCluster
 export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserver {
   const { nodeId, log, metrics, journal, changes } = options;
   const recordEvent = raftJournal(nodeId, journal);
+  const countElection = electionCounter(metrics);
   let slowRecordedMs = Number.NEGATIVE_INFINITY;
   return {
     raftEvent: (event) => {
       logRaftEvent(log, event);
       recordEvent(event);
+      countElection(event);
       if (event.type === 'leaderChanged' && event.leader !== undefined) options.onLeaderKnown();
       if (event.type === 'foreignCluster' && event.isClaimed) options.onClaimed(event);
     },
@@ -57,6 +59,15 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
     },
     changed: (applied) => changes.changed(applied),
     storeReplaced: () => changes.storeReplaced(),
+  };
+}
+
+function electionCounter(metrics: Metrics): (event: RaftEvent) => void {
+  let cause: ElectionCause = 'failover';
+  return (event) => {
+    if (event.type !== 'roleChanged') return;
+    if (event.role === 'leader') metrics.electionWon(cause);
+    cause = event.isHandover ? 'handover' : 'failover';
   };
 }
 

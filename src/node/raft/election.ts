@@ -86,7 +86,7 @@ function preVote(state: RaftState, cause: string): void {
   const rpcIds = sendToVoters(state, (envelope) =>
     state.outbox.send({ ...envelope, ...candidacy, type: 'preVote', term }),
   );
-  becomeCandidate(state, 'preVote', rpcIds, cause);
+  becomeCandidate(state, 'preVote', rpcIds, { cause, isHandover: false });
   countVotes(state);
 }
 
@@ -106,7 +106,7 @@ export function requestVotes(
   const rpcIds = sendToVoters(state, (envelope) =>
     state.outbox.send({ ...envelope, ...candidacy, type: 'requestVote', leadershipTransfer }),
   );
-  becomeCandidate(state, 'vote', rpcIds, cause);
+  becomeCandidate(state, 'vote', rpcIds, { cause, isHandover: leadershipTransfer });
 }
 
 /**
@@ -164,14 +164,14 @@ function becomeCandidate(
   state: RaftState,
   phase: Candidate['phase'],
   rpcIds: Candidate['rpcIds'],
-  cause: string,
+  why: { readonly cause: string; readonly isHandover: boolean },
 ): void {
   const { role, persistence, outbox } = state;
   invariant(role.type !== 'leader', 'a leader does not campaign');
   if (role.type === 'follower') failForwardedReads(state, role, undefined);
   const electionAt = nextElectionAt(state);
   state.role = { type: 'candidate', phase, rpcIds, granted: new Set(), electionAt };
-  outbox.report({ type: 'roleChanged', role: 'candidate', term: persistence.term, cause });
+  outbox.report({ type: 'roleChanged', role: 'candidate', term: persistence.term, ...why });
 }
 
 function sendToVoters(

@@ -36,6 +36,8 @@ export type RaftEvent =
       readonly role: RoleName;
       readonly term: number;
       readonly cause: string;
+      /** The node is a candidate because the leader asked it to take over. */
+      readonly isHandover?: boolean;
     }
   | { readonly type: 'leaderChanged'; readonly leader: Leader | undefined; readonly term: number }
   | {

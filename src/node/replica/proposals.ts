@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { leaderChange, notLeader } from '../../shared/leader-errors.ts';
+import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/command-codec.ts';
 import { unknownIn } from '../kv/command-versions.ts';
@@ -50,7 +50,7 @@ export class Proposals {
   add(command: Command, done: Done<CommandOutcome>): void {
     if (this.#waiting.length >= limits.waitingMax) {
       const message = `${limits.waitingMax} commands already wait on this node`;
-      done(new MokvError('RESOURCE_EXHAUSTED', message, { hint: 'retry later' }), undefined);
+      done(overloaded(message, 'retry later'), undefined);
       return;
     }
     this.#waiting.push({ command, done });
@@ -162,9 +162,10 @@ export function errorOfRefusal(refusal: Refusal): MokvError {
         metadata: { reason: leaderChange },
       });
     case 'overloaded':
-      return new MokvError('RESOURCE_EXHAUSTED', 'too many writes await a quorum', {
-        hint: "retry later; 'mokv status' shows whether a quorum is reachable",
-      });
+      return overloaded(
+        'too many writes await a quorum',
+        "retry later; 'mokv status' shows whether a quorum is reachable",
+      );
     case 'changeInProgress':
       return new MokvError('UNAVAILABLE', 'another configuration change is under way', {
         hint: 'retry',

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { leaderChange, notLeader } from '../../shared/leader-errors.ts';
+import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
 import type { ReadOutcome } from '../raft/output.ts';
 import type { Done } from './ports.ts';
 import { stopping } from './proposals.ts';
@@ -31,7 +31,7 @@ export class Reads {
   add(done: ReadDone): void {
     if (this.#waitingCount >= limits.waitingMax) {
       const message = `${limits.waitingMax} reads already wait on this node`;
-      done(new MokvError('RESOURCE_EXHAUSTED', message, { hint: 'retry later' }), undefined);
+      done(overloaded(message, 'retry later'), undefined);
       return;
     }
     this.#waitingCount += 1;

@@ -1,6 +1,8 @@
 import type { Method } from '../../../api/services.ts';
+import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
+import { isForLeader } from '../../../shared/leader-errors.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
@@ -90,4 +92,9 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
 
 export function failureOf(error: MokvError): CallEnding {
   return { type: 'failure', status: statusOf(error) };
+}
+
+/** Whether a node has refused the call because it does not lead, or leads no longer. */
+export function isRefusal({ status }: CallEnding & { readonly type: 'failure' }): boolean {
+  return status.code === statusCodes.UNAVAILABLE && isForLeader(errorOfCallStatus(status));
 }

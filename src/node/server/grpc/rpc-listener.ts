@@ -43,8 +43,16 @@ export interface RpcListenerOptions {
   readonly raft?: ConnectionHandler;
 }
 
+interface ConnectionUse {
+  /** The configuration key. Under the limit of one address count the connections of the address with most. */
+  readonly limit: 'connections-max' | 'connections-per-addr-max';
+  readonly open: number;
+  readonly max: number;
+}
+
 export interface RpcListener {
   readonly port: number;
+  connections(): ConnectionUse[];
   /** Accepts no more connections. Those that were handed over stay open. */
   close(): Promise<void>;
 }
@@ -91,6 +99,13 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
   server.on('error', (error) => warn({ reason: messageOf(error) }, 'connection not accepted'));
   return {
     port: bound,
+    connections: () => {
+      const { all, most } = connections.count();
+      return [
+        { limit: 'connections-max', open: all, max: connectionsMax },
+        { limit: 'connections-per-addr-max', open: most, max: connectionsPerAddressMax },
+      ];
+    },
     close: async () => {
       for (const socket of unproven) socket.destroy();
       server.close();
@@ -122,6 +137,16 @@ class ConnectionsPerAddress {
     this.#taken.set(address, taken + 1);
     socket.once('close', () => this.#release(address));
     return true;
+  }
+
+  count(): { readonly all: number; readonly most: number } {
+    let all = 0;
+    let most = 0;
+    for (const taken of this.#taken.values()) {
+      all += taken;
+      most = Math.max(most, taken);
+    }
+    return { all, most };
   }
 
   #release(address: string): void {

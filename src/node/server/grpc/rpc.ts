@@ -1,5 +1,6 @@
 import type { Method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
+import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
@@ -11,7 +12,7 @@ import {
   type UserRequirement,
 } from './call-context.ts';
 import type { Answer, CallServer, Refuse } from './call-server.ts';
-import { isLeader } from './leader-calls.ts';
+import { isLeader, isRefusal } from './leader-calls.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 import type { Dialect } from './transport-call.ts';
@@ -259,6 +260,8 @@ async function isForwarded({ context, call, message, relay }: ForwardedExchange)
       isCancelled: () => call.cancelled,
     });
     if (ending.type === 'refused') return false;
+    // No leader has executed the call, so this node records why it failed.
+    if (ending.type === 'failure' && isRefusal(ending)) throw errorOfCallStatus(ending.status);
     if (
       ending.type === 'response' &&
       ending.response.length > relayedBytesMax &&

@@ -2,7 +2,7 @@ import { api, type mokv } from '../../../api/gen/messages.js';
 import type { ByteString } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, CommandOutcome, Transaction } from '../../kv/command.ts';
-import { isAnswer, type OperationKind } from '../../observability/operation-statistics.ts';
+import type { OperationKind } from '../../observability/operation-statistics.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import { withClientAddress } from '../grpc/call-context.ts';
 import { checkOperation } from './check-rights.ts';
@@ -74,7 +74,7 @@ export class OperationExecutor {
     const { statistics } = this.#context;
     const answer: Answer = (position, result) => {
       const kind = kindOf(operations[position]);
-      statistics.operationEnded(kind, performance.now() - startedMs, isFailure(result));
+      statistics.operationEnded(kind, performance.now() - startedMs, result.failure ?? undefined);
       this.#audit?.(actsOf(operations[position] ?? {}, result));
       take(position, result);
     };
@@ -197,10 +197,6 @@ function kindOf(operation: mokv.v1.IOperation | undefined): OperationKind {
   if (operation?.set || operation?.touch) return 'set';
   if (operation?.delete || operation?.deleteRange) return 'delete';
   return 'txn';
-}
-
-function isFailure({ failure }: Result): boolean {
-  return failure !== null && failure !== undefined && !isAnswer(failure.code ?? '');
 }
 
 interface PlainGet {

@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { overloaded } from '../../../shared/leader-errors.ts';
 import type { Command, CommandOutcome } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
@@ -84,11 +85,12 @@ export class StoreWrites {
 
   #refusal(user: string, command: Command): MokvError | undefined {
     if (this.#inFlight >= limits.writesInFlightMax) {
-      return exhausted(`${this.#inFlight} writes are waiting for their commit`);
+      return overloaded(`${this.#inFlight} writes are waiting for their commit`, tryLater);
     }
     const ofUser = this.#inFlightOf.get(user) ?? 0;
     if (ofUser >= this.#limits.writesPerUserMax) {
-      return exhausted(`${ofUser} writes of user "${user}" are waiting for their commit`);
+      const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
+      return new MokvError('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
     return this.#refusalToGrow(command) ?? this.#leases.refusalOf(user, command);
   }
@@ -161,11 +163,7 @@ function grows(command: Command): boolean {
   }
 }
 
-function exhausted(message: string): MokvError {
-  return new MokvError('RESOURCE_EXHAUSTED', message, {
-    hint: 'nothing was written; try again later',
-  });
-}
+const tryLater = 'nothing was written; try again later';
 
 function late(): MokvError {
   return new MokvError('OUTCOME_UNKNOWN', 'the write was not committed in time and may still be');

@@ -1,0 +1,128 @@
+import { statfs } from 'node:fs/promises';
+import { getHeapStatistics } from 'node:v8';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { Authorization } from '../server/access/authorization.ts';
+import type { RpcListener } from '../server/grpc/rpc-listener.ts';
+import type { MetricFamily, Sample } from './metric-families.ts';
+import { durationBoundsSeconds, type OperationTotals } from './operation-statistics.ts';
+
+export interface ServingNode {
+  readonly config: Pick<NodeConfig, 'dataDir' | 'limits'>;
+  readonly statistics: { totals(): readonly OperationTotals[] };
+  readonly authorization: Pick<Authorization, 'inForce'>;
+  readonly listener: Pick<RpcListener, 'connections'>;
+}
+
+/** What a node does for its clients, and how near that brings it to its limits. */
+export function servingMetrics(node: ServingNode): MetricFamily[] {
+  return [
+    ...operationMetrics(node),
+    ...connectionMetrics(node),
+    ...spaceMetrics(node),
+    {
+      name: 'mokv_acl_files_refused',
+      help: '1 while the access rules on disk are not in force.',
+      read: () => Number(node.authorization.inForce.refusal !== undefined),
+    },
+  ];
+}
+
+function operationMetrics({ statistics }: ServingNode): MetricFamily[] {
+  const duration = 'mokv_operation_duration_seconds';
+  return [
+    {
+      name: 'mokv_operations_total',
+      help: 'Operations on keys and leases that this node executed; failed ones are the fault of the cluster.',
+      type: 'counter',
+      read: () =>
+        statistics.totals().flatMap(({ kind, outcomes }) =>
+          Object.entries(outcomes).map(([outcome, value]) => ({
+            labels: { operation: kind, outcome },
+            value,
+          })),
+        ),
+    },
+    {
+      name: duration,
+      help: 'Time that these operations took, without watches.',
+      type: 'histogram',
+      read: () =>
+        statistics
+          .totals()
+          .flatMap((totals) => (totals.kind === 'watch' ? [] : histogramOf(duration, totals))),
+    },
+  ];
+}
+
+function histogramOf(name: string, { kind, byDuration, seconds }: OperationTotals): Sample[] {
+  const labels = { operation: kind };
+  let count = 0;
+  const buckets = byDuration.map((inBucket, position) => {
+    count += inBucket;
+    const le = durationBoundsSeconds[position] ?? '+Inf';
+    return { metricName: `${name}_bucket`, labels: { le, ...labels }, value: count };
+  });
+  return [
+    ...buckets,
+    { metricName: `${name}_sum`, labels, value: seconds },
+    { metricName: `${name}_count`, labels, value: count },
+  ];
+}
+
+function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
+  const byLimit = (field: 'open' | 'max'): Sample[] =>
+    listener.connections().map((use) => ({ labels: { limit: use.limit }, value: use[field] }));
+  return [
+    {
+      name: 'mokv_connections',
+      help: 'Connections to rpc-port that count against this limit: all, and those of the address with most.',
+      read: () => byLimit('open'),
+    },
+    {
+      name: 'mokv_connections_max',
+      help: 'The limit in force, which too few open files may have lowered.',
+      read: () => byLimit('max'),
+    },
+  ];
+}
+
+function spaceMetrics({ config }: ServingNode): MetricFamily[] {
+  // The other metrics are most wanted when the disk gives no answer.
+  const disk = (blocks: 'blocks' | 'bavail') =>
+    statfs(config.dataDir).then(
+      (counts) => counts[blocks] * counts.bsize,
+      () => undefined,
+    );
+  return [
+    {
+      name: 'mokv_store_max_bytes',
+      help: 'The value of store-bytes-max; absent without a limit.',
+      read: () => config.limits.storeBytesMax || undefined,
+    },
+    {
+      name: 'mokv_heap_max_bytes',
+      help: 'The size of the heap at which the process ends.',
+      // biome-ignore lint/style/noProcessEnv: this is how the process was started, and no setting of mokv.
+      read: () => heapBytesMax([process.env.NODE_OPTIONS, ...process.execArgv].join(' ')),
+    },
+    {
+      name: 'mokv_disk_size_bytes',
+      help: 'Size of the file system of data-dir.',
+      read: () => disk('blocks'),
+    },
+    {
+      name: 'mokv_disk_available_bytes',
+      help: 'Free space on the file system of data-dir.',
+      read: () => disk('bavail'),
+    },
+  ];
+}
+
+/**
+ * V8's own figure includes room for new objects, which a store cannot use. That is a twentieth of a heap that V8 has
+ * sized, but up to 192 MiB beside one that these options of Node have sized.
+ */
+function heapBytesMax(options: string): number {
+  const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(options) ?? [];
+  return mebibytes ? Number(mebibytes) * 1024 * 1024 : getHeapStatistics().heap_size_limit;
+}
