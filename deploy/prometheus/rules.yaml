@@ -1,0 +1,282 @@
+# Recording and alert rules for mokv. docs/monitoring.md has the scrape configuration, docs/alerts.md the remedies.
+#
+# A cluster is all targets with the same labels `job` and `namespace`; the second may be missing. The name of the job
+# must contain "mokv". The rules need a scrape at least once a minute.
+groups:
+  - name: mokv-recording
+    rules:
+      # A watch is counted when it ends, which says nothing about load or health.
+      - record: job_outcome:mokv_operations:rate5m
+        expr: sum by (job, namespace, outcome) (rate(mokv_operations_total{operation!="watch"}[5m]))
+
+      - record: job:mokv_operations_failed:ratio_rate5m
+        expr: |
+          sum by (job, namespace) (job_outcome:mokv_operations:rate5m{outcome="failed"})
+            / (sum by (job, namespace) (job_outcome:mokv_operations:rate5m) > 0)
+
+      # A range takes as long as its caller reads.
+      - record: instance:mokv_operation_duration_seconds:p99_5m
+        expr: |
+          histogram_quantile(0.99,
+            sum without (operation) (rate(mokv_operation_duration_seconds_bucket{operation!="range"}[5m])))
+
+      - record: instance:mokv_log_sync_duration_seconds:p99_5m
+        expr: histogram_quantile(0.99, rate(mokv_log_sync_duration_seconds_bucket[5m]))
+
+  - name: mokv-cluster
+    rules:
+      - alert: MokvQuorumLost
+        expr: |
+          count by (job, namespace) (up{job=~".*mokv.*"})
+            unless on (job, namespace) mokv_raft_leader_known == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of {{ $labels.job }} answers and knows a leader, so nothing is read or written.
+          runbook: docs/alerts.md#mokvquorumlost
+
+      # One or two voters never tolerate a failure.
+      - alert: MokvQuorumAtRisk
+        expr: max by (job, namespace) (mokv_raft_failure_tolerance and mokv_raft_voters >= 3) == 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} stops if one more voter fails."
+          runbook: docs/alerts.md#mokvquorumatrisk
+
+      - alert: MokvNodeDown
+        expr: up{job=~".*mokv.*"} == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}.
+          runbook: docs/alerts.md#mokvnodedown
+
+      - alert: MokvMemberUnreachable
+        expr: max by (job, namespace, peer) (mokv_raft_peer_reachable) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader of {{ $labels.job }} gets no answer from the member {{ $labels.peer }}.
+          runbook: docs/alerts.md#mokvmemberunreachable
+
+      - alert: MokvNoLeader
+        expr: mokv_raft_leader_known == 0 and on (job, namespace) mokv_raft_leader_known == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} knows no leader, although {{ $labels.job }} has one."
+          runbook: docs/alerts.md#mokvnoleader
+
+      - alert: MokvFrequentFailovers
+        expr: sum by (job, namespace) (increase(mokv_raft_elections_won_total{cause="failover"}[15m])) >= 3
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} lost its leader {{ $value | printf "%.0f" }} times in 15 minutes.'
+          runbook: docs/alerts.md#mokvfrequentfailovers
+
+      # Measured in time, because a number of entries means little without the rate of writes.
+      - alert: MokvMemberLagging
+        expr: |
+          mokv_raft_applied_index
+            < on (job, namespace) group_left max by (job, namespace) (mokv_raft_commit_index offset 1m)
+          and mokv_raft_leader_known == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not applied what {{ $labels.job }} committed a minute ago."
+          runbook: docs/alerts.md#mokvmemberlagging
+
+  - name: mokv-service
+    rules:
+      - alert: MokvOperationsFailing
+        expr: job:mokv_operations_failed:ratio_rate5m > 0.05
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the operations of {{ $labels.job }} fail by the fault of the cluster."
+          runbook: docs/alerts.md#mokvoperationsfailing
+
+      - alert: MokvOperationsSlow
+        expr: instance:mokv_operation_duration_seconds:p99_5m > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: One operation in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
+          runbook: docs/alerts.md#mokvoperationsslow
+
+      - alert: MokvDiskSlow
+        expr: instance:mokv_log_sync_duration_seconds:p99_5m > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: One write to the log in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
+          runbook: docs/alerts.md#mokvdiskslow
+
+  - name: mokv-limits
+    rules:
+      - alert: MokvStoreNearlyFull
+        expr: max by (job, namespace) (mokv_store_bytes / mokv_store_max_bytes) > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The store of {{ $labels.job }} holds {{ $value | humanizePercentage }} of store-bytes-max.
+          runbook: docs/alerts.md#mokvstorenearlyfull
+
+      - alert: MokvStoreFull
+        expr: max by (job, namespace) (mokv_store_bytes / mokv_store_max_bytes) >= 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The store of {{ $labels.job }} has reached store-bytes-max, and nothing more can be set.
+          runbook: docs/alerts.md#mokvstorefull
+
+      # The lowest value is the one with the least garbage.
+      - alert: MokvHeapNearlyFull
+        expr: min_over_time(nodejs_heap_size_used_bytes[5m]) / mokv_heap_max_bytes > 0.75
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap at which it ends."
+          runbook: docs/alerts.md#mokvheapnearlyfull
+
+      # Less than a tenth of the disk and less than 5 GiB, or too little for a snapshot and the log until then.
+      - alert: MokvDiskNearlyFull
+        expr: |
+          mokv_disk_available_bytes < clamp_max(mokv_disk_size_bytes / 10, 5 * 1024 ^ 3)
+            or mokv_disk_available_bytes < 2 * mokv_store_bytes
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for its data, and stops when a write fails."
+          runbook: docs/alerts.md#mokvdisknearlyfull
+
+      - alert: MokvConnectionsNearLimit
+        expr: mokv_connections / mokv_connections_max > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of {{ $labels.limit }} open."
+          runbook: docs/alerts.md#mokvconnectionsnearlimit
+
+      - alert: MokvOpenFilesNearLimit
+        expr: process_open_fds{job=~".*mokv.*"} / process_max_fds > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may."
+          runbook: docs/alerts.md#mokvopenfilesnearlimit
+
+  - name: mokv-access
+    rules:
+      # Certificates are usually renewed when a third of their life is left, whether that is days or years.
+      - alert: MokvCertificateExpiring
+        expr: mokv_tls_expiry_timestamp_seconds - time() < clamp_max(mokv_tls_lifetime_seconds / 4, 30 * 86400)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+          runbook: docs/alerts.md#mokvcertificateexpiring
+
+      - alert: MokvCertificateAboutToExpire
+        expr: mokv_tls_expiry_timestamp_seconds - time() < clamp_max(mokv_tls_lifetime_seconds / 10, 7 * 86400)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
+          runbook: docs/alerts.md#mokvcertificateabouttoexpire
+
+      - alert: MokvCertificateRefused
+        expr: mokv_tls_files_refused == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses the files of its {{ $labels.certificate }} certificate, and would not start with them."
+          runbook: docs/alerts.md#mokvcertificaterefused
+
+      - alert: MokvRevocationListOverdue
+        expr: time() - mokv_crl_expiry_timestamp_seconds > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A new revocation list was due on {{ $labels.instance }} {{ $value | humanizeDuration }} ago.
+          runbook: docs/alerts.md#mokvrevocationlistoverdue
+
+      - alert: MokvAccessRulesDiffer
+        expr: max by (job, namespace) (mokv_acl_rules_hash) != min by (job, namespace) (mokv_acl_rules_hash)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of {{ $labels.job }} decide by different access rules.
+          runbook: docs/alerts.md#mokvaccessrulesdiffer
+
+      - alert: MokvAccessRulesRefused
+        expr: mokv_acl_files_refused == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses the access rules on its disk, and would not start with them."
+          runbook: docs/alerts.md#mokvaccessrulesrefused
+
+      - alert: MokvAuditRecordsLost
+        expr: increase(mokv_audit_records_lost_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} lost about {{ $value | printf "%.0f" }} audit records in 15 minutes.'
+          runbook: docs/alerts.md#mokvauditrecordslost
+
+  # Any node may make the next backup, so the cluster is judged by the newest one.
+  - name: mokv-backups
+    rules:
+      - alert: MokvBackupFailing
+        expr: mokv_backup_last_attempt_failed == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last backup of {{ $labels.instance }} has failed.
+          runbook: docs/alerts.md#mokvbackupfailing
+
+      - alert: MokvBackupTooOld
+        expr: |
+          time() - (max by (job, namespace) (mokv_backup_last_success_timestamp_seconds) > 0)
+            > 2 * max by (job, namespace) (mokv_backup_interval_seconds)
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: The newest backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old.
+          runbook: docs/alerts.md#mokvbackuptooold
+
+      - alert: MokvBackupMissing
+        expr: max by (job, namespace) (mokv_backup_last_success_timestamp_seconds) == 0
+        for: 30m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} is set to make backups, and has none."
+          runbook: docs/alerts.md#mokvbackupmissing
