@@ -16,6 +16,7 @@ import {
   logLevelRule,
   nodeNamesRule,
   nodeNameValueRule,
+  optionalNameRule,
   optionalPathRule,
   optionalPortRule,
   pathRule,
@@ -28,7 +29,7 @@ import {
 /** Facts that the default of a key may depend on. */
 export interface DefaultSituation {
   readonly hostname: string;
-  /** True if there is no configuration file and neither start-join-addrs nor founders are set. */
+  /** True if there is no configuration file and none of start-join-addrs, founders and statefulset is set. */
   readonly alone: boolean;
   /** True if the node runs without TLS and gossip-key-file is not set. */
   readonly keyless: boolean;
@@ -49,7 +50,7 @@ export interface ConfigKey<T = unknown> {
 /**
  * All keys of the configuration, in the order in which they are shown. The key `rpc-port` is also the flag
  * `--rpc-port` and the environment variable `MOKV_RPC_PORT`. mökv does not have these keys: the advertised addresses,
- * founders, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
+ * founders, statefulset, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
  * cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
  */
 export const configKeys = {
@@ -107,6 +108,12 @@ export const configKeys = {
     rule: nodeNamesRule,
     default: '',
     help: 'names of the nodes that found the cluster together, the same on all of them: a majority must be there',
+  },
+  statefulset: {
+    rule: optionalNameRule,
+    default: '',
+    defaultHelp: 'none',
+    help: 'name of the Kubernetes StatefulSet of this pod: the members follow its replicas, and a stop waits until the cluster can spare the node',
   },
   'set-aside': {
     rule: clusterIdRule,
@@ -313,6 +320,18 @@ export type ConfigValue<Name extends ConfigKeyName> =
   (typeof configKeys)[Name]['rule'] extends ValueRule<infer T> ? T : never;
 
 export const configKeyNames = Object.keys(configKeys) as readonly ConfigKeyName[];
+
+/** The files that a first start creates for a node with TLS. If one of them is configured, mokv creates none. */
+export const securityKeys = [
+  'acl-model-file',
+  'acl-policy-file',
+  'server-tls-cert-file',
+  'server-tls-key-file',
+  'server-tls-ca-file',
+  'peer-tls-cert-file',
+  'peer-tls-key-file',
+  'peer-tls-ca-file',
+] as const satisfies readonly ConfigKeyName[];
 
 /** Whether the flag of the key can be given without a value, which means true. */
 export function isSwitch(key: ConfigKeyName): boolean {

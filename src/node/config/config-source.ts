@@ -18,6 +18,8 @@ export type ConfigSource =
   | { readonly type: 'file'; readonly path: string; readonly line: number }
   | { readonly type: 'default' };
 
+export type ConfigSources = Readonly<Record<ConfigKeyName, ConfigSource>>;
+
 /** Describes the source in the output of `mokv serve --check-config`. */
 export function describeSource(
   source: ConfigSource,
@@ -47,6 +49,13 @@ export function locate(source: ConfigSource, key: ConfigKeyName | typeof configF
     case 'default':
       return key;
   }
+}
+
+/** `file:line: ` of the last of these keys in the configuration file; empty if none of them is set there. */
+export function lineOf(sources: ConfigSources, keys: readonly ConfigKeyName[]): string {
+  const written = keys.map((key) => sources[key]).filter((source) => source.type === 'file');
+  const last = written.toSorted((a, b) => a.line - b.line).at(-1);
+  return last === undefined ? '' : `${last.path}:${last.line}: `;
 }
 
 export interface ConfigInput {

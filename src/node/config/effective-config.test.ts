@@ -22,6 +22,7 @@ it('shows every key with its value and its source', async () => {
     'start-join-addrs          a:1, [::1]:2             flag --start-join-addrs',
     'bootstrap                 false                    default',
     'founders                  -                        default',
+    'statefulset               -                        default',
     'set-aside                 -                        default',
     'non-voter                 false                    default',
     'insecure                  false                    default',

@@ -51,6 +51,8 @@ export interface NodeConfig {
   readonly bootstrap: boolean;
   /** Names of the nodes that bootstrap the cluster together; empty if none are configured. */
   readonly founders: readonly string[];
+  /** The name of the Kubernetes StatefulSet of this pod; undefined if there is none. */
+  readonly statefulSet: string | undefined;
   /** The id of the cluster whose data is moved to a subdirectory, so that the node can join another one. */
   readonly setAside: string | undefined;
   /** Whether the node stays a non-voter after it has joined a cluster. */
@@ -110,6 +112,7 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
     // A node that sets its data aside is about to join another cluster, so it does not bootstrap one.
     bootstrap: values.bootstrap && values['set-aside'] === '',
     founders: values['set-aside'] === '' ? values.founders : [],
+    statefulSet: values.statefulset || undefined,
     setAside: values['set-aside'] || undefined,
     nonVoter: values['non-voter'],
     security: values.insecure ? undefined : securityOf(values),

@@ -70,6 +70,12 @@ export const nodeNameValueRule: ValueRule<string> = {
   placeholder: 'NAME',
 };
 
+/** A name of the form of a node's, or an empty text for none. */
+export const optionalNameRule: ValueRule<string> = {
+  ...nodeNameValueRule,
+  schema: z.string().refine((text) => text === '' || isNodeName(text)),
+};
+
 export const nodeNamesRule: ValueRule<readonly string[]> = {
   form: 'list',
   schema: z

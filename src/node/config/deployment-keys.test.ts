@@ -54,3 +54,22 @@ describe('backup-dir', () => {
     });
   });
 });
+
+describe('statefulset', () => {
+  it('makes the node one of several, which founds nothing alone and makes no files', async () => {
+    expect(await loadFlags({ statefulset: 'mokv' })).toMatchObject({
+      config: { statefulSet: 'mokv', bootstrap: false },
+      provisionDirectory: undefined,
+    });
+  });
+
+  it.each([
+    ['bootstrap', 'true'],
+    ['founders', 'a,b'],
+    ['leave-on-terminate', 'true'],
+  ])('is refused beside %s', async (key, text) => {
+    await expect(loadFlags({ statefulset: 'mokv', [key]: text })).rejects.toThrow(
+      `statefulset and ${key} contradict each other`,
+    );
+  });
+});
