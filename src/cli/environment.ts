@@ -44,6 +44,13 @@ export function configVariables(): Readonly<Record<string, string | undefined>> 
   return process.env;
 }
 
+/** Reads a variable and removes it, so that no program that mokv runs inherits it. */
+export function takeVariable(name: string): string | undefined {
+  const value = readVariable(name);
+  delete process.env[name];
+  return value;
+}
+
 /** Returns undefined if the directory has been removed. Only relative paths need it. */
 export function workingDirectory(): string | undefined {
   try {

@@ -43,6 +43,7 @@ import { run } from '../run.ts';
 import { version } from '../version.ts';
 import { SighupHandler } from './sighup.ts';
 import { keepHeapSteady } from './steady-heap.ts';
+import { SystemdNotifier } from './systemd.ts';
 
 /** LevelDB creates its files with the permissions that the umask leaves. */
 const privateFiles = 0o077;
@@ -209,6 +210,7 @@ async function runNode(
   process.once('uncaughtException', failure.reject);
   process.umask(privateFiles);
   keepHeapSteady();
+  const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   let beside: Promise<number> | undefined;
   try {
@@ -233,19 +235,28 @@ async function runNode(
     }
     closeStrayDebugger();
     onStarted?.(node, logger);
+    systemd?.started(() => statusOf(node, config));
     beside = foreground?.(AbortSignal.any([signal, ending.signal]));
     const ends = [signalled(signal), departure.promise, failure.promise];
     const over = beside?.then(() => 'the shell has ended');
     const reason = await Promise.race(over === undefined ? ends : [...ends, over]);
     log.info({ reason }, 'stopping');
+    systemd?.stopping();
     await node.stop();
     log.info({}, 'stopped');
   } finally {
     ending.abort('SIGTERM');
     await beside?.catch(() => undefined);
+    await systemd?.close();
     logger.close();
   }
   return (await beside) ?? 0;
+}
+
+/** One line for `systemctl status`. */
+function statusOf(node: RunningNode, { advertised }: NodeConfig): string {
+  if (!node.isReady()) return 'not ready';
+  return `ready at ${formatHostPort(advertised.clients)}`;
 }
 
 /** The shell owns the terminal, so audit records for stdout or stderr go to the default file. */

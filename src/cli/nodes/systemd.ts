@@ -1,0 +1,100 @@
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from '../../shared/logger.ts';
+import { takeVariable, variablesOfChild } from '../environment.ts';
+
+const limits = {
+  statusPollMs: 250,
+  /** systemd asks for two signs of life within WatchdogSec. Four leave room for a pause of the event loop. */
+  signsPerWatchdog: 4,
+  /** How long the last messages may take when the node has stopped. */
+  closeMs: 1000,
+} as const;
+
+/**
+ * Sends each line of its input, and prints what fails. Node has no Unix datagram sockets, so systemd's own program
+ * does the sending. To start a program holds the event loop for 11 ms with a heap of 1 GB, and to write to this shell
+ * for 0.1 ms. The shell ends with its input, and not with a signal to all processes of the service.
+ */
+const script = `trap '' HUP INT TERM
+while IFS= read -r message; do
+  failure=$(systemd-notify "$message" 2>&1 </dev/null) || echo "$failure"
+done`;
+
+/** Tells systemd how the node is doing (sd_notify(3)). The unit needs Type=notify and NotifyAccess=all. */
+export class SystemdNotifier {
+  readonly #shell: ChildProcessByStdio<Writable, Readable, null>;
+  readonly #ended: Promise<unknown>;
+  readonly #watchdog: NodeJS.Timeout | undefined;
+  #following: NodeJS.Timeout | undefined;
+  #status = '';
+
+  /** Returns undefined unless systemd has started this process. Call it while the heap is small. */
+  static open(log: Logger): SystemdNotifier | undefined {
+    const socket = takeVariable('NOTIFY_SOCKET');
+    if (socket === undefined) return undefined;
+    const watchdogMs = Number(takeVariable('WATCHDOG_USEC') ?? 0) / 1000;
+    const watched = Number(takeVariable('WATCHDOG_PID') ?? process.pid);
+    return new SystemdNotifier(socket, watched === process.pid ? watchdogMs : 0, log);
+  }
+
+  private constructor(socket: string, watchdogMs: number, log: Logger) {
+    const env = variablesOfChild({ NOTIFY_SOCKET: socket });
+    const shell = spawn('/bin/sh', ['-c', script], { env, stdio: ['pipe', 'pipe', 'ignore'] });
+    let hasWarned = false;
+    const warn = (reason: string): void => {
+      if (!hasWarned) log.warn({ reason, hint }, 'systemd is not notified');
+      hasWarned = true;
+    };
+    createInterface(shell.stdout).on('line', warn);
+    shell.on('error', ({ message }) => warn(message));
+    shell.stdin.on('error', ({ message }) => warn(message));
+    this.#shell = shell;
+    this.#ended = new Promise((resolve) => shell.once('close', resolve));
+    if (watchdogMs > 0) {
+      const intervalMs = watchdogMs / limits.signsPerWatchdog;
+      this.#watchdog = setInterval(() => this.#send('WATCHDOG=1'), intervalMs);
+    }
+    this.#show('starting');
+  }
+
+  /**
+   * The node serves. It may still wait for a quorum, which only the status tells: otherwise the start of the first
+   * founder would hang until the others are started.
+   */
+  started(status: () => string): void {
+    this.#show(status());
+    this.#send('READY=1');
+    this.#following = setInterval(() => this.#show(status()), limits.statusPollMs);
+  }
+
+  stopping(): void {
+    clearInterval(this.#following);
+    this.#send('STOPPING=1');
+    this.#show('stopping');
+  }
+
+  /** Ends the signs of life, and resolves when everything has been sent. */
+  async close(): Promise<void> {
+    clearInterval(this.#following);
+    clearInterval(this.#watchdog);
+    // systemctl shows the last status of a service that has ended.
+    this.#show('');
+    this.#shell.stdin.end();
+    await Promise.race([this.#ended, delay(limits.closeMs, undefined, { ref: false })]);
+  }
+
+  #show(status: string): void {
+    if (status !== this.#status) this.#send(`STATUS=${status}`);
+    this.#status = status;
+  }
+
+  #send(message: string): void {
+    this.#shell.stdin.write(`${message.replaceAll('\n', ' ')}\n`);
+  }
+}
+
+const hint =
+  'Type=notify and WatchdogSec need /bin/sh, systemd-notify on PATH and NotifyAccess=all; without them, use Type=exec';
