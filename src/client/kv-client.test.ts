@@ -179,7 +179,9 @@ describe('a connection that fails', () => {
     const credentials = await readCredentials({ ...files, cacert: filesOf(otherHome).cacert });
     const failure = await failureOf([a.endpoint], credentials);
     expect(failure).toMatchObject({ code: 'UNAVAILABLE' });
-    expect(failure.message).toMatch(/: its certificate is not trusted \([A-Z_]+\)$/);
+    expect(failure.message).toMatch(
+      /: the certificate of ".*" comes from a CA named ".*" that is not trusted here$/,
+    );
   });
 
   it('says which names the certificate of the server has', async () => {

@@ -3128,6 +3128,12 @@ export namespace mokv {
 
             /** StatusResponse revocations */
             revocations?: (mokv.v1.IRevocationLists|null);
+
+            /** StatusResponse certificates */
+            certificates?: (mokv.v1.ICertificateInfo[]|null);
+
+            /** StatusResponse tlsFiles */
+            tlsFiles?: (mokv.v1.ITlsFiles[]|null);
         }
 
         /** Represents a StatusResponse. */
@@ -3235,6 +3241,12 @@ export namespace mokv {
             /** StatusResponse revocations. */
             public revocations?: (mokv.v1.IRevocationLists|null);
 
+            /** StatusResponse certificates. */
+            public certificates: mokv.v1.ICertificateInfo[];
+
+            /** StatusResponse tlsFiles. */
+            public tlsFiles: mokv.v1.ITlsFiles[];
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -3259,6 +3271,69 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a TlsFiles. */
+        interface ITlsFiles {
+
+            /** TlsFiles use */
+            use?: (string|null);
+
+            /** TlsFiles refusal */
+            refusal?: (string|null);
+
+            /** TlsFiles authorities */
+            authorities?: (string[]|null);
+
+            /** TlsFiles issuer */
+            issuer?: (string|null);
+        }
+
+        /** Represents a TlsFiles. */
+        class TlsFiles implements ITlsFiles {
+
+            /**
+             * Constructs a new TlsFiles.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ITlsFiles);
+
+            /** TlsFiles use. */
+            public use: string;
+
+            /** TlsFiles refusal. */
+            public refusal: string;
+
+            /** TlsFiles authorities. */
+            public authorities: string[];
+
+            /** TlsFiles issuer. */
+            public issuer: string;
+
+            /**
+             * Creates a new TlsFiles instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TlsFiles instance
+             */
+            public static create(properties?: mokv.v1.ITlsFiles): mokv.v1.TlsFiles;
+
+            /**
+             * Encodes the specified TlsFiles message. Does not implicitly {@link mokv.v1.TlsFiles.verify|verify} messages.
+             * @param message TlsFiles message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ITlsFiles, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TlsFiles message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns TlsFiles
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TlsFiles;
         }
 
         /** Properties of a RevocationLists. */
@@ -4769,6 +4844,9 @@ export namespace mokv {
 
             /** NodeInfoResponse certificates */
             certificates?: (mokv.v1.ICertificateInfo[]|null);
+
+            /** NodeInfoResponse connected */
+            connected?: (mokv.v1.IConnectedName[]|null);
         }
 
         /** Represents a NodeInfoResponse. */
@@ -4813,6 +4891,9 @@ export namespace mokv {
             /** NodeInfoResponse certificates. */
             public certificates: mokv.v1.ICertificateInfo[];
 
+            /** NodeInfoResponse connected. */
+            public connected: mokv.v1.IConnectedName[];
+
             /**
              * Creates a new NodeInfoResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -4839,6 +4920,57 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.NodeInfoResponse;
         }
 
+        /** Properties of a ConnectedName. */
+        interface IConnectedName {
+
+            /** ConnectedName name */
+            name?: (string|null);
+
+            /** ConnectedName authority */
+            authority?: (string|null);
+        }
+
+        /** Represents a ConnectedName. */
+        class ConnectedName implements IConnectedName {
+
+            /**
+             * Constructs a new ConnectedName.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IConnectedName);
+
+            /** ConnectedName name. */
+            public name: string;
+
+            /** ConnectedName authority. */
+            public authority: string;
+
+            /**
+             * Creates a new ConnectedName instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ConnectedName instance
+             */
+            public static create(properties?: mokv.v1.IConnectedName): mokv.v1.ConnectedName;
+
+            /**
+             * Encodes the specified ConnectedName message. Does not implicitly {@link mokv.v1.ConnectedName.verify|verify} messages.
+             * @param message ConnectedName message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IConnectedName, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ConnectedName message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ConnectedName
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ConnectedName;
+        }
+
         /** Properties of a CertificateInfo. */
         interface ICertificateInfo {
 
@@ -4850,6 +4982,9 @@ export namespace mokv {
 
             /** CertificateInfo expiryMs */
             expiryMs?: (number|null);
+
+            /** CertificateInfo validFromMs */
+            validFromMs?: (number|null);
         }
 
         /** Represents a CertificateInfo. */
@@ -4869,6 +5004,9 @@ export namespace mokv {
 
             /** CertificateInfo expiryMs. */
             public expiryMs: number;
+
+            /** CertificateInfo validFromMs. */
+            public validFromMs: number;
 
             /**
              * Creates a new CertificateInfo instance using the specified properties.

@@ -8085,6 +8085,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IAccessRules|null} [accessRules] StatusResponse accessRules
              * @property {string|null} [auditFailure] StatusResponse auditFailure
              * @property {mokv.v1.IRevocationLists|null} [revocations] StatusResponse revocations
+             * @property {Array.<mokv.v1.ICertificateInfo>|null} [certificates] StatusResponse certificates
+             * @property {Array.<mokv.v1.ITlsFiles>|null} [tlsFiles] StatusResponse tlsFiles
              */
 
             /**
@@ -8098,6 +8100,8 @@ export const mokv = $root.mokv = (() => {
             function StatusResponse(properties) {
                 this.servers = [];
                 this.peers = [];
+                this.certificates = [];
+                this.tlsFiles = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -8360,6 +8364,22 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.revocations = null;
 
+            /**
+             * StatusResponse certificates.
+             * @member {Array.<mokv.v1.ICertificateInfo>} certificates
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.certificates = $util.emptyArray;
+
+            /**
+             * StatusResponse tlsFiles.
+             * @member {Array.<mokv.v1.ITlsFiles>} tlsFiles
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.tlsFiles = $util.emptyArray;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -8463,6 +8483,12 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 31, wireType 2 =*/250).string(message.auditFailure);
                 if (message.revocations != null && Object.hasOwnProperty.call(message, "revocations"))
                     $root.mokv.v1.RevocationLists.encode(message.revocations, writer.uint32(/* id 32, wireType 2 =*/258).fork(), q + 1).ldelim();
+                if (message.certificates != null && message.certificates.length)
+                    for (let i = 0; i < message.certificates.length; ++i)
+                        $root.mokv.v1.CertificateInfo.encode(message.certificates[i], writer.uint32(/* id 33, wireType 2 =*/266).fork(), q + 1).ldelim();
+                if (message.tlsFiles != null && message.tlsFiles.length)
+                    for (let i = 0; i < message.tlsFiles.length; ++i)
+                        $root.mokv.v1.TlsFiles.encode(message.tlsFiles[i], writer.uint32(/* id 34, wireType 2 =*/274).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -8632,6 +8658,18 @@ export const mokv = $root.mokv = (() => {
                             message.revocations = $root.mokv.v1.RevocationLists.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 33: {
+                            if (!(message.certificates && message.certificates.length))
+                                message.certificates = [];
+                            message.certificates.push($root.mokv.v1.CertificateInfo.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 34: {
+                            if (!(message.tlsFiles && message.tlsFiles.length))
+                                message.tlsFiles = [];
+                            message.tlsFiles.push($root.mokv.v1.TlsFiles.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -8646,6 +8684,174 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.TlsFiles = (function() {
+
+            /**
+             * Properties of a TlsFiles.
+             * @memberof mokv.v1
+             * @interface ITlsFiles
+             * @property {string|null} [use] TlsFiles use
+             * @property {string|null} [refusal] TlsFiles refusal
+             * @property {Array.<string>|null} [authorities] TlsFiles authorities
+             * @property {string|null} [issuer] TlsFiles issuer
+             */
+
+            /**
+             * Constructs a new TlsFiles.
+             * @memberof mokv.v1
+             * @classdesc Represents a TlsFiles.
+             * @implements ITlsFiles
+             * @constructor
+             * @param {mokv.v1.ITlsFiles=} [properties] Properties to set
+             */
+            function TlsFiles(properties) {
+                this.authorities = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * TlsFiles use.
+             * @member {string} use
+             * @memberof mokv.v1.TlsFiles
+             * @instance
+             */
+            TlsFiles.prototype.use = "";
+
+            /**
+             * TlsFiles refusal.
+             * @member {string} refusal
+             * @memberof mokv.v1.TlsFiles
+             * @instance
+             */
+            TlsFiles.prototype.refusal = "";
+
+            /**
+             * TlsFiles authorities.
+             * @member {Array.<string>} authorities
+             * @memberof mokv.v1.TlsFiles
+             * @instance
+             */
+            TlsFiles.prototype.authorities = $util.emptyArray;
+
+            /**
+             * TlsFiles issuer.
+             * @member {string} issuer
+             * @memberof mokv.v1.TlsFiles
+             * @instance
+             */
+            TlsFiles.prototype.issuer = "";
+
+            /**
+             * Creates a new TlsFiles instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.TlsFiles
+             * @static
+             * @param {mokv.v1.ITlsFiles=} [properties] Properties to set
+             * @returns {mokv.v1.TlsFiles} TlsFiles instance
+             */
+            TlsFiles.create = function create(properties) {
+                return new TlsFiles(properties);
+            };
+
+            /**
+             * Encodes the specified TlsFiles message. Does not implicitly {@link mokv.v1.TlsFiles.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.TlsFiles
+             * @static
+             * @param {mokv.v1.ITlsFiles} message TlsFiles message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TlsFiles.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.use != null && Object.hasOwnProperty.call(message, "use"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.use);
+                if (message.refusal != null && Object.hasOwnProperty.call(message, "refusal"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.refusal);
+                if (message.authorities != null && message.authorities.length)
+                    for (let i = 0; i < message.authorities.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.authorities[i]);
+                if (message.issuer != null && Object.hasOwnProperty.call(message, "issuer"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.issuer);
+                return writer;
+            };
+
+            /**
+             * Decodes a TlsFiles message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.TlsFiles
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.TlsFiles} TlsFiles
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TlsFiles.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.TlsFiles();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.use = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.refusal = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.authorities && message.authorities.length))
+                                message.authorities = [];
+                            message.authorities.push(reader.string());
+                            break;
+                        }
+                    case 4: {
+                            message.issuer = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return TlsFiles;
         })();
 
         v1.RevocationLists = (function() {
@@ -12569,6 +12775,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [rssBytes] NodeInfoResponse rssBytes
              * @property {string|null} [logLevel] NodeInfoResponse logLevel
              * @property {Array.<mokv.v1.ICertificateInfo>|null} [certificates] NodeInfoResponse certificates
+             * @property {Array.<mokv.v1.IConnectedName>|null} [connected] NodeInfoResponse connected
              */
 
             /**
@@ -12583,6 +12790,7 @@ export const mokv = $root.mokv = (() => {
                 this.configuration = {};
                 this.log = [];
                 this.certificates = [];
+                this.connected = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12678,6 +12886,14 @@ export const mokv = $root.mokv = (() => {
             NodeInfoResponse.prototype.certificates = $util.emptyArray;
 
             /**
+             * NodeInfoResponse connected.
+             * @member {Array.<mokv.v1.IConnectedName>} connected
+             * @memberof mokv.v1.NodeInfoResponse
+             * @instance
+             */
+            NodeInfoResponse.prototype.connected = $util.emptyArray;
+
+            /**
              * Creates a new NodeInfoResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.NodeInfoResponse
@@ -12730,6 +12946,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.certificates != null && message.certificates.length)
                     for (let i = 0; i < message.certificates.length; ++i)
                         $root.mokv.v1.CertificateInfo.encode(message.certificates[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                if (message.connected != null && message.connected.length)
+                    for (let i = 0; i < message.connected.length; ++i)
+                        $root.mokv.v1.ConnectedName.encode(message.connected[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -12842,6 +13061,12 @@ export const mokv = $root.mokv = (() => {
                             message.certificates.push($root.mokv.v1.CertificateInfo.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 12: {
+                            if (!(message.connected && message.connected.length))
+                                message.connected = [];
+                            message.connected.push($root.mokv.v1.ConnectedName.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -12858,6 +13083,140 @@ export const mokv = $root.mokv = (() => {
             return NodeInfoResponse;
         })();
 
+        v1.ConnectedName = (function() {
+
+            /**
+             * Properties of a ConnectedName.
+             * @memberof mokv.v1
+             * @interface IConnectedName
+             * @property {string|null} [name] ConnectedName name
+             * @property {string|null} [authority] ConnectedName authority
+             */
+
+            /**
+             * Constructs a new ConnectedName.
+             * @memberof mokv.v1
+             * @classdesc Represents a ConnectedName.
+             * @implements IConnectedName
+             * @constructor
+             * @param {mokv.v1.IConnectedName=} [properties] Properties to set
+             */
+            function ConnectedName(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ConnectedName name.
+             * @member {string} name
+             * @memberof mokv.v1.ConnectedName
+             * @instance
+             */
+            ConnectedName.prototype.name = "";
+
+            /**
+             * ConnectedName authority.
+             * @member {string} authority
+             * @memberof mokv.v1.ConnectedName
+             * @instance
+             */
+            ConnectedName.prototype.authority = "";
+
+            /**
+             * Creates a new ConnectedName instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ConnectedName
+             * @static
+             * @param {mokv.v1.IConnectedName=} [properties] Properties to set
+             * @returns {mokv.v1.ConnectedName} ConnectedName instance
+             */
+            ConnectedName.create = function create(properties) {
+                return new ConnectedName(properties);
+            };
+
+            /**
+             * Encodes the specified ConnectedName message. Does not implicitly {@link mokv.v1.ConnectedName.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ConnectedName
+             * @static
+             * @param {mokv.v1.IConnectedName} message ConnectedName message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ConnectedName.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.authority != null && Object.hasOwnProperty.call(message, "authority"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.authority);
+                return writer;
+            };
+
+            /**
+             * Decodes a ConnectedName message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ConnectedName
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ConnectedName} ConnectedName
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ConnectedName.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ConnectedName();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.authority = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ConnectedName;
+        })();
+
         v1.CertificateInfo = (function() {
 
             /**
@@ -12867,6 +13226,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [use] CertificateInfo use
              * @property {string|null} [subject] CertificateInfo subject
              * @property {number|null} [expiryMs] CertificateInfo expiryMs
+             * @property {number|null} [validFromMs] CertificateInfo validFromMs
              */
 
             /**
@@ -12909,6 +13269,14 @@ export const mokv = $root.mokv = (() => {
             CertificateInfo.prototype.expiryMs = 0;
 
             /**
+             * CertificateInfo validFromMs.
+             * @member {number} validFromMs
+             * @memberof mokv.v1.CertificateInfo
+             * @instance
+             */
+            CertificateInfo.prototype.validFromMs = 0;
+
+            /**
              * Creates a new CertificateInfo instance using the specified properties.
              * @function create
              * @memberof mokv.v1.CertificateInfo
@@ -12942,6 +13310,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.subject);
                 if (message.expiryMs != null && Object.hasOwnProperty.call(message, "expiryMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expiryMs);
+                if (message.validFromMs != null && Object.hasOwnProperty.call(message, "validFromMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.validFromMs);
                 return writer;
             };
 
@@ -12989,6 +13359,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.expiryMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.validFromMs = reader.uint64();
                             break;
                         }
                     default:

@@ -298,8 +298,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       },
     },
     [
-      'critical|the server certificate of n3 has ended|valid until 2025-12-31|on n3: mokv cert server --force; then mokv node reload n3',
-      'warning|the server certificate of n2 ends in 13d|valid until 2026-01-14|on n2: mokv cert server --force; then mokv node reload n2',
+      'critical|the server certificate of n3 has ended|valid until 2025-12-31|where the key of the CA is: mokv cert renew; then copy the new files to n3, which takes them by itself',
+      'warning|the server certificate of n2 ends in 13d|valid until 2026-01-14|where the key of the CA is: mokv cert renew; then copy the new files to n2, which takes them by itself',
     ],
   ],
   [

@@ -40,3 +40,26 @@ it('warns of a node whose audit log is not written', () => {
     'n2 does not write its audit log: its disk is nearly full',
   ]);
 });
+
+const lasting = (use: string, fromDays: number, toDays: number) => ({
+  use,
+  validFromMs: now + fromDays * 86_400_000,
+  expiryMs: now + toDays * 86_400_000,
+});
+
+it('warns of a certificate that lives a day only in the last fifth of it', () => {
+  expect(
+    found({
+      n1: { certificates: [lasting('server', -0.7, 0.3), lasting('peer', -0.875, 0.125)] },
+    }),
+  ).toEqual(['the peer certificate of n1 ends in 3h0m: valid until 2026-01-01']);
+});
+
+it('warns once of a CA that ends, and of files that are refused', () => {
+  const certificates = [lasting('ca', -300, 9)];
+  const tlsFiles = [{ use: 'server' }, { use: 'peer', refusal: 'a is not the key of b' }];
+  expect(found({ n1: { certificates }, n2: { certificates, tlsFiles } })).toEqual([
+    'the CA of n1, n2 ends in 9d: valid until 2026-01-10',
+    'the files of the peer certificate of n2 are refused, and older ones in force: a is not the key of b',
+  ]);
+});

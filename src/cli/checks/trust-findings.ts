@@ -1,38 +1,62 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
+import { endsSoon } from '../../shared/certificate-validity.ts';
 import { type Agreement, agreementOf } from '../cluster/call-nodes.ts';
-import { formatDays } from '../output/format-quantity.ts';
+import {
+  type CertificateInForce,
+  certificatesInForce,
+  formatLeft,
+  isAuthority,
+  nameOfUse,
+  refusedFiles,
+  renewalOf,
+} from '../cluster/certificates-in-force.ts';
 import type { Finding } from './finding.ts';
-
-const limits = {
-  /** A certificate that ends sooner than this is worth a warning. */
-  certificateMs: 14 * 86_400_000,
-} as const;
 
 /** Finds problems of certificates, revocation lists and audit logs. */
 export function trustFindings({ nodes, now }: ClusterView): Finding[] {
   return [
-    ...[...nodes].flatMap(([id, { certificateExpiryMs, revocations, auditFailure }]) => [
-      ...certificateFindings(id, certificateExpiryMs, now),
-      ...revocationFindings(id, revocations ?? {}, now),
-      ...auditFindings(id, auditFailure),
+    ...expiryFindings(nodes, now),
+    ...[...nodes].flatMap(([id, status]) => [
+      ...refusedFileFindings(id, status),
+      ...revocationFindings(id, status.revocations ?? {}, now),
+      ...auditFindings(id, status.auditFailure),
     ]),
     ...disagreementFindings(nodes),
   ];
 }
 
-/** An expiry of 0 means that the node runs without TLS. */
-function certificateFindings(id: string, expiryMs: number, now: number): Finding[] {
-  if (expiryMs === 0 || expiryMs - now > limits.certificateMs) return [];
-  const has = expiryMs <= now ? 'has ended' : `ends in ${formatDays(expiryMs - now)}`;
-  return [
-    {
-      severity: expiryMs <= now ? 'critical' : 'warning',
-      what: `the server certificate of ${id} ${has}`,
-      evidence: `valid until ${dateOf(expiryMs)}`,
-      remedy: `on ${id}: mokv cert server --force; then mokv node reload ${id}`,
-    },
-  ];
+/** The nodes share their CA, which is one finding for all of them. */
+function expiryFindings(nodes: ClusterView['nodes'], now: number): Finding[] {
+  const ending = [...nodes]
+    .flatMap(([id, status]) => certificatesInForce(status).map((one) => ({ id, ...one })))
+    .filter((one) => endsSoon(one, now));
+  const groups = Map.groupBy(ending, (one) =>
+    isAuthority(one) ? `${one.use} ${one.expiryMs} ${one.subject}` : one,
+  );
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((one) => expiryFinding(one, group.map(({ id }) => id).join(', '), now)),
+  );
+}
+
+function expiryFinding(certificate: CertificateInForce, ids: string, now: number): Finding {
+  const { use, expiryMs } = certificate;
+  const has = expiryMs <= now ? 'has ended' : `ends in ${formatLeft(expiryMs - now)}`;
+  return {
+    severity: expiryMs <= now ? 'critical' : 'warning',
+    what: `the ${nameOfUse(use)} of ${ids} ${has}`,
+    evidence: `valid until ${dateOf(expiryMs)}`,
+    remedy: renewalOf(certificate, ids),
+  };
+}
+
+function refusedFileFindings(id: string, status: mokv.v1.StatusResponse): Finding[] {
+  return refusedFiles(status).map(({ use, reason }) => ({
+    severity: 'warning',
+    what: `the files of the ${use} certificate of ${id} are refused, and older ones in force`,
+    evidence: reason,
+    remedy: `mend them on ${id} before it starts again; they are read again by themselves`,
+  }));
 }
 
 function revocationFindings(

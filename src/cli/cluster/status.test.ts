@@ -81,7 +81,7 @@ describe('statusScreen', () => {
   });
 
   it.each([
-    [0.5, '! ends in 0 days, on 2026-01-01'],
+    [0.5, '! ends in 12h0m, on 2026-01-01'],
     [1.5, '! ends in 1 day, on 2026-01-02'],
     [13.9, '! ends in 13 days, on 2026-01-14'],
     [14, 'ends in 14 days, on 2026-01-15'],
@@ -89,6 +89,20 @@ describe('statusScreen', () => {
   ])('says of a certificate with %d days left: %s', (days, text) => {
     const screen = screenOf({ certificateExpiryMs: now + days * dayMs });
     expect(screen.split('\n')[8]).toBe(`certificate: ${text}`);
+  });
+
+  it('names the certificate that needs attention, and files that are refused', () => {
+    const days = (use: string, from: number, to: number) => ({
+      ...{ use, validFromMs: now + from * dayMs, expiryMs: now + to * dayMs },
+    });
+    const screen = screenOf({
+      certificates: [days('server', -0.5, 0.5), days('peer', -1, 2), days('ca', -300, 9)],
+      tlsFiles: [{ use: 'server' }, { use: 'peer', refusal: 'a is not the key of b' }],
+    });
+    expect(screen.split('\n').slice(8, 10)).toEqual([
+      'certificate: ! ca ends in 9 days, on 2026-01-10 (server 12h0m, peer 2d)',
+      'certificate: ! new peer files are refused: a is not the key of b',
+    ]);
   });
 
   it.each([
@@ -141,6 +155,14 @@ it('gives programs the same numbers', () => {
   expect(statusRecord({ status, leader })).toMatchInlineSnapshot(`
     {
       "certificate_expiry_ms": 1769083200000,
+      "certificates": [
+        {
+          "expiry_ms": 1769083200000,
+          "subject": "",
+          "use": "server",
+          "valid_from_ms": 0,
+        },
+      ],
       "cluster": {
         "id": null,
         "version": 1,
@@ -174,6 +196,7 @@ it('gives programs the same numbers', () => {
         "needed": 2,
         "voters": 3,
       },
+      "refused_files": [],
       "servers": [
         {
           "addr": "10.0.0.1:8400",

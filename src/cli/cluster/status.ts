@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
+import { endsSoon } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
   addConnectionOptions,
@@ -14,6 +15,7 @@ import { escapeLine } from '../output/escape-control.ts';
 import { count, formatAge, formatBytes, formatContact } from '../output/format-quantity.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
+import { certificatesInForce, formatLeft, refusedFiles } from './certificates-in-force.ts';
 import { countInContact, countVoters, quorumRecord, quorumText } from './quorum.ts';
 
 const limits = {
@@ -83,6 +85,21 @@ export const schemas: SchemasOf = ({ z, addressedSchema, quorumSchema, unixMs })
       compacted_revision: z.number().describe('later changes are known to this node'),
     }),
     certificate_expiry_ms: unixMs,
+    certificates: z
+      .array(
+        z.object({
+          use: z.string(),
+          subject: z.string(),
+          valid_from_ms: unixMs,
+          expiry_ms: unixMs,
+        }),
+      )
+      .describe(
+        'those in force, the first to end first; use is "server", "peer", "ca" or "peer-ca"',
+      ),
+    refused_files: z
+      .array(z.object({ use: z.string(), reason: z.string() }))
+      .describe('changed certificate files that are not in force'),
     servers: z.array(addressedSchema.extend({ voter: z.boolean() })),
   });
 
@@ -138,7 +155,10 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     ['log', logText(status)],
     ['store', storeText(status)],
     ['load', `${status.operationsPerSecond} ops/s, memory ${formatBytes(status.rssBytes)}`],
-    ['certificate', certificateText(status.certificateExpiryMs, now)],
+    ['certificate', certificateText(status, now)],
+    ...refusedFiles(status).map(
+      ({ use, reason }) => ['certificate', `! new ${use} files are refused: ${reason}`] as const,
+    ),
     ['cluster', status.clusterId === '' ? 'without an id yet' : status.clusterId],
     ...servers.map((text) => ['server', text] as const),
   ];
@@ -181,6 +201,11 @@ export function statusRecord({ status, leader }: StatusView): object {
       compacted_revision: status.compactedRevision,
     },
     certificate_expiry_ms: status.certificateExpiryMs,
+    certificates: certificatesInForce(status).map(({ use, subject, validFromMs, expiryMs }) => ({
+      ...{ use, subject },
+      ...{ valid_from_ms: validFromMs, expiry_ms: expiryMs },
+    })),
+    refused_files: refusedFiles(status),
     servers: status.servers.map(({ id, addr, voter }) => ({ id, addr, voter })),
   };
 }
@@ -220,12 +245,23 @@ function logText(status: mokv.v1.StatusResponse): string {
   return `last ${lastIndex}, commit ${commitIndex}, applied ${appliedIndex}, ${snapshot}, ${formatBytes(logBytes)}`;
 }
 
-function certificateText(expiryMs: number, now: number): string {
-  if (expiryMs === 0) return 'none';
-  const date = new Date(expiryMs).toISOString().slice(0, 10);
-  const days = Math.floor((expiryMs - now) / dayMs);
-  if (days < 0) return `! ended on ${date}`;
-  return `${days < 14 ? '! ' : ''}ends in ${count(days, 'day')}, on ${date}`;
+/** The one that needs attention first, which is named unless it is the server's, and the time that the others have. */
+function certificateText(status: mokv.v1.StatusResponse, now: number): string {
+  const all = certificatesInForce(status);
+  const first = all.find((one) => endsSoon(one, now)) ?? all[0];
+  if (first === undefined) return 'none';
+  const others = all
+    .filter((one) => one !== first)
+    .map(({ use, expiryMs }) => `${use} ${formatLeft(expiryMs - now)}`);
+  const date = new Date(first.expiryMs).toISOString().slice(0, 10);
+  const leftMs = first.expiryMs - now;
+  const left = leftMs < dayMs ? formatAge(leftMs) : count(Math.floor(leftMs / dayMs), 'day');
+  return [
+    endsSoon(first, now) ? '! ' : '',
+    first.use === 'server' ? '' : `${first.use} `,
+    leftMs < 0 ? `ended on ${date}` : `ends in ${left}, on ${date}`,
+    others.length === 0 ? '' : ` (${others.join(', ')})`,
+  ].join('');
 }
 
 function serverText({ id, addr, voter }: mokv.v1.IRaftServer, leaderId: string): string {

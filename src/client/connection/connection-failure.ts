@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
+import { defectOf, isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
 import { optionNames } from '../option-names.ts';
@@ -55,8 +56,15 @@ async function explainPlain(
   }
 }
 
+interface TlsFailure {
+  readonly type: 'failed';
+  readonly error: NodeJS.ErrnoException;
+  /** The certificate of the server, if the handshake came that far. */
+  readonly shown: Partial<PeerCertificate>;
+}
+
 type TlsOutcome =
-  | { readonly type: 'failed'; readonly error: NodeJS.ErrnoException }
+  | TlsFailure
   | { readonly type: 'closed'; readonly afterHandshake: boolean }
   | { readonly type: 'silent' }
   | { readonly type: 'answered' };
@@ -64,12 +72,17 @@ type TlsOutcome =
 function tryTls(endpoint: HostPort, credentials: Credentials): Promise<TlsOutcome> {
   return new Promise((resolve) => {
     let secured = false;
+    let shown: TlsFailure['shown'] = {};
     const socket: TLSSocket = connectTls(tlsOptions(endpoint, credentials));
     const finish = (outcome: TlsOutcome): void => {
       socket.destroy();
       resolve(outcome);
     };
     socket.setTimeout(limits.diagnosisMs, () => finish({ type: 'silent' }));
+    // Node closes the socket of a certificate that it refuses, and then shows that no longer.
+    socket.prependOnceListener('secure', () => {
+      shown = socket.getPeerCertificate();
+    });
     socket.once('secureConnect', () => {
       secured = true;
     });
@@ -78,7 +91,9 @@ function tryTls(endpoint: HostPort, credentials: Credentials): Promise<TlsOutcom
     // In TLS 1.3 a server refuses a client certificate after the client has finished its handshake.
     socket.on('error', (error: NodeJS.ErrnoException) => {
       const reset = error.code === 'ECONNRESET' || error.code === 'EPIPE';
-      finish(reset ? { type: 'closed', afterHandshake: secured } : { type: 'failed', error });
+      finish(
+        reset ? { type: 'closed', afterHandshake: secured } : { type: 'failed', error, shown },
+      );
     });
   });
 }
@@ -95,7 +110,7 @@ async function explain(
   }
   switch (outcome.type) {
     case 'failed':
-      return explainError(outcome.error, where, credentials);
+      return explainError(outcome, where, credentials);
     case 'closed':
       if (outcome.afterHandshake) {
         const reason = 'it closed the connection after the TLS handshake';
@@ -116,7 +131,7 @@ function mayLackTls(outcome: TlsOutcome): boolean {
 }
 
 function explainError(
-  error: NodeJS.ErrnoException,
+  { error, shown }: TlsFailure,
   where: string,
   credentials: Credentials,
 ): MokvError {
@@ -138,8 +153,10 @@ function explainError(
     return incompatibleError(where, `it does not speak TLS (${code})`, hint, error);
   }
   if (isVerificationError(code)) {
-    const hint = `${credentials.files.cacert} must hold the CA that signed the server's certificate`;
-    return incompatibleError(where, `its certificate is not trusted (${code})`, hint, error);
+    const hint = isOfWrongTime(code)
+      ? "renew it with 'mokv cert renew' or at its CA, or set the clock that is wrong"
+      : `${credentials.files.cacert} must hold the CA that signed the server's certificate`;
+    return incompatibleError(where, defectOf(shown, code, Date.now()), hint, error);
   }
   return networkError(error, where);
 }
@@ -175,13 +192,6 @@ function isTlsError(code: string): boolean {
   return (code.startsWith('ERR_SSL_') && !isAlert(code)) || code === 'EPROTO';
 }
 
-/** Whether Node gives this code for a certificate that OpenSSL does not accept. */
-function isVerificationError(code: string): boolean {
-  return /^(CERT_|CRL_|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|INVALID_(CA|PURPOSE)|HOSTNAME_)/.test(
-    code,
-  );
-}
-
 /** The text of an alert, e.g. "certificate required" for ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED. */
 function alertOf(code: string): string {
   return `alert "${code
@@ -205,14 +215,19 @@ function incompatibleError(
   return new MokvError('UNAVAILABLE', message, { hint, cause, metadata: { reason: incompatible } });
 }
 
+/** A server does not say why it refuses a certificate, but the certificate itself often does. */
 function refusedIdentity(
   where: string,
-  { files }: Credentials,
+  { files, defect }: Credentials,
   reason: string,
   cause?: unknown,
 ): MokvError {
-  return new MokvError('UNAUTHENTICATED', `${where} refused ${files.cert}: ${reason}`, {
-    hint: "the certificate must be valid now and signed by the CA that the node knows; see 'mokv cert'",
+  const known = defect();
+  return new MokvError('UNAUTHENTICATED', `${where} refused ${files.cert}: ${known ?? reason}`, {
+    hint:
+      known === undefined
+        ? "the certificate must be valid now and signed by the CA that the node knows; the node's log says what it lacks"
+        : "get a new one: where the key of the CA is, 'mokv cert renew' or 'mokv cert client NAME' makes it",
     cause,
   });
 }

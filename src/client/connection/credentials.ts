@@ -9,10 +9,12 @@ import {
   type PeerCertificate,
   type SecureContext,
 } from 'node:tls';
+import { timeDefectOf } from '../../shared/certificate-validity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { anyServerName } from '../../shared/names.ts';
+import { quoted } from '../../shared/quoted.ts';
 import type { ResolvedSecurity } from '../contexts/resolve-connection.ts';
 import { optionNames } from '../option-names.ts';
 
@@ -28,6 +30,8 @@ export interface Credentials {
   readonly files: CredentialFiles;
   /** Reads the files again. It returns the same object until they are renewed. */
   secureContext(): SecureContext;
+  /** Why a server may refuse the certificate in use: its dates, or a CA other than the trusted ones. */
+  defect(): string | undefined;
   /** The name that the server's certificate must have, in place of the host that is dialled. */
   readonly serverName: string | undefined;
 }
@@ -66,6 +70,8 @@ export function credentialsOf(
     try {
       const next = { ca: ca(), cert: cert(), key: key() };
       if (next.ca.equals(pems.ca) && next.cert.equals(pems.cert)) return context;
+      if (wrongTimeOf(next.cert) !== undefined && wrongTimeOf(pems.cert) === undefined)
+        return context;
       const renewed = contextOf(next, files);
       // Request ids belong to a user: a write that is repeated as another one would be applied twice.
       if (userOf(next.cert) === userOf(pems.cert)) [pems, context] = [next, renewed];
@@ -75,7 +81,38 @@ export function credentialsOf(
     }
     return context;
   };
-  return { files, secureContext, serverName };
+  const defect = () => wrongTimeOf(pems.cert) ?? foreignAuthorityOf(pems, files);
+  return { files, secureContext, defect, serverName };
+}
+
+function wrongTimeOf(cert: Buffer): string | undefined {
+  return timeDefectOf(new X509Certificate(cert).toLegacyObject(), Date.now());
+}
+
+function foreignAuthorityOf(
+  { ca, cert }: Pems<Buffer>,
+  files: CredentialFiles,
+): string | undefined {
+  const authorities = certificatesIn(ca);
+  const chain = certificatesIn(cert);
+  if (chain.some((one) => authorities.some(({ publicKey }) => one.verify(publicKey))))
+    return undefined;
+  const issuer = quoted(chain[0]?.issuer ?? '');
+  return `it comes from a CA (${issuer}) that is not in ${files.cacert}`;
+}
+
+/** Damaged ones are left out. */
+function certificatesIn(pem: Buffer): X509Certificate[] {
+  return pem
+    .toString('latin1')
+    .split(/(?=-----BEGIN CERTIFICATE-----)/)
+    .flatMap((text) => {
+      try {
+        return [new X509Certificate(text)];
+      } catch {
+        return [];
+      }
+    });
 }
 
 /** Only a regular file is read again: a pipe would block. */

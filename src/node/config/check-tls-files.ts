@@ -1,4 +1,3 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
@@ -7,15 +6,14 @@ import {
   inspectCertificate,
   mayServe,
 } from '../../pki/inspect-certificate.ts';
-import { type PemBlock, parsePem, readPemFile } from '../../pki/pem-file.ts';
-import { readSecretFile } from '../../pki/secret-file.ts';
+import { endsSoon } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import { anyServerName } from '../../shared/names.ts';
-import type { NodeConfig, TlsFiles } from './node-config.ts';
+import { quoted } from '../../shared/quoted.ts';
+import type { NodeConfig, NodeSecurity } from './node-config.ts';
+import { readTlsFiles, type TlsContent, validityOf } from './read-tls-files.ts';
 import { plainTextWarnings } from './warnings.ts';
-
-const limits = { expiryWarningDays: 14, keyBytesMax: 1024 * 1024 } as const;
 
 /**
  * Finds problems before the node starts that would otherwise show in the first TLS handshake, or when a certificate
@@ -23,16 +21,67 @@ const limits = { expiryWarningDays: 14, keyBytesMax: 1024 * 1024 } as const;
  * without TLS reads no file, and its warnings explain what that means.
  */
 export async function checkTlsFiles(config: NodeConfig, now: Date): Promise<readonly string[]> {
-  if (config.security === undefined) return plainTextWarnings(config);
-  const server = await checkPair(config.security.serverTls, now).catch(explainMissing);
-  const peer = await checkPair(config.security.peerTls, now);
-  refuseWrongPurpose(server, 'serverAuth');
-  refuseWrongPurpose(peer, 'clientAuth');
+  const { security } = config;
+  if (security === undefined) return plainTextWarnings(config);
+  const server = await checkServerFiles(config, security, now).catch(explainMissing);
+  const peer = await checkPeerFiles(config, security, now);
+  return [...new Set([...server.warnings, ...peer.warnings])];
+}
+
+export interface CheckedFiles extends TlsContent {
+  readonly warnings: readonly string[];
+}
+
+/** Reads what the node shows to clients, for a start and for a reload. */
+export async function checkServerFiles(
+  config: NodeConfig,
+  { serverTls, tlsProtocol }: NodeSecurity,
+  now: Date,
+): Promise<CheckedFiles> {
+  const content = await readTlsFiles(serverTls, tlsProtocol);
+  const pair = usablePair(content, 'serverAuth', now);
+  return { ...content, warnings: [...warningsOf(content, now), ...warningsOfHost(pair, config)] };
+}
+
+/** Reads what the node shows to other nodes, for a start and for a reload. */
+export async function checkPeerFiles(
+  { nodeName }: NodeConfig,
+  { peerTls, tlsProtocol }: NodeSecurity,
+  now: Date,
+): Promise<CheckedFiles> {
+  const content = await readTlsFiles(peerTls, tlsProtocol);
+  const pair = usablePair(content, 'clientAuth', now);
+  return {
+    ...content,
+    warnings: [...warningsOf(content, now), ...warningsOfNodeName(pair, nodeName)],
+  };
+}
+
+/** Why those who have the same CA file refuse the certificate; undefined if they take it. */
+export function trustDefectOf(content: TlsContent, now: Date): string | undefined {
+  const { files, trustedChain, shown } = content;
+  if (trustedChain.length === 0)
+    return `${files.certFile} comes from none of the CAs in ${files.caFile}`;
+  const invalid = [shown, ...trustedChain].find(
+    (one) => one.ca && (now < one.validFromDate || now > one.validToDate),
+  );
+  if (invalid === undefined) return undefined;
+  const span = `${invalid.validFromDate.toISOString()} to ${invalid.validToDate.toISOString()}`;
+  return `${files.certFile} comes from the CA ${quoted(invalid.subject)}, which is valid from ${span}, not now`;
+}
+
+function warningsOf(content: TlsContent, now: Date): string[] {
+  const { files, shown, authority } = content;
+  const defect = trustDefectOf(content, now);
+  const ending = [
+    { what: files.certFile, certificate: shown },
+    { what: `the CA in ${files.caFile}`, certificate: authority },
+  ].filter(({ certificate }) => endsSoon(validityOf(certificate), now.getTime()));
   return [
-    ...server.warnings,
-    ...warningsOfHost(server, config),
-    ...peer.warnings,
-    ...warningsOfNodeName(peer, config.nodeName),
+    ...(defect === undefined ? [] : [defect]),
+    ...ending.map(
+      ({ what, certificate }) => `${what} expires on ${certificate.validToDate.toISOString()}`,
+    ),
   ];
 }
 
@@ -45,83 +94,23 @@ function explainMissing(error: unknown): never {
   });
 }
 
-interface CheckedPair {
+interface Pair {
   readonly path: string;
   readonly keyPath: string;
-  readonly certificate: X509Certificate;
+  readonly certificate: TlsContent['certificate'];
   readonly facts: CertificateFacts;
-  readonly warnings: readonly string[];
 }
 
-async function checkPair({ certFile, keyFile, caFile }: TlsFiles, now: Date): Promise<CheckedPair> {
-  const [certificate, ...intermediates] = await readCertificates(certFile);
-  const authorities = await readAuthorities(caFile);
-  const key = await readKey(keyFile);
-  if (!certificate.checkPrivateKey(key)) {
-    throw new MokvError('CONFIG', `${keyFile} is not the key of ${certFile}`, {
-      hint: 'give the two files that were made together',
-    });
-  }
+function usablePair(
+  { files, certificate }: TlsContent,
+  purpose: 'serverAuth' | 'clientAuth',
+  now: Date,
+): Pair {
   const facts = inspectCertificate(certificate, now);
-  refuseWrongTime({ path: certFile, keyPath: keyFile, certificate, facts }, now);
-  const isIssued = [...intermediates, ...authorities].some(
-    (issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey),
-  );
-  const warnings = [
-    ...(isIssued ? [] : [`${certFile} comes from none of the CAs in ${caFile}`]),
-    ...(facts.daysLeft < limits.expiryWarningDays
-      ? [`${certFile} expires on ${facts.notAfter.toISOString()}`]
-      : []),
-  ];
-  return { path: certFile, keyPath: keyFile, certificate, facts, warnings };
-}
-
-async function readCertificates(path: string): Promise<[X509Certificate, ...X509Certificate[]]> {
-  const { blocks } = await readPemFile(path);
-  const [first, ...rest] = blocks.map((block) => certificateOf(block, path));
-  if (first === undefined) throw new MokvError('CONFIG', `${path} holds no certificate`);
-  return [first, ...rest];
-}
-
-/** Reads the CA certificates of a file. @throws CONFIG if it contains anything else. */
-export async function readAuthorities(path: string): Promise<readonly X509Certificate[]> {
-  const { blocks } = await readPemFile(path);
-  return blocks.map((block) => {
-    const certificate = certificateOf(block, path);
-    if (certificate.ca) return certificate;
-    throw new MokvError('CONFIG', `${path}:${block.line}: the certificate is not one of a CA`, {
-      hint: 'list only CA certificates: whoever is signed by one of them may connect',
-    });
-  });
-}
-
-function certificateOf({ label, text, line }: PemBlock, path: string): X509Certificate {
-  if (label !== 'CERTIFICATE') {
-    throw new MokvError('CONFIG', `${path}:${line}: expected a CERTIFICATE block, got ${label}`);
-  }
-  try {
-    return new X509Certificate(text);
-  } catch (error) {
-    throw unreadable(`${path}:${line}: the certificate is damaged`, error);
-  }
-}
-
-async function readKey(path: string): Promise<KeyObject> {
-  const bytes = await readSecretFile(path, limits.keyBytesMax);
-  const blocks = parsePem(bytes.toString('latin1'), path);
-  // openssl writes the curve of an EC key in a block of its own before the key.
-  const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
-  if (block === undefined) throw new MokvError('CONFIG', `${path} holds no private key`);
-  if (block.label === 'ENCRYPTED PRIVATE KEY' || /^Proc-Type:.*ENCRYPTED/m.test(block.text)) {
-    throw new MokvError('CONFIG', `${path} is encrypted, and a node has nobody to ask`, {
-      hint: `decrypt it with: openssl pkey -in ${path} -out new-key.pem`,
-    });
-  }
-  try {
-    return createPrivateKey(block.text);
-  } catch (error) {
-    throw unreadable(`${path}:${block.line}: the private key is damaged`, error);
-  }
+  const pair = { path: files.certFile, keyPath: files.keyFile, certificate, facts };
+  refuseWrongTime(pair, now);
+  refuseWrongPurpose(pair, purpose);
+  return pair;
 }
 
 function refuseWrongTime(pair: Pair, now: Date): void {
@@ -141,10 +130,7 @@ function refuseWrongTime(pair: Pair, now: Date): void {
   }
 }
 
-function refuseWrongPurpose(
-  { path, facts }: CheckedPair,
-  purpose: 'serverAuth' | 'clientAuth',
-): void {
+function refuseWrongPurpose({ path, facts }: Pair, purpose: 'serverAuth' | 'clientAuth'): void {
   if (mayServe(facts, purpose)) return;
   const found = facts.purposes.join(', ');
   throw new MokvError('CONFIG', `${path} is for ${found}, and ${purpose} is needed`, {
@@ -157,7 +143,7 @@ function refuseWrongPurpose(
  * called. If clients are sent another host than that of bind-addr, a mismatch is only a warning, because they may call
  * the node by a name that the certificate has.
  */
-function warningsOfHost(pair: CheckedPair, { bindAddress, advertised }: NodeConfig): string[] {
+function warningsOfHost(pair: Pair, { bindAddress, advertised }: NodeConfig): string[] {
   const { path, certificate, facts } = pair;
   const { host } = advertised.clients;
   if (certificate.checkHost(anyServerName, { subject: 'never' }) !== undefined) return [];
@@ -174,7 +160,7 @@ function warningsOfHost(pair: CheckedPair, { bindAddress, advertised }: NodeConf
   throw new MokvError('CONFIG', `${path} is for ${names}, and bind-addr says ${host}`, { hint });
 }
 
-function warningsOfNodeName({ path, certificate }: CheckedPair, nodeName: string): string[] {
+function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): string[] {
   const nodeId = nodeIdOfCertificate(certificate);
   if (nodeId === nodeName) return [];
   if (nodeId === undefined) {
@@ -184,8 +170,6 @@ function warningsOfNodeName({ path, certificate }: CheckedPair, nodeName: string
     hint: ownPairHint(path, nodeName),
   });
 }
-
-type Pair = Omit<CheckedPair, 'warnings'>;
 
 /**
  * The command that replaces the certificate by one for these hosts. Without `--host` the new one would only be valid
@@ -216,8 +200,4 @@ function ownPairHint(path: string, nodeName: string): string {
 function hostsOf({ names }: CertificateFacts): string[] {
   const hosts = names.filter(({ type }) => type !== 'uri').map(({ value }) => value);
   return hosts.filter((host) => host !== anyServerName);
-}
-
-function unreadable(message: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', message, { cause });
 }

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { leaderChange } from '../../shared/leader-errors.ts';
+import { onRetired } from '../../shared/retired-connection.ts';
 import { type CallEnding, type ForwardedCall, failureOf } from '../server/grpc/leader-calls.ts';
 import { decodeEnding, encodeCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
@@ -40,6 +41,7 @@ export class LeaderConnection {
   #lastId = 0;
   #silentLooks = 0;
   #isClosed = false;
+  #isRetired = false;
 
   constructor(options: LeaderConnectionOptions) {
     this.#options = options;
@@ -49,6 +51,11 @@ export class LeaderConnection {
   /** Whether a call on it would fail. */
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Whether its certificates are outdated, so that further calls need another one. It closes after its last call. */
+  get isRetired(): boolean {
+    return this.#isRetired;
   }
 
   /** Resolves with `refused` if the program of the peer takes no calls. */
@@ -61,7 +68,10 @@ export class LeaderConnection {
 
   /** To be called every second. A firewall may drop this connection without a word, while those of Raft work. */
   look(): void {
-    if (this.#open.size === 0) return;
+    if (this.#open.size === 0) {
+      if (this.#isRetired) this.close('it was replaced');
+      return;
+    }
     this.#silentLooks += 1;
     if (this.#silentLooks > limits.silentLooksMax) this.close('it answers nothing');
     else if (this.#silentLooks === 2) void this.#send(ping);
@@ -116,6 +126,9 @@ export class LeaderConnection {
     });
     socket.on('end', () => socket.destroy());
     socket.once('close', () => this.close(reason));
+    onRetired(socket, () => {
+      this.#isRetired = true;
+    });
     if (this.#isClosed) socket.destroy();
   }
 

@@ -28,6 +28,7 @@ interface Used {
 export class LeaderConnections {
   readonly #options: LeaderConnectionsOptions;
   readonly #used = new Map<string, Used>();
+  readonly #retired = new Set<LeaderConnection>();
   #refusal: { readonly leaderId: string; readonly untilMs: number } | undefined;
   #looking: NodeJS.Timeout | undefined;
 
@@ -50,11 +51,13 @@ export class LeaderConnections {
   close(): void {
     clearInterval(this.#looking);
     for (const { connection } of this.#used.values()) connection.close('the node is stopping');
+    for (const connection of this.#retired) connection.close('the node is stopping');
   }
 
   #connectionTo(leader: Leader): LeaderConnection {
-    const known = this.#used.get(leader.id);
-    if (known !== undefined && !known.connection.isClosed) return known.connection;
+    const known = this.#used.get(leader.id)?.connection;
+    if (known?.isRetired) this.#retired.add(known);
+    else if (known?.isClosed === false) return known;
     const { node, dial } = this.#options;
     const connection = new LeaderConnection({
       peer: leader.id,
@@ -69,6 +72,10 @@ export class LeaderConnections {
   #look(): void {
     const nowMs = performance.now();
     const leaderId = this.#options.node.leader?.id;
+    for (const connection of this.#retired) {
+      connection.look();
+      if (connection.isClosed) this.#retired.delete(connection);
+    }
     for (const [id, used] of this.#used) {
       used.connection.look();
       if (id === leaderId) used.ledMs = nowMs;

@@ -1,5 +1,3 @@
-import { X509Certificate } from 'node:crypto';
-import { promises } from 'node:fs';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { NodeConfig } from '../config/node-config.ts';
@@ -10,6 +8,8 @@ import type { Readiness } from '../observability/readiness.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
+import { certificateInfos } from './certificate-reports.ts';
+import type { Certificates } from './certificates.ts';
 
 const limits = {
   drainPollMs: 250,
@@ -24,6 +24,7 @@ export interface AdministrationOptions {
   readonly replica: Replica;
   readonly membership: Membership;
   readonly readiness: Readiness;
+  readonly certificates: Certificates | undefined;
   /** Functions that read files again. One that rejects keeps the old content in force. */
   readonly reloads: readonly (() => Promise<void>)[];
 }
@@ -97,21 +98,10 @@ export class Administration implements NodeAdministration {
   }
 
   async facts(): Promise<NodeFacts> {
-    const { config, configuration } = this.#options;
-    if (config.security === undefined) return { configuration, certificates: [] };
-    const { serverTls, peerTls } = config.security;
-    const files = [
-      ['server', serverTls.certFile],
-      ['peer', peerTls.certFile],
-      ['ca', serverTls.caFile],
-    ] as const;
-    const certificates = await Promise.all(
-      files.map(async ([use, file]) => {
-        const { subject, validTo } = new X509Certificate(await promises.readFile(file));
-        return { use, subject: subject.replaceAll('\n', ', '), expiryMs: Date.parse(validTo) };
-      }),
-    );
-    return { configuration, certificates };
+    const { configuration, certificates } = this.#options;
+    if (certificates === undefined) return { configuration, certificates: [] };
+    const connected = [...certificates.server.connected, ...certificates.peer.connected];
+    return { configuration, certificates: certificateInfos(certificates), connected };
   }
 
   logLines(count: number): readonly string[] {

@@ -30,11 +30,12 @@ import { policyChange } from '../server/access/policy-file.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
+import { type CertificatesOptions, followCertificates } from './certificates.ts';
 import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import { startPeerTransport } from './peer-transport.ts';
 import { loadingLog, loadStore, openData, replicaDisk } from './replica-disk.ts';
-import { followRevocations } from './revocations.ts';
+import { followRevocations, type RevocationsOptions } from './revocations.ts';
 import { Shutdown } from './shutdown.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
 
@@ -99,11 +100,11 @@ async function startParts(
     options.onFailure(error);
   };
   const access = new GossipAccess(config.nodeName, options.onLeft);
-  const revocations = await followRevocations(shutdown, { config, log, journal, audit, reloads });
-  const transport = await startPeerTransport(shutdown, {
+  const tls = await followTlsFiles(shutdown, { config, log, journal, audit, reloads });
+  const transport = startPeerTransport(shutdown, {
     onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
     lastSeen: (id: string) => access.rpcAddressOf(id),
-    ...{ config, log, settings, authorization, storage, revocations, reloads, audit },
+    ...{ config, log, settings, authorization, storage, ...tls },
     ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
   });
   const changes = new ChangeFeed();
@@ -141,13 +142,13 @@ async function startParts(
   shutdown.add(() => statistics.close());
   const administration = new Administration({
     ...options,
-    ...{ journal, replica, membership, readiness, reloads },
+    ...{ journal, replica, membership, readiness, reloads, ...tls },
   });
   shutdown.add(() => administration.close());
   journal.record({ type: 'start', text: `${config.nodeName} started, mokv ${options.version}` });
   await startServices(shutdown, {
     ...options,
-    ...{ log, metrics, authorization, revocations, node, membership, readiness, reloads, audit },
+    ...{ log, metrics, authorization, ...tls, node, membership, readiness, reloads, audit },
     ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
     ...{ gossip: access, failure: () => failure },
     acceptPeer: (socket) => transport.accept(socket),
@@ -161,6 +162,14 @@ async function startParts(
     reload: () => administration.reload(),
     metrics: () => metrics.registry.metrics(),
   };
+}
+
+async function followTlsFiles(
+  shutdown: Shutdown,
+  options: CertificatesOptions & RevocationsOptions,
+) {
+  const certificates = await followCertificates(shutdown, options);
+  return { certificates, revocations: await followRevocations(shutdown, options) };
 }
 
 interface ForwardingParts {

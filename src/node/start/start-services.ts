@@ -1,11 +1,8 @@
 import type { Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
 import type { mokv } from '../../api/gen/messages.js';
-import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
-import { MokvError } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
-import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
-import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
+import type { AuditLog } from '../audit/audit-log.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { accessLog, denialJournal } from '../observability/access-log.ts';
 import type { Journal } from '../observability/journal.ts';
@@ -16,9 +13,7 @@ import type { Readiness } from '../observability/readiness.ts';
 import { accessRpcs } from '../server/access/access-service.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
-import { followFiles } from '../server/access/file-watcher.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
-import { loadTlsCredentials, type TlsCredentials } from '../server/access/tls-credentials.ts';
 import {
   administrationRpcs,
   type ClusterMembership,
@@ -34,22 +29,17 @@ import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
-import {
-  type PlainGrpcServerOptions,
-  startGrpcServer,
-  startPlainGrpcServer,
-} from '../server/grpc/grpc-server.ts';
+import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
-import {
-  type ConnectionHandler,
-  listenRpc,
-  type RpcListenerOptions,
-} from '../server/grpc/rpc-listener.ts';
+import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
 import { roundRpcs } from '../server/keys/forwarded-operations.ts';
 import { keyContextOf } from '../server/keys/key-context.ts';
 import { keysRpcs, kvRpcs } from '../server/keys/keys-service.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import { registerTlsMetrics, tlsStatusOf } from './certificate-reports.ts';
+import type { Certificates } from './certificates.ts';
+import { startTlsGrpcServer } from './client-tls.ts';
 import type { Revocations } from './revocations.ts';
 import type { Shutdown } from './shutdown.ts';
 
@@ -64,6 +54,7 @@ export interface StartServicesOptions {
   readonly metrics: Metrics;
   readonly version: string;
   readonly authorization: Authorization;
+  readonly certificates: Certificates | undefined;
   readonly revocations: Revocations | undefined;
   readonly node: LocalNode;
   readonly membership: ClusterMembership;
@@ -88,11 +79,12 @@ export async function startServices(
   shutdown: Shutdown,
   options: StartServicesOptions,
 ): Promise<void> {
-  const { config, log, metrics, authorization, node, gossip, readiness } = options;
-  const certificate = config.security && (await serverCertificate(config.security));
+  const { config, log, metrics, authorization, node, gossip, readiness, certificates } = options;
+  if (certificates !== undefined) registerTlsMetrics(metrics.registry, certificates);
   metrics.observe({
     node,
-    certificateExpiryMs: certificate && (() => certificate.current.expiryMs),
+    certificateExpiryMs:
+      certificates && (() => certificates.server.content.shown.validToDate.getTime()),
     crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });
@@ -115,11 +107,11 @@ export async function startServices(
         ...options,
         ...keys,
         limits: config.limits,
-        scheme: certificate ? 'https' : 'http',
+        scheme: certificates ? 'https' : 'http',
       }),
       ...clusterRpcs({
         ...options,
-        certificateExpiryMs: () => certificate?.current.expiryMs ?? 0,
+        tls: () => tlsStatusOf(certificates),
         revocations: () => revocationsOf(options),
         storeBytesMax: config.limits.storeBytesMax,
         auditFailure: () => options.audit.failure,
@@ -137,63 +129,24 @@ export async function startServices(
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
   options.forwarding.start([...served.rpcs, ...roundRpcs(keys)], gates.ofNodes);
-  const handlers =
-    certificate === undefined
-      ? { http: startPlainGrpc(shutdown, served) }
-      : { tls: startTlsGrpc(shutdown, served, certificate, options) };
+  const handlers = startGrpc(shutdown, served, options);
   options.reloads.push(() => authorization.reload());
 
   await serveMetrics(shutdown, options);
   await listen(shutdown, handlers, options);
 }
 
-interface ServerCertificate {
-  readonly files: readonly string[];
-  readonly load: () => Promise<TlsCredentials>;
-  current: TlsCredentials;
-}
-
-async function serverCertificate({
-  serverTls,
-  tlsProtocol,
-}: NodeSecurity): Promise<ServerCertificate> {
-  const { certFile, keyFile, caFile } = serverTls;
-  const load = () => loadTlsCredentials(serverTls, tlsProtocol, Date.now());
-  return { files: [certFile, keyFile, caFile], load, current: await load() };
-}
-
-function startPlainGrpc(shutdown: Shutdown, served: PlainGrpcServerOptions): ConnectionHandler {
-  const grpc = startPlainGrpcServer(served);
-  shutdown.add(() => grpc.close(limits.drainMs));
-  return grpc.accept;
-}
-
-function startTlsGrpc(
+function startGrpc(
   shutdown: Shutdown,
   served: PlainGrpcServerOptions,
-  certificate: ServerCertificate,
-  { reloads, revocations, audit }: StartServicesOptions,
-): ConnectionHandler {
-  const grpc = startGrpcServer({
-    ...served,
-    credentials: certificate.current,
-    refusalOf: (socket) => refusalOf(socket, revocations),
-  });
+  { certificates, revocations }: StartServicesOptions,
+): Pick<RpcListenerOptions, 'tls' | 'http'> {
+  const grpc =
+    certificates === undefined
+      ? startPlainGrpcServer(served)
+      : startTlsGrpcServer(served, certificates.server, revocations);
   shutdown.add(() => grpc.close(limits.drainMs));
-  const watcher = followFiles({
-    files: certificate.files,
-    what: 'server certificate',
-    log: served.log,
-    load: async () => {
-      const next = await certificate.load();
-      auditCertificate(audit, 'server', certificate.current, next);
-      certificate.current = next;
-      grpc.replaceCredentials(next);
-    },
-  });
-  shutdown.add(() => watcher.close());
-  reloads.push(() => watcher.reload());
-  return grpc.accept;
+  return certificates === undefined ? { http: grpc.accept } : { tls: grpc.accept };
 }
 
 function revocationsOf({
@@ -202,26 +155,6 @@ function revocationsOf({
   if (revocations === undefined) return undefined;
   const { digest, nextMs: dueMs = 0, refusal = '' } = revocations;
   return { digest, dueMs, refusal };
-}
-
-/** Why a client is refused although a trusted CA has signed its certificate. */
-function refusalOf(socket: TLSSocket, revocations: Revocations | undefined): MokvError | undefined {
-  const certificate = socket.getPeerX509Certificate();
-  const nodeId = certificate && nodeIdOfCertificate(certificate);
-  if (nodeId !== undefined) {
-    return new MokvError(
-      'UNAUTHENTICATED',
-      `the certificate is the node ${nodeId}'s, and no user's`,
-      {
-        hint: "use the certificate of a user; where the key of the CA is, 'mokv cert client NAME' makes one",
-      },
-    );
-  }
-  const revocation = revocations?.refusalOf(socket);
-  if (revocation === undefined) return undefined;
-  return new MokvError('UNAUTHENTICATED', revocation, {
-    hint: 'ask those who run the cluster for a new certificate',
-  });
 }
 
 interface Gates {
@@ -276,8 +209,9 @@ async function serveMetrics(
 async function listen(
   shutdown: Shutdown,
   handlers: Pick<RpcListenerOptions, 'tls' | 'http'>,
-  { config, log, acceptPeer }: StartServicesOptions,
+  options: StartServicesOptions,
 ): Promise<void> {
+  const { config, log, metrics, acceptPeer } = options;
   const listener = await listenRpc({
     ...config.rpcAddress,
     log,
@@ -290,5 +224,6 @@ async function listen(
     },
   });
   shutdown.add(() => listener.close());
+  metrics.observeServing({ ...options, listener });
   log.info({ ...config.rpcAddress }, 'serving');
 }

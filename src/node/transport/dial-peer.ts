@@ -1,8 +1,11 @@
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { connect as connectTls, type PeerCertificate, type TLSSocket } from 'node:tls';
+import { defectOf, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
@@ -175,10 +178,20 @@ async function secured(
       checkPeerIdentity(server, certificate, security.nodeIdOf),
   });
   tls.on('error', () => {});
+  let shown: Partial<PeerCertificate> = {};
+  // Node closes the socket of a certificate that it refuses, and then shows that no longer.
+  tls.prependOnceListener('secure', () => {
+    shown = tls.getPeerCertificate();
+  });
   // The raw socket closes when the attempt is aborted, and the TLS socket when the handshake fails.
-  await Promise.race([once(tls, 'secureConnect'), closed(socket), closed(tls)]);
+  await Promise.race([once(tls, 'secureConnect'), closed(socket), closed(tls)]).catch((error) => {
+    const code = errnoCodeOf(error) ?? '';
+    if (!isVerificationError(code)) throw error;
+    throw new MokvError('UNAUTHENTICATED', defectOf(shown, code, Date.now()), { cause: error });
+  });
   const revocation = security.revocationOf(tls);
   if (revocation !== undefined) throw new MokvError('UNAUTHENTICATED', revocation);
+  if (shown.raw !== undefined) security.opened(tls, new X509Certificate(shown.raw), 'dialled');
   return tls;
 }
 

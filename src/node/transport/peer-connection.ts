@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Random } from '../../shared/random.ts';
+import { onRetired } from '../../shared/retired-connection.ts';
 import type { AppendEntries, RaftRequest, RaftResponse } from '../raft/messages.ts';
 import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
@@ -18,6 +19,11 @@ export const limits = {
    * loop before the connection fails.
    */
   readTurns: 3,
+  /**
+   * A retired connection stays open for this time after its last use, while the next one is made. A
+   * follower takes the end of its leader's last connection for a crash.
+   */
+  lingerMs: 3000,
   delayMsMin: 10,
   delayMsMax: 1000,
 } as const;
@@ -45,7 +51,7 @@ interface PendingRequest {
  * ```
  * idle --send--> dialing --connected--> open
  *   ^               |                     |
- *   +---- failed, timed out, closed ------+          any state --close--> closed
+ *   +- failed, timed out, closed, retired +          any state --close--> closed
  * ```
  */
 type State =
@@ -65,6 +71,8 @@ export class PeerConnection {
   readonly #pending: PendingRequest[] = [];
   #pendingBytes = 0;
   #state: State = { type: 'idle' };
+  /** The last socket that was retired. It is left as soon as no request waits on it. */
+  #retired: Duplex | undefined;
   /** The deadline of the newest request. */
   #lastDeadline = 0;
   /**
@@ -88,6 +96,7 @@ export class PeerConnection {
       setImmediate(() => this.#options.onFailed(request));
       return;
     }
+    this.#leaveRetired();
     const deadline = performance.now() + this.#options.rpcTimeoutMs;
     this.#lastDeadline = deadline;
     this.#pending.push({ request, bytes, deadline });
@@ -108,7 +117,15 @@ export class PeerConnection {
     clearTimeout(this.#timer);
     if (state.type === 'dialing') state.attempt.abort();
     if (state.type === 'open') state.socket.destroy();
+    this.#retired?.destroy();
     this.#pending.length = 0;
+  }
+
+  #leaveRetired(): void {
+    const state = this.#state;
+    if (state.type !== 'open' || state.socket !== this.#retired || this.#pending.length > 0) return;
+    this.#state = { type: 'idle' };
+    setTimeout(() => state.socket.destroy(), limits.lingerMs).unref();
   }
 
   #mayTake(bytes: number): boolean {
@@ -152,6 +169,9 @@ export class PeerConnection {
       if (isCurrent()) this.#fail(reason);
     });
     socket.on('end', () => socket.destroy());
+    onRetired(socket, () => {
+      if (isCurrent()) this.#retired = socket;
+    });
     socket.on('data', (chunk: Buffer) => {
       if (isCurrent()) this.#receive(parser, chunk);
     });

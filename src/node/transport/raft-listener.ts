@@ -2,6 +2,7 @@ import { constants, type X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { defectOf } from '../../shared/certificate-validity.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import { configureSocket } from './dial-peer.ts';
@@ -175,6 +176,7 @@ export class RaftListener {
     }
     const speaksMokv = isForCalls || socket.alpnProtocol === mokvProtocol;
     const connection = { socket, remote, peerId, speaksMokv, isForCalls };
+    security.opened(socket, certificate, 'accepted');
     this.#admit(connection, tcp, certificate.fingerprint256);
   }
 
@@ -218,7 +220,9 @@ function refusalOf(
   security: TransportSecurity,
 ): string | undefined {
   if (certificate === undefined) return 'it showed no certificate';
-  if (!socket.authorized) return `its certificate was not accepted: ${socket.authorizationError}`;
+  if (!socket.authorized) {
+    return defectOf(certificate.toLegacyObject(), `${socket.authorizationError}`, Date.now());
+  }
   return security.refusalOf(certificate) ?? security.revocationOf(socket);
 }
 

@@ -35,6 +35,11 @@ export interface TransportSecurity {
    * dialled. If the certificate is revoked later, the connection is closed.
    */
   revocationOf(socket: TLSSocket): string | undefined;
+  /**
+   * Told of each connection that is used, with the certificate of the peer. The connection is
+   * retired and closed when that expires or its CA is dropped.
+   */
+  opened(socket: TLSSocket, certificate: X509Certificate, direction: 'dialled' | 'accepted'): void;
 }
 
 /**

@@ -3,12 +3,12 @@ import { status } from '@grpc/grpc-js';
 import { api, mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import { statusOf } from '../../../src/api/status-of-error.ts';
+import { readTlsFiles } from '../../../src/node/config/read-tls-files.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import {
   allowAll,
   anonymousAuthentication,
 } from '../../../src/node/server/access/insecure-access.ts';
-import { loadTlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import type { CallServer, Handler } from '../../../src/node/server/grpc/call-server.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
@@ -124,7 +124,7 @@ export class ModelServer {
       ...rpcsOn(this.#pipelineNode()).filter(({ path }) => path === pipeline),
     ];
     const server = startGrpcServer({
-      credentials: await loadTlsCredentials(files, protocol, Date.now()),
+      credentials: (await readTlsFiles(files, protocol)).credentials,
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
       gate: {
         ...{ node, authorization, audit, authentication: anonymousAuthentication },

@@ -131,7 +131,7 @@ export class TestServer {
       ...clusterRpcs({
         ...{
           ...operators,
-          certificateExpiryMs: () => 42,
+          tls: () => ({ certificateExpiryMs: 42 }),
           revocations: () => undefined,
           storeBytesMax: 0,
         },

@@ -1,4 +1,3 @@
-import { X509Certificate } from 'node:crypto';
 import type { TlsCredentials } from '../../../src/node/server/access/tls-credentials.ts';
 import {
   createAuthority,
@@ -59,7 +58,6 @@ export class TestAuthority {
       cert: Buffer.from(pair.certificatePem),
       key: Buffer.from(pair.keyPem),
       ca: Buffer.from(this.certificatePem),
-      expiryMs: Date.parse(new X509Certificate(pair.certificatePem).validTo),
       ...{ minVersion: 'TLSv1.2', ciphers: undefined },
     };
   }

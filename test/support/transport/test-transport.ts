@@ -44,6 +44,7 @@ export function peersOnly(options: SecureContextOptions): TransportSecurity {
     refusalOf: (certificate) =>
       nodeIdOf(certificate) === undefined ? 'its certificate names no peer' : undefined,
     revocationOf: () => undefined,
+    opened: () => undefined,
   };
 }
 

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import { endsSoon } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import {
   addConnectionOptions,
@@ -9,8 +10,9 @@ import { everyNode } from '../../arguments/node-targets.ts';
 import { parseTtl } from '../../arguments/parse-argument.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import { answersOf, callEach, throwFailure } from '../../cluster/call-nodes.ts';
+import { certificatesInForce, formatLeft, renewalOf } from '../../cluster/certificates-in-force.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { count, formatDays } from '../../output/format-quantity.ts';
+import { count } from '../../output/format-quantity.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 
@@ -21,9 +23,10 @@ export function registerExpiry(cert: Command, context: CommandContext): void {
     exitCodes: [0, 2, 5, 6, 8],
   });
   command.addOption(
-    new Option('--warn <duration>', 'exit code 8 when one ends before that')
-      .argParser(parseTtl)
-      .default(parseTtl('14d'), '14d'),
+    new Option(
+      '--warn <duration>',
+      'exit code 8 when one ends before that (default: 14d, or a fifth of its life if that is less)',
+    ).argParser(parseTtl),
   );
   addOutputOptions(command, listFormats);
   addConnectionOptions(command);
@@ -33,7 +36,7 @@ export function registerExpiry(cert: Command, context: CommandContext): void {
 export const expirySchemas: SchemasOf = ({ z, unixMs }) => {
   const expiry = z.object({
     node: z.string(),
-    use: z.string().describe('"server", "peer" or "ca"'),
+    use: z.string().describe('"server", "peer", "ca", and "peer-ca" where that is another one'),
     subject: z.string(),
     expiry_ms: unixMs,
   });
@@ -48,12 +51,12 @@ export const expirySchemas: SchemasOf = ({ z, unixMs }) => {
 
 interface ExpiryOptions extends ClientCommandOptions {
   /** Milliseconds. */
-  readonly warn: number;
+  readonly warn?: number;
 }
 
 /**
  * Lists the certificates that the nodes use, the first to end first. Throws UNHEALTHY when one ends
- * within --warn.
+ * soon.
  */
 async function printExpiry(context: CommandContext, options: ExpiryOptions): Promise<void> {
   const outcomes = await withClient(context, options, async ({ cluster }, call) =>
@@ -61,33 +64,29 @@ async function printExpiry(context: CommandContext, options: ExpiryOptions): Pro
   );
   const now = Date.now();
   const certificates = answersOf(outcomes)
-    .flatMap(({ id, answer }) =>
-      answer.certificates.map(({ use, subject, expiryMs }) => ({
-        node: id,
-        use: use ?? '',
-        subject: subject ?? '',
-        expiry_ms: expiryMs ?? 0,
-      })),
-    )
-    .toSorted((a, b) => a.expiry_ms - b.expiry_ms);
+    .flatMap(({ id, answer }) => certificatesInForce(answer).map((one) => ({ node: id, ...one })))
+    .toSorted((a, b) => a.expiryMs - b.expiryMs);
   await printListing(context, options, {
     items: certificates,
     columns: ['NODE', 'USE', 'ENDS', 'LEFT', 'SUBJECT'],
-    cells: ({ node, use, subject, expiry_ms }) => [
-      ...[node, use, new Date(expiry_ms).toISOString().slice(0, 10)],
-      ...[formatDays(expiry_ms - now), subject],
+    cells: ({ node, use, subject, expiryMs }) => [
+      ...[node, use, new Date(expiryMs).toISOString().slice(0, 10)],
+      ...[formatLeft(expiryMs - now), subject],
     ],
     name: ({ node, use }) => `${node}/${use}`,
-    record: (certificate) => certificate,
+    record: ({ node, use, subject, expiryMs }) => ({ node, use, subject, expiry_ms: expiryMs }),
     document: (records) => ({ certificates: records }),
   });
   throwFailure(outcomes);
-  const short = certificates.filter(({ expiry_ms }) => expiry_ms - now < options.warn);
+  const { warn } = options;
+  const short = certificates.filter((one) =>
+    warn === undefined ? endsSoon(one, now) : one.expiryMs - now < warn,
+  );
   const [first] = short;
   if (first === undefined) return;
-  const left = formatDays(first.expiry_ms - now);
+  const left = formatLeft(first.expiryMs - now);
   const what = `${count(short.length, 'certificate')} must be renewed: ${first.use} of ${first.node}`;
   throw new MokvError('UNHEALTHY', `${what}, ${left === 'ended' ? left : `${left} left`}`, {
-    hint: "on each node 'mokv cert server --force' renews it for the same hosts; then 'mokv node reload --all'",
+    hint: renewalOf(first, first.node),
   });
 }

@@ -19,13 +19,18 @@ export interface ClusterServiceOptions {
   readonly authorization: Pick<Authorization, 'inForce'>;
   /** The version of mokv. */
   readonly version: string;
-  /** When the server's certificate expires, in Unix milliseconds; 0 for a node without TLS. */
-  readonly certificateExpiryMs: () => number;
+  readonly tls: () => TlsStatus;
   /** Undefined if the node has no revocation lists. */
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
   /** Why audit records are not written; undefined while they are. */
   readonly auditFailure: () => string | undefined;
 }
+
+/** Empty for a node without TLS. */
+export type TlsStatus = Pick<
+  mokv.v1.IStatusResponse,
+  'certificateExpiryMs' | 'certificates' | 'tlsFiles'
+>;
 
 /** The service mokv.v1.Cluster, for operators. */
 export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
@@ -125,7 +130,7 @@ export async function transferLeadership(
 }
 
 function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {
-  const { node, version, certificateExpiryMs, readiness, statistics, storeBytesMax } = options;
+  const { node, version, readiness, statistics, storeBytesMax } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const { refusal = '', ...rules } = options.authorization.inForce;
   return {
@@ -150,7 +155,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
     uptimeMs: Math.round(uptimeMs),
-    certificateExpiryMs: certificateExpiryMs(),
+    ...options.tls(),
     revocations: options.revocations() ?? null,
     configurationIndex: raft.configurationIndex,
     peers: raft.peers.map(peerProgress),
@@ -246,14 +251,8 @@ export interface NodeAdministration {
 export interface NodeFacts {
   /** The value of each configuration key, without secrets. */
   readonly configuration: Readonly<Record<string, string>>;
-  readonly certificates: readonly CertificateFacts[];
-}
-
-interface CertificateFacts {
-  readonly use: 'server' | 'peer' | 'ca';
-  readonly subject: string;
-  /** When the certificate expires, in Unix milliseconds. */
-  readonly expiryMs: number;
+  readonly certificates: readonly mokv.v1.ICertificateInfo[];
+  readonly connected?: readonly mokv.v1.IConnectedName[];
 }
 
 /**

@@ -198,7 +198,7 @@ async function nodeInfo(
   { node, administration, statistics, version }: ObservationOptions,
   log: readonly string[],
 ): Promise<mokv.v1.INodeInfoResponse> {
-  const { configuration, certificates } = await administration.facts();
+  const { configuration, certificates, connected = [] } = await administration.facts();
   const { rss, heapUsed } = process.memoryUsage();
   const [last] = statistics.last(1);
   return {
@@ -207,6 +207,7 @@ async function nodeInfo(
     nodeVersion: process.version,
     pid: process.pid,
     configuration: { ...configuration },
+    connected: [...connected],
     log: [...log],
     loopDelayP99Us: last?.loopDelayUs ?? 0,
     heapBytes: heapUsed,

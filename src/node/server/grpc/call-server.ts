@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { onRetired } from '../../../shared/retired-connection.ts';
 import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
@@ -134,6 +135,10 @@ export class CallServer {
             },
             expired,
           });
+    onRetired(socket, (reason) => {
+      served.close();
+      endCalls(connection, `${reason}: call again on a new connection`);
+    });
     this.#connections.set(served, connection);
     socket.once('close', () => this.#connections.delete(served));
   }

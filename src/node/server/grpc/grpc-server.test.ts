@@ -32,16 +32,19 @@ describe('the gRPC server', () => {
   });
 
   it.each([
-    'no certificate',
-    'self-signed',
-    'of another CA',
-    'another CA of the same name',
-    'expired',
-    'not yet valid',
-    'for servers only',
-    'the CA itself',
-    'an old TLS version',
-  ])('refuses a client: %s', async (kind) => {
+    ['no certificate', /did not return a certificate/],
+    ['self-signed', /^the certificate of "root" /],
+    [
+      'of another CA',
+      /^the certificate of "root" comes from a CA named ".*" that is not trusted here$/,
+    ],
+    ['another CA of the same name', /comes from a CA named "test CA" that is not trusted here$/],
+    ['expired', /^the certificate of "root" expired on 20/],
+    ['not yet valid', /^the certificate of "root" is not valid before 20/],
+    ['for servers only', /^the certificate of "root" is for another purpose$/],
+    ['the CA itself', /is for another purpose$/],
+    ['an old TLS version', /./],
+  ])('refuses a client, and logs why: %s', async (kind, reason) => {
     const options = await refusedClient(kind);
     const answer = await handshake(options).then(aliveAfterRoundTrip, () => false);
     expect(answer).toBe(false);
@@ -49,7 +52,9 @@ describe('the gRPC server', () => {
       const found = server.log.lines.filter(({ level }) => level === 'warn');
       return found.length > 0 ? found : undefined;
     });
-    expect(warnings.map(({ message }) => message)).toEqual(['TLS handshake refused']);
+    expect(warnings).toMatchObject([
+      { message: 'TLS handshake refused', facts: { reason: expect.stringMatching(reason) } },
+    ]);
   });
 
   it('speaks HTTP/1.1 with a client that names no protocol', async () => {

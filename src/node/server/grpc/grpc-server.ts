@@ -1,6 +1,7 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
+import { createServer, type PeerCertificate, type TLSSocket, type TlsOptions } from 'node:tls';
+import { defectOf } from '../../../shared/certificate-validity.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
@@ -53,9 +54,21 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const { log } = options;
   const server = callServerOf(options);
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
+  // It has a limit of its own, so that probes of the port cannot hide a refused certificate.
+  const warnOfCertificate = rateLimitedWarning(log, performance.now.bind(performance));
   const sockets = new Set<TLSSocket>();
   const handshakes = new Map<string, () => void>();
-  const tls = createServer(tlsOptions(options.credentials), (socket) => {
+  const shown = new WeakMap<TLSSocket, Shown>();
+  const listening: TlsOptions = {
+    ...tlsOptions(options.credentials),
+    // Only here does Node hand over a socket before the end of its handshake. Once it has refused a
+    // certificate, the socket tells neither whose that was nor where it came from.
+    ALPNCallback(this: TLSSocket, { protocols }) {
+      this.prependOnceListener('secure', () => shown.set(this, shownBy(this)));
+      return ['h2', 'http/1.1'].find((protocol) => protocols.includes(protocol));
+    },
+  };
+  const tls = createServer(listening, (socket) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
@@ -63,10 +76,14 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     const refusal = options.refusalOf?.(socket);
     if (refusal !== undefined) setTimeout(() => socket.destroy(), limits.refusedMs).unref();
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
-    server.accept(socket, protocol, { ...authOf(socket), refusal });
+    server.accept(socket, protocol, { ...authOf(socket, shown.get(socket)), refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
-    warn({ peer: socket.remoteAddress, reason: messageOf(error) }, 'TLS handshake refused');
+    const { peer = socket.remoteAddress, certificate = {} } = shown.get(socket) ?? {};
+    const code = socket.authorizationError;
+    if (code)
+      warnOfCertificate({ peer, reason: defectOf(certificate, `${code}`, Date.now()) }, refused);
+    else warn({ peer, reason: messageOf(error) }, refused);
     socket.destroy();
   });
   return {
@@ -81,8 +98,19 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   };
 }
 
-function authOf(socket: TLSSocket): Connection['auth'] {
-  return socket.authorized ? { sslPeerCertificate: socket.getPeerCertificate() } : {};
+const refused = 'TLS handshake refused';
+
+interface Shown {
+  readonly peer: string | undefined;
+  readonly certificate: PeerCertificate;
+}
+
+function shownBy(socket: TLSSocket): Shown {
+  return { peer: socket.remoteAddress, certificate: socket.getPeerCertificate() };
+}
+
+function authOf(socket: TLSSocket, shown = shownBy(socket)): Connection['auth'] {
+  return socket.authorized ? { sslPeerCertificate: shown.certificate } : {};
 }
 
 function tlsOptions(credentials: TlsCredentials): TlsOptions {
@@ -90,7 +118,6 @@ function tlsOptions(credentials: TlsCredentials): TlsOptions {
     ...credentials,
     requestCert: true,
     rejectUnauthorized: true,
-    ALPNProtocols: ['h2', 'http/1.1'],
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
   };
 }

@@ -126,6 +126,8 @@ describe('mokv.v1.Cluster', () => {
       revision: 1,
       keys: 1,
       certificateExpiryMs: 42,
+      certificates: [],
+      tlsFiles: [],
       storeBytes: 2,
       storeBytesMax: 0,
       leaderContactMs: 0,

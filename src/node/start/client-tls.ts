@@ -1,0 +1,53 @@
+import type { TLSSocket } from 'node:tls';
+import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
+import { MokvError } from '../../shared/errors.ts';
+import {
+  type GrpcServer,
+  type PlainGrpcServerOptions,
+  startGrpcServer,
+} from '../server/grpc/grpc-server.ts';
+import type { FollowedCertificate } from './certificates.ts';
+import type { Revocations } from './revocations.ts';
+
+/** Serves clients with the server certificate that is in force. */
+export function startTlsGrpcServer(
+  served: PlainGrpcServerOptions,
+  certificate: FollowedCertificate,
+  revocations: Revocations | undefined,
+): GrpcServer {
+  const grpc = startGrpcServer({
+    ...served,
+    credentials: certificate.content.credentials,
+    refusalOf: (socket) => {
+      const shown = socket.getPeerX509Certificate();
+      if (shown !== undefined) certificate.follow(socket, shown);
+      return (
+        refusalOfNode(shown && nodeIdOfCertificate(shown)) ?? revocationOf(socket, revocations)
+      );
+    },
+  });
+  certificate.onChange(() => grpc.replaceCredentials(certificate.content.credentials));
+  return grpc;
+}
+
+function refusalOfNode(nodeId: string | undefined): MokvError | undefined {
+  if (nodeId === undefined) return undefined;
+  return new MokvError(
+    'UNAUTHENTICATED',
+    `the certificate is the node ${nodeId}'s, and no user's`,
+    {
+      hint: "use the certificate of a user; where the key of the CA is, 'mokv cert client NAME' makes one",
+    },
+  );
+}
+
+function revocationOf(
+  socket: TLSSocket,
+  revocations: Revocations | undefined,
+): MokvError | undefined {
+  const revocation = revocations?.refusalOf(socket);
+  if (revocation === undefined) return undefined;
+  return new MokvError('UNAUTHENTICATED', revocation, {
+    hint: 'ask those who run the cluster for a new certificate',
+  });
+}

@@ -1,0 +1,97 @@
+import type { X509Certificate } from 'node:crypto';
+import type { Duplex } from 'node:stream';
+import { isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { retireConnection } from '../../shared/retired-connection.ts';
+
+const limits = {
+  /** How long a retired connection may finish its calls. One is retired that long before its certificate expires. */
+  graceMs: 5000,
+} as const;
+
+interface OpenConnection {
+  /** The common name in the certificate of the other side. */
+  readonly name: string;
+  readonly expiryMs: number;
+  readonly retireAtMs: number;
+  /** The CA in the CA file that has signed that certificate; undefined if an intermediate CA stands between. */
+  readonly issuer: X509Certificate | undefined;
+  /** The CAs that it was last found to be good for. */
+  authorities: readonly X509Certificate[];
+  /** Set once it is retired. */
+  end?: { readonly atMs: number; readonly reason: string };
+}
+
+/**
+ * TLS verifies a certificate once. This ends a connection when its certificate expires or its CA is dropped: first the
+ * connection is retired, so that whoever has a new certificate goes on with it and loses no call, and then closed.
+ */
+export class OpenConnections {
+  readonly #open = new Map<Duplex, OpenConnection>();
+  readonly #onClosed: (reason: string) => void;
+
+  constructor(onClosed: (reason: string) => void) {
+    this.#onClosed = onClosed;
+  }
+
+  /** Takes a connection whose certificate TLS has verified by these CAs. */
+  add(
+    socket: Duplex,
+    certificate: X509Certificate,
+    authorities: readonly X509Certificate[],
+    nowMs: number,
+  ): void {
+    if (socket.destroyed) return;
+    const expiryMs = certificate.validToDate.getTime();
+    const earlyMs = expiryMs - limits.graceMs;
+    this.#open.set(socket, {
+      name: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
+      expiryMs,
+      // Who connects this late has no newer certificate, and would only come again.
+      retireAtMs: nowMs < earlyMs ? earlyMs : expiryMs,
+      issuer: issuerOf(certificate, authorities),
+      authorities,
+    });
+    socket.once('close', () => this.#open.delete(socket));
+  }
+
+  /** To be called every second, with the CAs that are trusted now. */
+  look(authorities: readonly X509Certificate[], nowMs: number): void {
+    for (const [socket, connection] of this.#open) {
+      if (connection.end === undefined) {
+        const reason = reasonToEnd(connection, authorities, nowMs);
+        connection.authorities = authorities;
+        if (reason === undefined) continue;
+        connection.end = { atMs: nowMs + limits.graceMs, reason };
+        retireConnection(socket, reason);
+      } else if (nowMs >= connection.end.atMs) {
+        socket.destroy();
+        this.#onClosed(connection.end.reason);
+      }
+    }
+  }
+
+  /** Who is connected, each name once for each CA, which is given by its fingerprint. */
+  connected(): { readonly name: string; readonly authority: string }[] {
+    const all = [...this.#open.values()].map(({ name, issuer }) => ({
+      name,
+      authority: issuer?.fingerprint256 ?? '',
+    }));
+    return [...new Map(all.map((one) => [`${one.authority} ${one.name}`, one])).values()];
+  }
+}
+
+function reasonToEnd(
+  { name, expiryMs, retireAtMs, issuer, authorities: before }: OpenConnection,
+  authorities: readonly X509Certificate[],
+  nowMs: number,
+): string | undefined {
+  if (nowMs >= retireAtMs) {
+    return `the certificate of ${quoted(name)} expires on ${new Date(expiryMs).toISOString()}`;
+  }
+  if (authorities === before) return undefined;
+  const isKept = (old: X509Certificate) => authorities.some((one) => isSameAuthority(one, old));
+  // Where the CA is not known, it may be any. A new handshake finds out.
+  if ((issuer === undefined ? before : [issuer]).every(isKept)) return undefined;
+  return `the CA of ${quoted(name)} ${issuer === undefined ? 'may be' : 'is'} trusted no longer`;
+}
