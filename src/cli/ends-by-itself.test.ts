@@ -12,7 +12,7 @@ import {
   runCommand,
 } from '../../test/support/cli/command-run.ts';
 import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
-import { snapshotBytes, writeSnapshotFile } from '../client/administration/snapshot-file.ts';
+import { snapshotBytes, writeSnapshotFile } from '../api/snapshot-file.ts';
 import { commandPaths, loadProgram } from './program.ts';
 
 const limits = { timeoutMs: 400, lateMs: 20_000, testMs: 30_000 } as const;

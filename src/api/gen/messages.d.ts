@@ -3134,6 +3134,9 @@ export namespace mokv {
 
             /** StatusResponse tlsFiles */
             tlsFiles?: (mokv.v1.ITlsFiles[]|null);
+
+            /** StatusResponse backup */
+            backup?: (mokv.v1.IBackupStatus|null);
         }
 
         /** Represents a StatusResponse. */
@@ -3247,6 +3250,9 @@ export namespace mokv {
             /** StatusResponse tlsFiles. */
             public tlsFiles: mokv.v1.ITlsFiles[];
 
+            /** StatusResponse backup. */
+            public backup?: (mokv.v1.IBackupStatus|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -3271,6 +3277,75 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a BackupStatus. */
+        interface IBackupStatus {
+
+            /** BackupStatus intervalMs */
+            intervalMs?: (number|null);
+
+            /** BackupStatus lastSuccessMs */
+            lastSuccessMs?: (number|null);
+
+            /** BackupStatus lastSuccessNode */
+            lastSuccessNode?: (string|null);
+
+            /** BackupStatus failure */
+            failure?: (string|null);
+
+            /** BackupStatus failingNodes */
+            failingNodes?: (string[]|null);
+        }
+
+        /** Represents a BackupStatus. */
+        class BackupStatus implements IBackupStatus {
+
+            /**
+             * Constructs a new BackupStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IBackupStatus);
+
+            /** BackupStatus intervalMs. */
+            public intervalMs: number;
+
+            /** BackupStatus lastSuccessMs. */
+            public lastSuccessMs: number;
+
+            /** BackupStatus lastSuccessNode. */
+            public lastSuccessNode: string;
+
+            /** BackupStatus failure. */
+            public failure: string;
+
+            /** BackupStatus failingNodes. */
+            public failingNodes: string[];
+
+            /**
+             * Creates a new BackupStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupStatus instance
+             */
+            public static create(properties?: mokv.v1.IBackupStatus): mokv.v1.BackupStatus;
+
+            /**
+             * Encodes the specified BackupStatus message. Does not implicitly {@link mokv.v1.BackupStatus.verify|verify} messages.
+             * @param message BackupStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IBackupStatus, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupStatus;
         }
 
         /** Properties of a TlsFiles. */

@@ -8087,6 +8087,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IRevocationLists|null} [revocations] StatusResponse revocations
              * @property {Array.<mokv.v1.ICertificateInfo>|null} [certificates] StatusResponse certificates
              * @property {Array.<mokv.v1.ITlsFiles>|null} [tlsFiles] StatusResponse tlsFiles
+             * @property {mokv.v1.IBackupStatus|null} [backup] StatusResponse backup
              */
 
             /**
@@ -8380,6 +8381,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.tlsFiles = $util.emptyArray;
 
+            /**
+             * StatusResponse backup.
+             * @member {mokv.v1.IBackupStatus|null|undefined} backup
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.backup = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -8489,6 +8498,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.tlsFiles != null && message.tlsFiles.length)
                     for (let i = 0; i < message.tlsFiles.length; ++i)
                         $root.mokv.v1.TlsFiles.encode(message.tlsFiles[i], writer.uint32(/* id 34, wireType 2 =*/274).fork(), q + 1).ldelim();
+                if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
+                    $root.mokv.v1.BackupStatus.encode(message.backup, writer.uint32(/* id 35, wireType 2 =*/282).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -8670,6 +8681,10 @@ export const mokv = $root.mokv = (() => {
                             message.tlsFiles.push($root.mokv.v1.TlsFiles.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 35: {
+                            message.backup = $root.mokv.v1.BackupStatus.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -8684,6 +8699,189 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.BackupStatus = (function() {
+
+            /**
+             * Properties of a BackupStatus.
+             * @memberof mokv.v1
+             * @interface IBackupStatus
+             * @property {number|null} [intervalMs] BackupStatus intervalMs
+             * @property {number|null} [lastSuccessMs] BackupStatus lastSuccessMs
+             * @property {string|null} [lastSuccessNode] BackupStatus lastSuccessNode
+             * @property {string|null} [failure] BackupStatus failure
+             * @property {Array.<string>|null} [failingNodes] BackupStatus failingNodes
+             */
+
+            /**
+             * Constructs a new BackupStatus.
+             * @memberof mokv.v1
+             * @classdesc Represents a BackupStatus.
+             * @implements IBackupStatus
+             * @constructor
+             * @param {mokv.v1.IBackupStatus=} [properties] Properties to set
+             */
+            function BackupStatus(properties) {
+                this.failingNodes = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BackupStatus intervalMs.
+             * @member {number} intervalMs
+             * @memberof mokv.v1.BackupStatus
+             * @instance
+             */
+            BackupStatus.prototype.intervalMs = 0;
+
+            /**
+             * BackupStatus lastSuccessMs.
+             * @member {number} lastSuccessMs
+             * @memberof mokv.v1.BackupStatus
+             * @instance
+             */
+            BackupStatus.prototype.lastSuccessMs = 0;
+
+            /**
+             * BackupStatus lastSuccessNode.
+             * @member {string} lastSuccessNode
+             * @memberof mokv.v1.BackupStatus
+             * @instance
+             */
+            BackupStatus.prototype.lastSuccessNode = "";
+
+            /**
+             * BackupStatus failure.
+             * @member {string} failure
+             * @memberof mokv.v1.BackupStatus
+             * @instance
+             */
+            BackupStatus.prototype.failure = "";
+
+            /**
+             * BackupStatus failingNodes.
+             * @member {Array.<string>} failingNodes
+             * @memberof mokv.v1.BackupStatus
+             * @instance
+             */
+            BackupStatus.prototype.failingNodes = $util.emptyArray;
+
+            /**
+             * Creates a new BackupStatus instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.BackupStatus
+             * @static
+             * @param {mokv.v1.IBackupStatus=} [properties] Properties to set
+             * @returns {mokv.v1.BackupStatus} BackupStatus instance
+             */
+            BackupStatus.create = function create(properties) {
+                return new BackupStatus(properties);
+            };
+
+            /**
+             * Encodes the specified BackupStatus message. Does not implicitly {@link mokv.v1.BackupStatus.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.BackupStatus
+             * @static
+             * @param {mokv.v1.IBackupStatus} message BackupStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupStatus.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.intervalMs != null && Object.hasOwnProperty.call(message, "intervalMs"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.intervalMs);
+                if (message.lastSuccessMs != null && Object.hasOwnProperty.call(message, "lastSuccessMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lastSuccessMs);
+                if (message.lastSuccessNode != null && Object.hasOwnProperty.call(message, "lastSuccessNode"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.lastSuccessNode);
+                if (message.failure != null && Object.hasOwnProperty.call(message, "failure"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.failure);
+                if (message.failingNodes != null && message.failingNodes.length)
+                    for (let i = 0; i < message.failingNodes.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.failingNodes[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.BackupStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.BackupStatus} BackupStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupStatus.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.BackupStatus();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.intervalMs = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.lastSuccessMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.lastSuccessNode = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            message.failure = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            if (!(message.failingNodes && message.failingNodes.length))
+                                message.failingNodes = [];
+                            message.failingNodes.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return BackupStatus;
         })();
 
         v1.TlsFiles = (function() {

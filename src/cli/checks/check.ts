@@ -42,11 +42,16 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 2, 5, 6, 8],
   });
   command.option('--max-lag <n>', 'entries that a member may lack', parseWholeNumber, 1000);
-  addDurationOption(command, '--max-contact <duration>', ['silence of a member', '2s']);
-  addDurationOption(command, '--cert-warn <duration>', [
-    'time that a certificate must last',
-    '14d',
-  ]);
+  command.addOption(
+    new Option('--max-contact <duration>', 'silence of a member')
+      .argParser(parseTtl)
+      .default(parseTtl('2s'), '2s'),
+  );
+  command.option(
+    '--cert-warn <duration>',
+    'time that a certificate must last (default: 14d, or a fifth of its life if that is less)',
+    parseTtl,
+  );
   command.option('--voters <n>', 'how many voters there must be', parseWholeNumber);
   command.addOption(
     new Option(
@@ -73,13 +78,14 @@ export const schemas: SchemasOf = ({ z }) => {
       'ready',
       'access',
       'audit',
+      'backup',
     ]),
     state,
     text: z.string().describe('one line for people'),
     value: z
       .number()
       .describe(
-        'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without',
+        'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without; backup: age in seconds, -1 for none',
       ),
   });
 
@@ -87,16 +93,6 @@ export const schemas: SchemasOf = ({ z }) => {
     check: { json: z.object({ state: state.describe('the worst'), checks: z.array(check) }) },
   };
 };
-
-function addDurationOption(
-  command: Command,
-  flags: string,
-  [text, byDefault]: readonly [text: string, byDefault: string],
-): void {
-  command.addOption(
-    new Option(flags, text).argParser(parseTtl).default(parseTtl(byDefault), byDefault),
-  );
-}
 
 async function checkCluster(context: CommandContext, options: CheckOptions): Promise<void> {
   const format = options.format ?? (isJson(options.output) ? 'json' : 'text');
@@ -110,9 +106,11 @@ async function checkCluster(context: CommandContext, options: CheckOptions): Pro
   const state = worstOf(checks);
   if (format === 'nagios') throw new ReportedExit(checkStates.indexOf(state));
   if (state === 'ok') return;
-  const wrong = checks.filter((check) => check.state !== 'ok').map(({ text }) => text);
-  throw new MokvError('UNHEALTHY', wrong.join('; '), {
-    hint: "'mokv doctor' tells what mends it",
+  const wrong = checks.filter((check) => check.state !== 'ok');
+  throw new MokvError('UNHEALTHY', wrong.map(({ text }) => text).join('; '), {
+    hint: wrong.every(({ name }) => name === 'backup')
+      ? "'mokv events' shows the attempts to save a backup"
+      : "'mokv doctor' tells what mends it",
   });
 }
 

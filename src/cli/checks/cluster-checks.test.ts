@@ -5,7 +5,7 @@ import { clusterChecks, type Thresholds, worstOf } from './cluster-checks.ts';
 
 const now = Date.UTC(2026, 0, 1);
 const dayMs = 86_400_000;
-const thresholds = { maxLag: 10, maxContact: 2000, certWarn: 14 * dayMs, voters: undefined };
+const thresholds = { maxLag: 10, maxContact: 2000, certWarn: undefined, voters: undefined };
 
 const healthy: mokv.v1.IStatusResponse = {
   nodeId: 'n1',
@@ -68,6 +68,23 @@ describe('clusterChecks', () => {
       { certificateExpiryMs: now - 1 },
       {},
       'critical the certificate of n1 has ended',
+    ],
+    [
+      'a CA that ends soon, and not of an earlier certificate that lives for days',
+      {
+        certificates: [
+          { use: 'server', validFromMs: now - dayMs, expiryMs: now + 2 * dayMs },
+          { use: 'ca', validFromMs: now - 900 * dayMs, expiryMs: now + 9 * dayMs },
+        ],
+      },
+      {},
+      'warning the first CA, of n1, ends in 9d',
+    ],
+    [
+      'new files that are refused',
+      { tlsFiles: [{ use: 'peer', refusal: 'the key is of another certificate' }] },
+      {},
+      'warning the first certificate, of n1, ends in 30d; new certificate files are refused on n1',
     ],
     ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1'],
     ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning no audit log is written by n1'],

@@ -4,8 +4,16 @@ import {
   type MemberRecord,
   memberRecords,
 } from '../../client/administration/member-records.ts';
+import { endsSoon } from '../../shared/certificate-validity.ts';
+import {
+  certificatesInForce,
+  formatLeft,
+  nameOfUse,
+  refusedFiles,
+} from '../cluster/certificates-in-force.ts';
 import { countVoters, isInContact, quorumRecord } from '../cluster/quorum.ts';
-import { count, formatContact, formatDays } from '../output/format-quantity.ts';
+import { count, formatContact } from '../output/format-quantity.ts';
+import { backupCheck } from './backup-check.ts';
 import { agreementOnRules, refusedRules } from './trust-findings.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
@@ -19,8 +27,8 @@ export interface Thresholds {
   readonly maxLag: number;
   /** Milliseconds since a member answered the leader. */
   readonly maxContact: number;
-  /** Milliseconds that a server certificate must last. */
-  readonly certWarn: number;
+  /** Milliseconds that a certificate must last. Undefined: it depends on its lifetime (`endsSoon`). */
+  readonly certWarn: number | undefined;
   /** How many voters there must be. Undefined: any number is right. */
   readonly voters: number | undefined;
 }
@@ -36,7 +44,8 @@ export interface Check {
     | 'certificate'
     | 'ready'
     | 'access'
-    | 'audit';
+    | 'audit'
+    | 'backup';
   readonly state: CheckState;
   /** One line for people. */
   readonly text: string;
@@ -46,6 +55,7 @@ export interface Check {
 
 export function clusterChecks(view: ClusterView, thresholds: Thresholds): Check[] {
   const members = memberRecords(view).filter(({ raft }) => raft !== null);
+  const backup = backupCheck(view);
   return [
     leaderCheck(view),
     quorumCheck(view, members),
@@ -56,6 +66,7 @@ export function clusterChecks(view: ClusterView, thresholds: Thresholds): Check[
     readyCheck(view),
     accessCheck(view),
     auditCheck(view),
+    ...(backup === undefined ? [] : [{ name: 'backup', ...backup } as const]),
   ];
 }
 
@@ -118,23 +129,33 @@ function contactCheck(members: readonly MemberRecord[], { maxContact }: Threshol
   return { name, state: 'warning', text, value: contact };
 }
 
+/** Of all certificates and CAs of the members, names the first that needs attention, or else the first to end. */
 function certificateCheck(
-  { now }: ClusterView,
+  { nodes, now }: ClusterView,
   members: readonly MemberRecord[],
   { certWarn }: Thresholds,
 ): Check {
-  const [first] = members
-    .flatMap(({ id, certificate_expiry_ms: expiry }) => (expiry === null ? [] : [{ id, expiry }]))
-    .toSorted((a, b) => a.expiry - b.expiry);
+  const reporting = members.map(({ id }) => ({ id, status: nodes.get(id) ?? {} }));
+  const all = reporting
+    .flatMap(({ id, status }) => certificatesInForce(status).map((one) => ({ id, ...one })))
+    .toSorted((a, b) => a.expiryMs - b.expiryMs);
+  const ending = all.find((one) =>
+    certWarn === undefined ? endsSoon(one, now) : one.expiryMs - now < certWarn,
+  );
+  const first = ending ?? all[0];
   const name = 'certificate';
   if (first === undefined) return { name, state: 'ok', text: 'no certificate is known', value: 0 };
-  const leftMs = first.expiry - now;
+  const leftMs = first.expiryMs - now;
   const value = Math.floor(leftMs / 86_400_000);
+  const what = first.use === 'server' ? 'certificate' : nameOfUse(first.use);
   if (leftMs <= 0) {
-    return { name, state: 'critical', text: `the certificate of ${first.id} has ended`, value };
+    return { name, state: 'critical', text: `the ${what} of ${first.id} has ended`, value };
   }
-  const text = `the first certificate, of ${first.id}, ends in ${formatDays(leftMs)}`;
-  return { name, state: leftMs < certWarn ? 'warning' : 'ok', text, value };
+  const text = `the first ${what}, of ${first.id}, ends in ${formatLeft(leftMs)}`;
+  const refusing = reporting.filter(({ status }) => refusedFiles(status).length > 0);
+  if (refusing.length === 0) return { name, state: ending ? 'warning' : 'ok', text, value };
+  const refused = `new certificate files are refused on ${refusing.map(({ id }) => id).join(', ')}`;
+  return { name, state: 'warning', text: `${text}; ${refused}`, value };
 }
 
 /** Counts only nodes that answer; the contact check reports the others. */

@@ -1,10 +1,6 @@
 import { access } from 'node:fs/promises';
+import { type SnapshotParts, snapshotBytes, writeSnapshotFile } from '../../api/snapshot-file.ts';
 import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
-import {
-  type SnapshotParts,
-  snapshotBytes,
-  writeSnapshotFile,
-} from '../../client/administration/snapshot-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type ConnectionOptions, withTransferClient } from '../arguments/connection-options.ts';

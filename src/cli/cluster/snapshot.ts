@@ -1,10 +1,6 @@
 import type { Command } from 'commander';
+import { readSnapshotFile, type SnapshotContents, snapshotData } from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
-import {
-  readSnapshotFile,
-  type SnapshotContents,
-  snapshotData,
-} from '../../client/administration/snapshot-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
   addConfirmOptions,
@@ -220,7 +216,7 @@ async function restore(
 }
 
 /** Reports a CORRUPT file as UNHEALTHY, because these commands check whether the file is whole. */
-async function examined(
+export async function examined(
   context: CommandContext,
   options: OutputOptions,
   path: string,
@@ -240,7 +236,7 @@ function unhealthy(error: MokvError): MokvError {
 }
 
 /** Keeps the data of a pipe in a temporary file while `use` runs. */
-function withFile<Result>(
+export function withFile<Result>(
   context: CommandContext,
   file: string,
   use: (path: string) => Promise<Result>,
@@ -252,7 +248,7 @@ function nameOf(file: string): string {
   return file === '-' ? 'stdin' : file;
 }
 
-function summaryOf({ origin }: SnapshotContents): string {
+export function summaryOf({ origin }: SnapshotContents): string {
   const date = new Date(origin.timeMs).toISOString();
   return `${count(origin.keys, 'key')} of revision ${origin.revision}, taken from ${origin.nodeId} on ${date}`;
 }

@@ -9,6 +9,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
+import { backupAge } from '../checks/backup-check.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { escapeLine } from '../output/escape-control.ts';
@@ -100,6 +101,16 @@ export const schemas: SchemasOf = ({ z, addressedSchema, quorumSchema, unixMs })
     refused_files: z
       .array(z.object({ use: z.string(), reason: z.string() }))
       .describe('changed certificate files that are not in force'),
+    backup: z
+      .object({
+        interval_ms: z.number(),
+        last_success_ms: unixMs.nullable().describe('of any node; null: there is none'),
+        last_success_node: z.string().nullable(),
+        failure: z.string().nullable().describe('of the last attempt of this node'),
+        failing_nodes: z.array(z.string()).describe('others whose last attempt failed'),
+      })
+      .nullable()
+      .describe('null: this node has no backup-dir'),
     servers: z.array(addressedSchema.extend({ voter: z.boolean() })),
   });
 
@@ -159,6 +170,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     ...refusedFiles(status).map(
       ({ use, reason }) => ['certificate', `! new ${use} files are refused: ${reason}`] as const,
     ),
+    ...backupTexts(status, now).map((text) => ['backup', text] as const),
     ['cluster', status.clusterId === '' ? 'without an id yet' : status.clusterId],
     ...servers.map((text) => ['server', text] as const),
   ];
@@ -206,6 +218,7 @@ export function statusRecord({ status, leader }: StatusView): object {
       ...{ valid_from_ms: validFromMs, expiry_ms: expiryMs },
     })),
     refused_files: refusedFiles(status),
+    backup: status.backup ? backupRecord(status.backup) : null,
     servers: status.servers.map(({ id, addr, voter }) => ({ id, addr, voter })),
   };
 }
@@ -262,6 +275,26 @@ function certificateText(status: mokv.v1.StatusResponse, now: number): string {
     leftMs < 0 ? `ended on ${date}` : `ends in ${left}, on ${date}`,
     others.length === 0 ? '' : ` (${others.join(', ')})`,
   ].join('');
+}
+
+function backupTexts({ backup }: mokv.v1.StatusResponse, now: number): string[] {
+  if (!backup) return [];
+  const { state, text } = backupAge(backup, now);
+  return [
+    state === 'ok' ? text : `! ${text}`,
+    ...(backup.failure ? [`! ${backup.failure}`] : []),
+    ...(backup.failingNodes ?? []).map((id) => `! failed on ${id}: 'mokv check' tells why`),
+  ];
+}
+
+function backupRecord(backup: mokv.v1.IBackupStatus): object {
+  return {
+    interval_ms: backup.intervalMs,
+    last_success_ms: backup.lastSuccessMs || null,
+    last_success_node: backup.lastSuccessNode || null,
+    failure: backup.failure || null,
+    failing_nodes: backup.failingNodes ?? [],
+  };
 }
 
 function serverText({ id, addr, voter }: mokv.v1.IRaftServer, leaderId: string): string {

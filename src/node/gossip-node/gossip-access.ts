@@ -138,6 +138,10 @@ export class GossipAccess implements GossipOperations {
     });
   }
 
+  setTag(name: string, value: string): void {
+    this.#pool.setTag(name, value);
+  }
+
   sendEvent(name: string, payload: Uint8Array): void {
     this.#pool.userEvent({ name, payload, coalesce: false });
   }

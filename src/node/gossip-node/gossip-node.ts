@@ -118,6 +118,8 @@ export class GossipNode {
   readonly #ticking: NodeJS.Timeout;
   readonly #left = Promise.withResolvers<void>();
   readonly #isEncrypted: boolean;
+  readonly #singleTags = new Map<string, string>();
+  #tags: ReadonlyMap<string, string>;
   #resolving: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -126,6 +128,7 @@ export class GossipNode {
     this.#options = options;
     this.#log = new GossipLog(options.log);
     this.#opened = opened;
+    this.#tags = options.tags;
     this.#keyService = new KeyService(stored);
     this.#isEncrypted = stored !== undefined;
     this.address = sockets.address;
@@ -193,9 +196,17 @@ export class GossipNode {
     return endpoints;
   }
 
-  /** Throws INVALID_ARGUMENT when they need more than 512 bytes. */
+  /** Replaces all tags but those of `setTag`. Throws INVALID_ARGUMENT when they need more than 512 bytes. */
   setTags(tags: ReadonlyMap<string, string>): void {
-    this.#input((now) => this.#gossip.setTags(tags, now));
+    this.#input((now) => this.#gossip.setTags(new Map([...tags, ...this.#singleTags]), now));
+    this.#tags = tags;
+  }
+
+  /** Sets one tag, for a part of the node that knows nothing of the others. Sends nothing if it has this value. */
+  setTag(name: string, value: string): void {
+    if (this.#singleTags.get(name) === value) return;
+    this.#singleTags.set(name, value);
+    this.setTags(this.#tags);
   }
 
   /** Makes a failed member left. With `prune` it is also forgotten at once. */

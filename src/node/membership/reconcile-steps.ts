@@ -26,6 +26,8 @@ export const gossipTags = {
    * `join` tag.
    */
   joined: 'joined',
+  /** Set by a node with backup-dir: when it last saved and failed, and whether it saves now (backup/schedule.ts). */
+  backup: 'backup',
 } as const;
 
 /** A difference between gossip and the Raft configuration that the leader corrects. */
@@ -128,7 +130,10 @@ export function knowsCluster({ status, tags }: Member): boolean {
   );
 }
 
-export function isOfOtherCluster({ tags }: Member, clusterId: string | undefined): boolean {
+export function isOfOtherCluster(
+  { tags }: Pick<Member, 'tags'>,
+  clusterId: string | undefined,
+): boolean {
   const other = tags.get(gossipTags.cluster);
   return other !== undefined && clusterId !== undefined && other !== clusterId;
 }

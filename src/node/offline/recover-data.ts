@@ -6,7 +6,7 @@ import {
 } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
-import { OfflineRecords } from '../audit/audit-record.ts';
+import { type AuditRecord, OfflineRecords } from '../audit/audit-record.ts';
 import { raiseRevisions } from '../kv/raise-revisions.ts';
 import { encodeSnapshot } from '../kv/snapshot-writer.ts';
 import type { StateView } from '../kv/store-state.ts';
@@ -69,18 +69,24 @@ export async function recover(
       ...{ sequence: 1, entries: [], resetTo: snapshot },
       hardState: { ...vote, cluster: newCluster },
     });
-    const recorded = new OfflineRecords(dataDir).leave({
-      time: new Date().toISOString(),
-      ...{ node: nodeId, cluster: newCluster.id, kind: 'admin' },
-      actor: { system_user: systemUser(), host: hostname() },
+    await leaveAuditRecord(dataDir, {
+      ...{ node: nodeId, cluster: newCluster.id, revision: state.revision },
       method: 'data/Recover',
       object: { cluster_before: cluster?.id ?? '', aside },
-      ...{ outcome: 'OK', revision: state.revision },
     });
-    // The recovery has taken effect, so a missing audit record must not make it fail.
-    await recorded.catch(() => undefined);
   });
   return aside;
+}
+
+/** Never rejects: the change has taken effect, so a missing audit record must not make it fail. */
+export async function leaveAuditRecord(
+  dataDir: string,
+  change: Omit<AuditRecord, 'time' | 'kind' | 'actor' | 'outcome'>,
+): Promise<void> {
+  const actor = { system_user: systemUser(), host: hostname() };
+  await new OfflineRecords(dataDir)
+    .leave({ ...change, time: new Date().toISOString(), kind: 'admin', actor, outcome: 'OK' })
+    .catch(() => undefined);
 }
 
 /** The user who runs this process. In a container the user may have no name. */

@@ -37,6 +37,7 @@ import { startPeerTransport } from './peer-transport.ts';
 import { loadingLog, loadStore, openData, replicaDisk } from './replica-disk.ts';
 import { followRevocations, type RevocationsOptions } from './revocations.ts';
 import { Shutdown } from './shutdown.ts';
+import { openBackups, startBackups } from './start-backups.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
 
 export interface StartNodeOptions {
@@ -121,7 +122,7 @@ async function startParts(
       later: (delayMs, work) => setTimeout(work, delayMs),
       disk: replicaDisk(storage, loadingLog(log, monotonicMs)),
       send: (message) => transport.send(message),
-      readsBatches: (peer) => transport.speaksMokv(peer),
+      readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer: replicaObserver({
         ...{ nodeId: config.nodeName, log, metrics, journal, changes },
         onLeaderKnown: () => setImmediate(() => readiness.look()),
@@ -137,24 +138,24 @@ async function startParts(
   const node = localNodeOf(config.nodeName, replica, changes, clientAddresses(config, access));
   audit.clusterId = () => node.clusterId;
   const forwarding = startForwarding(shutdown, { config, node, replica, transport });
-  const readiness = startReadiness(shutdown, node, log);
-  const statistics = new Statistics(() => node.status());
-  shutdown.add(() => statistics.close());
+  const { readiness, statistics } = startObserving(shutdown, node, log);
   const administration = new Administration({
     ...options,
     ...{ journal, replica, membership, readiness, reloads, ...tls },
   });
   shutdown.add(() => administration.close());
   journal.record({ type: 'start', text: `${config.nodeName} started, mokv ${options.version}` });
+  const backups = await openBackups({ ...options, node, readiness, journal, log, metrics });
   await startServices(shutdown, {
     ...options,
     ...{ log, metrics, authorization, ...tls, node, membership, readiness, reloads, audit },
     ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
-    ...{ gossip: access, failure: () => failure },
+    ...{ gossip: access, backups, failure: () => failure },
     acceptPeer: (socket) => transport.accept(socket),
   });
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
   await startGossip(shutdown, { ...options, ...joining });
+  await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
   // This is added last, so that it runs first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
   return {
@@ -193,13 +194,19 @@ function startForwarding(
   return forwarding;
 }
 
-function startReadiness(shutdown: Shutdown, node: LocalNode, log: Logger): Readiness {
+function startObserving(
+  shutdown: Shutdown,
+  node: LocalNode,
+  log: Logger,
+): { readonly readiness: Readiness; readonly statistics: Statistics } {
   const readiness = new Readiness(node);
   shutdown.add(() => readiness.close());
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
   );
-  return readiness;
+  const statistics = new Statistics(() => node.status());
+  shutdown.add(() => statistics.close());
+  return { readiness, statistics };
 }
 
 function accessControlOf(
@@ -245,6 +252,11 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
  */
 function hasBootstrapConfiguration(replica: Replica): boolean {
   return replica.status().configurationIndex <= 1;
+}
+
+/** A cluster gets its id only without nodes of mökv, and takes none in afterwards. So no member need be reached. */
+function hasOnlyMokvNodes({ store }: Replica): boolean {
+  return store.clusterVersion >= clusterVersions.withId;
 }
 
 /** The error of a node that has bootstrapped a cluster of its own although another cluster has it as a member. */

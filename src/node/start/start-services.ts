@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { mokv } from '../../api/gen/messages.js';
 import type { Logger } from '../../shared/logger.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
+import type { Backups } from '../backup/backups.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { accessLog, denialJournal } from '../observability/access-log.ts';
@@ -66,6 +67,7 @@ export interface StartServicesOptions {
   readonly audit: AuditLog;
   readonly statistics: Statistics;
   readonly forwarding: Forwarding;
+  readonly backups: Backups | undefined;
   /** Functions that read files again when an operator reloads the node. */
   readonly reloads: (() => Promise<void>)[];
   /** Takes a Raft connection, whose first byte (1) has been read. */

@@ -124,15 +124,25 @@ export async function readFully(
 
 /**
  * Does some work on a data directory. If root runs it, files that it creates are given to the owner
- * of the directory, so that the node can open its log afterwards.
+ * of the log, or of the directory while there is no log, so that the node can open them afterwards.
  */
 export async function keepOwner<Result>(dir: string, work: () => Promise<Result>): Promise<Result> {
-  const owner = process.getuid?.() === 0 ? await statOf(join(dir, 'log')) : undefined;
+  const isRoot = process.getuid?.() === 0;
+  const owner = isRoot ? ((await statOf(join(dir, 'log'))) ?? (await statOf(dir))) : undefined;
   try {
     return await work();
   } finally {
     if (owner !== undefined && owner.uid !== 0) await giveTo(dir, owner);
   }
+}
+
+/** Creates a missing data directory. If root runs it, new directories get the owner of their parent. */
+export async function prepareDirectoryLikeParent(path: string): Promise<void> {
+  if (await exists(path)) return;
+  await prepareDirectoryLikeParent(dirname(path));
+  await prepareDirectory(path);
+  const { uid, gid } = await stat(dirname(path));
+  if (process.getuid?.() === 0) await lchown(path, uid, gid);
 }
 
 async function giveTo(

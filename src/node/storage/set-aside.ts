@@ -5,7 +5,7 @@ import { exists, syncDirectory, syncFilesIn } from './directory.ts';
 import { diskError } from './disk-error.ts';
 
 /** What a node stores about its cluster. Other files in the directory stay. */
-const parts = ['node.json', 'log', 'high-water', 'snapshots'] as const;
+export const dataParts = ['node.json', 'log', 'high-water', 'snapshots'] as const;
 
 /**
  * Moves the cluster's data into a directory inside the data directory, so that it stays on the same
@@ -26,7 +26,7 @@ export async function finishSettingAside(dir: string, clusterId: string): Promis
 
 async function moveInto(dir: string, clusterId: string, unfinished: string): Promise<string> {
   const present = new Set(await readdir(dir));
-  for (const part of parts) {
+  for (const part of dataParts) {
     if (present.has(part)) await rename(join(dir, part), join(unfinished, part));
   }
   await syncDirectory(unfinished);

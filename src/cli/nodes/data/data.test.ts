@@ -1,15 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { chown, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   type CommandResult,
   type CommandRun,
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
 import { releasedSamples } from '../../../../test/support/processes/released-build.ts';
+import { snapshotData } from '../../../api/snapshot-file.ts';
+import { SnapshotReader } from '../../../node/kv/snapshot-reader.ts';
 
 const sample = join(releasedSamples, '321f01d');
 
@@ -65,6 +67,71 @@ it('recovers when somebody agrees, and says before what comes of it', async () =
   expect(yes.stdout).toMatch(/^OK n1 is cluster [0-9a-f]{16}, with 307 keys of revision 1\d{12}\n/);
   expect(JSON.parse((await data(['recover', '-yj'])).stdout)).toMatchObject({ removed: [] });
 });
+
+describe('restore', () => {
+  const backup = join(sample, 'backup.mokv');
+  const restore = (file: string, into: string) =>
+    runCommand(['data', 'restore', file, '--data-dir', into, '--node-name', 'n7', '-j'], {
+      environment: { home },
+    });
+
+  it('makes a cluster of one node with everything that the released program saved', async () => {
+    dir = join(home, 'new', 'data');
+    const restored = JSON.parse((await restore(backup, dir)).stdout);
+    expect(restored.rev).toBeGreaterThan(1e12);
+    expect(JSON.parse((await data(['info', '-j'])).stdout)).toMatchObject({
+      ...{ node: 'n7', cluster: restored.cluster, servers: [{ id: 'n7', voter: true }] },
+      store: { keys: restored.keys, revision: restored.rev },
+    });
+    const again = join(home, 'again.snap');
+    await data(['save', again]);
+    const saved = await keysIn(backup);
+    expect(saved.length).toBeGreaterThan(300);
+    expect(await keysIn(again)).toEqual(saved);
+  });
+
+  it('refuses a damaged file, and makes no directory', async () => {
+    const bytes = readFileSync(backup);
+    bytes[bytes.length >> 1] = ~(bytes[bytes.length >> 1] ?? 0);
+    await writeFile(join(home, 'damaged.snap'), bytes);
+    const { exit, stderr } = await restore(join(home, 'damaged.snap'), join(home, 'new'));
+    expect([exit, stderr]).toEqual([8, expect.stringContaining('damaged.snap is damaged')]);
+    expect(await readdir(home)).not.toContain('new');
+  });
+
+  it('refuses a directory with data, and leaves every byte of it', async () => {
+    const archive = () => execFileSync('tar', ['-cz', '-C', dir, '.']);
+    const before = archive();
+    const { exit, stderr } = await restore(backup, dir);
+    expect([exit, stderr]).toEqual([4, expect.stringContaining('holds the data of a node')]);
+    expect(archive().equals(before)).toBe(true);
+  });
+
+  it.for(['.', 'not/there'])(
+    "as root, leaves only files of the service's user in its directory %s",
+    async (below, { skip }) => {
+      skip(process.getuid?.() !== 0, 'only root can give files away');
+      const ofService = join(home, 'service');
+      await mkdir(ofService);
+      await chown(ofService, 4711, 4712);
+      expect((await restore(backup, join(ofService, below))).exit).toBe(0);
+      const owners = execFileSync('find', [ofService, '-printf', '%U:%G\\n']).toString();
+      expect(new Set(owners.trim().split('\n'))).toEqual(new Set(['4711:4712']));
+    },
+  );
+});
+
+async function keysIn(file: string): Promise<unknown[]> {
+  const reader = new SnapshotReader(0);
+  for await (const piece of snapshotData(file)) reader.push(piece);
+  const entries = [...reader.finish().view().entries()];
+  return entries.map(([key, { value, version, expiresAtMs }]) => [
+    key,
+    value,
+    version,
+    expiresAtMs,
+  ]);
+}
 
 function data(words: readonly string[], options: CommandRun = {}): Promise<CommandResult> {
   return runCommand(['data', ...words, '--data-dir', dir], { environment: { home }, ...options });

@@ -36,22 +36,24 @@ import {
   placeText,
 } from './directory.ts';
 import { recoverSchemas, registerRecover } from './recover.ts';
+import { registerRestore, restoreSchemas } from './restore.ts';
 
 /** `mokv data`: works with the data directory of a node that does not run. */
 export function register(program: Command, context: CommandContext): void {
   const data = createGroup(program, 'data', {
     sentence:
-      'Look at the data directory of a node that does not run, and recover a cluster from it.',
+      'Read the data directory of a stopped node, recover a cluster from it, or restore a backup.',
     examples: [
       'mokv data info',
       'mokv data save backup.snap --data-dir /var/lib/mokv',
       'mokv data recover --data-dir /var/lib/mokv',
     ],
-    exitCodes: [0, 1, 2, 4, 9],
+    exitCodes: [0, 1, 2, 4, 8, 9],
   });
   registerInfo(data, context);
   registerExport(data, context);
   registerSave(data, context);
+  registerRestore(data, context);
   registerRecover(data, context);
   refuseUnknownSubcommand(data);
 }
@@ -76,6 +78,7 @@ export const schemas: SchemasOf = (parts) => {
     'data info': { json: info },
     'data export': { json: exportedKeySchema },
     'data save': { json: savedSnapshotSchema(parts) },
+    ...restoreSchemas(parts),
     ...recoverSchemas(parts),
   };
 };

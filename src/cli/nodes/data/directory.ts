@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import type { Command } from 'commander';
 import { loadConfig } from '../../../node/config/load-config.ts';
+import type { NodeConfig } from '../../../node/config/node-config.ts';
 import {
   type DataPlace,
   type OfflineData,
@@ -41,7 +42,7 @@ export async function dataOf(context: CommandContext, options: DataOptions): Pro
 export async function placeOf(
   { environment }: CommandContext,
   { dataDir, nodeName, configFile }: DataOptions,
-): Promise<DataPlace & { readonly rpcAddress: { readonly host: string; readonly port: number } }> {
+): Promise<DataPlace & { readonly config: NodeConfig }> {
   const { config, sources } = await loadConfig({
     flags: { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile },
     env: configVariables(),
@@ -53,17 +54,20 @@ export async function placeOf(
   return {
     dataDir: config.dataDir,
     nodeName: isNamed ? config.nodeName : undefined,
-    rpcAddress: config.advertised.rpc,
+    config,
   };
 }
 
-export function addPlaceOptions(command: Command): void {
+export function addPlaceOptions(
+  command: Command,
+  nameHelp = 'refuse the data of any other node',
+): void {
   command.optionsGroup("Place (also MOKV_* and keys in the file, as of 'mokv serve'):");
   command.option(
     '--data-dir <dir>',
     'directory of the Raft log and the snapshots (default: ~/.mokv/data)',
   );
-  command.option('--node-name <value>', 'refuse the data of any other node');
+  command.option('--node-name <value>', nameHelp);
   command.option('--config-file <file>', 'YAML file with these keys');
 }
 

@@ -65,9 +65,9 @@ async function recoverData(
   options: DataOptions & ConfirmOptions,
 ): Promise<void> {
   requireAnswer(context, options, 'making a new cluster of this node');
-  const { rpcAddress } = await placeOf(context, options);
+  const { config } = await placeOf(context, options);
   const data = await dataOf(context, options);
-  const plan = planRecovery(data, formatHostPort(rpcAddress), Math.random);
+  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random);
   await announce(context, options, recoveryText(data));
   await confirm(context, options, `Make a new cluster of ${data.nodeId} alone?`);
   const aside = await recover(data, plan);

@@ -24,6 +24,8 @@ export interface ClusterServiceOptions {
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
   /** Why audit records are not written; undefined while they are. */
   readonly auditFailure: () => string | undefined;
+  /** Undefined without backup-dir. */
+  readonly backups?: { status(): mokv.v1.IBackupStatus } | undefined;
 }
 
 /** Empty for a node without TLS. */
@@ -173,6 +175,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     blank: raft.isBlank,
     accessRules: { ...rules, refusal },
     auditFailure: options.auditFailure() ?? '',
+    backup: options.backups?.status() ?? null,
   };
 }
 

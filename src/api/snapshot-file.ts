@@ -2,12 +2,12 @@ import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type FileHandle, open, rename, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { mokv } from '../../api/gen/messages.js';
-import { RecordSplitter } from '../../api/record-splitter.ts';
-import { magic, type SnapshotOrigin, snapshotHead } from '../../api/snapshot-head.ts';
-import { StrictReader } from '../../api/strict-reader.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
+import { MokvError, messageOf } from '../shared/errors.ts';
+import { fileErrorOf } from '../shared/file-error.ts';
+import { mokv } from './gen/messages.js';
+import { RecordSplitter } from './record-splitter.ts';
+import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';
+import { StrictReader } from './strict-reader.ts';
 
 /** The first bytes of the snapshots in a data directory, which are another format. */
 const magicOfNode = 'MOKVSNAP';
@@ -72,10 +72,14 @@ export async function* snapshotBytes(
   throw incomplete('it ends early');
 }
 
-/** Writes FILE.part and renames it when everything is on disk. After a failure no file is left. @returns its size. */
+/**
+ * Writes FILE.part and renames it when everything is on disk and `verify` has accepted it. After a failure no file is
+ * left. @returns its size.
+ */
 export async function writeSnapshotFile(
   path: string,
   pieces: AsyncIterable<Uint8Array>,
+  verify?: (part: string) => Promise<unknown>,
 ): Promise<number> {
   const part = `${path}.part`;
   const file = await open(part, 'w', 0o600).catch((error: unknown) => {
@@ -83,6 +87,7 @@ export async function writeSnapshotFile(
   });
   try {
     const written = await writeAll(file, pieces);
+    await verify?.(part);
     await rename(part, path);
     await syncDirectory(dirname(path));
     return written;

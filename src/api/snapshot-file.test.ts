@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { snapshotParts } from '../../../test/support/cli/snapshot-parts.ts';
-import { mokv } from '../../api/gen/messages.js';
+import { snapshotParts } from '../../test/support/cli/snapshot-parts.ts';
+import { mokv } from './gen/messages.js';
 import {
   readSnapshotFile,
   snapshotBytes,

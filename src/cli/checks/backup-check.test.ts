@@ -1,0 +1,52 @@
+import { expect, it } from 'vitest';
+import { mokv } from '../../api/gen/messages.js';
+import { backupCheck } from './backup-check.ts';
+
+const now = Date.UTC(2026, 0, 10);
+const hourMs = 3_600_000;
+const failure = 'backup-command ended with exit code 3: denied';
+
+it.each<[string, (mokv.v1.IBackupStatus | null)[], string | undefined]>([
+  ['no backup-dir', [null, null], undefined],
+  ['the newest that any node knows', [aged(90), null, aged(3)], 'ok last backup 3h0m ago by n2'],
+  ['a backup of the period before', [aged(25)], 'ok last backup 1d1h ago by n2'],
+  ['a late one', [aged(37)], 'warning last backup 1d13h ago by n2, though one is due every 1d0h'],
+  ['missing ones', [aged(73)], 'critical last backup 3d1h ago by n2, though one is due every 1d0h'],
+  ['none yet', [{}], 'warning no backup has succeeded yet'],
+  ['none, and a failure', [{ failure }], `critical no backup has succeeded yet; on n1 ${failure}`],
+  [
+    'a failure beside a good backup',
+    [aged(3), { failure }],
+    `warning last backup 3h0m ago by n2; on n2 ${failure}`,
+  ],
+  [
+    'one from the future',
+    [aged(-48)],
+    'warning the last backup, by n2, is dated 2026-01-12T00:00:00.000Z: a clock is wrong',
+  ],
+])('reports %s', (_, backups, expected) => {
+  const check = backupCheck(viewOf(backups, []));
+  expect(check && `${check.state} ${check.text}`).toBe(expected);
+});
+
+it('does not take the silence of all nodes with backup-dir for a cluster without backups', () => {
+  const members = [{ name: 'n3', status: 'failed', tags: { backup: '0,0,0' } }];
+  expect(backupCheck(viewOf([null], members))).toEqual({
+    state: 'warning',
+    text: 'no node with backup-dir answers: n3',
+    value: -1,
+  });
+});
+
+function aged(hours: number): mokv.v1.IBackupStatus {
+  return { lastSuccessMs: now - hours * hourMs, lastSuccessNode: 'n2' };
+}
+
+function viewOf(backups: (mokv.v1.IBackupStatus | null)[], members: mokv.v1.IPoolMember[]) {
+  const nodes = backups.map((one, index) => {
+    const backup = one && { intervalMs: 24 * hourMs, ...one };
+    return [`n${index + 1}`, new mokv.v1.StatusResponse({ backup })] as const;
+  });
+  const pool = new mokv.v1.MembersResponse({ members });
+  return { status: new mokv.v1.StatusResponse(), pool, nodes: new Map(nodes), now };
+}

@@ -1,0 +1,63 @@
+import type { mokv } from '../../api/gen/messages.js';
+import type { ClusterView } from '../../client/administration/cluster-view.ts';
+import { formatAge } from '../output/format-quantity.ts';
+
+const limits = {
+  /** A backup is late, and then missing, at an age of so many periods. */
+  latePeriods: 1.5,
+  missingPeriods: 3,
+  /** Added to both: the nodes take some seconds to agree on who saves, however short the period is. */
+  slackMs: 10_000,
+} as const;
+
+/** The tag that a node with backup-dir has in the gossip pool. */
+const backupTag = 'backup';
+
+interface BackupVerdict {
+  readonly state: 'ok' | 'warning' | 'critical';
+  readonly text: string;
+  /** The age of the newest backup in seconds; -1 if there is none. */
+  readonly value: number;
+}
+
+/** The newest backup that any node knows of, and every failure. Undefined if no node has backup-dir. */
+export function backupCheck({ nodes, pool, now }: ClusterView): BackupVerdict | undefined {
+  const known = [...nodes].flatMap(([id, { backup }]) => (backup ? [{ id, backup }] : []));
+  const [newest] = known
+    .map(({ backup }) => backup)
+    .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0));
+  if (newest === undefined) {
+    const silent = (pool?.members ?? [])
+      .filter(({ status, tags }) => status !== 'left' && tags?.[backupTag] !== undefined)
+      .map(({ name }) => name);
+    if (silent.length === 0) return undefined;
+    const text = `no node with backup-dir answers: ${silent.join(', ')}`;
+    return { state: 'warning', text, value: -1 };
+  }
+  const age = backupAge(newest, now);
+  const failures = known.flatMap(({ id, backup }) =>
+    backup.failure ? [`on ${id} ${backup.failure}`] : [],
+  );
+  if (failures.length === 0) return age;
+  const state = age.state === 'critical' || age.value < 0 ? 'critical' : 'warning';
+  return { state, text: [age.text, ...failures].join('; '), value: age.value };
+}
+
+/** Judges the age of the newest backup that a node knows of. `now` is in Unix milliseconds. */
+export function backupAge(backup: mokv.v1.IBackupStatus, now: number): BackupVerdict {
+  const { lastSuccessMs, lastSuccessNode } = backup;
+  const intervalMs = backup.intervalMs ?? 0;
+  if (!lastSuccessMs) return { state: 'warning', text: 'no backup has succeeded yet', value: -1 };
+  const ageMs = Math.max(now - lastSuccessMs, 0);
+  const value = Math.floor(ageMs / 1000);
+  if (lastSuccessMs - now > intervalMs + limits.slackMs) {
+    const date = new Date(lastSuccessMs).toISOString();
+    const text = `the last backup, by ${lastSuccessNode}, is dated ${date}: a clock is wrong`;
+    return { state: 'warning', text, value };
+  }
+  const text = `last backup ${formatAge(ageMs)} ago by ${lastSuccessNode}`;
+  const periods = (ageMs - limits.slackMs) / intervalMs;
+  if (periods <= limits.latePeriods) return { state: 'ok', text, value };
+  const state = periods > limits.missingPeriods ? 'critical' : 'warning';
+  return { state, text: `${text}, though one is due every ${formatAge(intervalMs)}`, value };
+}

@@ -1,0 +1,90 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
+
+const limits = {
+  /** This much of the end of its output is reported with a failure. */
+  outputCharacters: 400,
+  /** How long its last output is waited for. A program that it has left running may keep the pipes open. */
+  outputMs: 200,
+} as const;
+
+const shell = '/bin/sh';
+const fileVariable = 'MOKV_BACKUP_FILE';
+
+/**
+ * Runs backup-command for a file. `signal` kills it together with what it has started. Rejects with an error that
+ * says how it ended and what it printed last.
+ */
+export async function runBackupCommand(
+  command: string,
+  file: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const [program = '', ...words] = existsSync(shell)
+    ? [shell, '-c', command]
+    : wordsWithoutShell(command, file);
+  const child = spawn(program, words, {
+    // biome-ignore lint/style/noProcessEnv: an upload needs the credentials and the PATH of the service
+    env: { ...process.env, [fileVariable]: file },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true,
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream?.setEncoding('utf8').on('data', (text: string) => {
+      output = (output + text).slice(-limits.outputCharacters);
+    });
+  }
+  const ending = await endOf(child, signal);
+  if (ending === undefined) return;
+  const printed = output.trim().replaceAll(/\s+/g, ' ');
+  throw new Error(`backup-command ${ending}${printed && `: ${printed}`}`);
+}
+
+/** How the command failed; undefined if it has succeeded. */
+async function endOf(child: ChildProcess, signal: AbortSignal): Promise<string | undefined> {
+  const closed = new Promise((resolve) => child.once('close', resolve));
+  try {
+    const [code, killedBy] = await once(child, 'exit', { signal });
+    if (code === 0) return undefined;
+    await Promise.race([closed, delay(limits.outputMs)]);
+    return code === null ? `was killed by ${killedBy}` : `ended with exit code ${code}`;
+  } catch (error) {
+    if (child.pid === undefined) {
+      const why = errnoCodeOf(error) === 'ENOENT' ? 'there is no such program' : messageOf(error);
+      return `cannot run ${child.spawnfile}: ${why}`;
+    }
+    killGroup(child.pid);
+    return `was killed, because ${messageOf(signal.reason)}`;
+  } finally {
+    child.stdout?.destroy();
+    child.stderr?.destroy();
+  }
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch {
+    // It has ended by itself meanwhile.
+  }
+}
+
+/** Where there is no shell, the command is a program with arguments, and the variable is all that is expanded. */
+export function wordsWithoutShell(command: string, file: string): string[] {
+  const variable = new RegExp(`("?)\\$(?:${fileVariable}\\b|\\{${fileVariable}\\})\\1`, 'g');
+  const [syntax] = /[|&;<>$`'"\\]/.exec(command.replaceAll(variable, '')) ?? [];
+  if (syntax !== undefined) {
+    throw new Error(
+      `backup-command has ${syntax} in it, but there is no ${shell}: give a program and its arguments`,
+    );
+  }
+  return command
+    .trim()
+    .split(/\s+/)
+    .map((word) => word.replaceAll(variable, () => file));
+}

@@ -1,0 +1,321 @@
+import { once } from 'node:events';
+import { mkdir } from 'node:fs/promises';
+import type { mokv } from '../../api/gen/messages.js';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import type { Logger } from '../../shared/logger.ts';
+import { serialQueue } from '../../shared/serial-queue.ts';
+import type { BackupSettings } from '../config/node-config.ts';
+import type { Member } from '../gossip/output.ts';
+import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
+import type { Journal } from '../observability/journal.ts';
+import { snapshotParts } from '../server/administration/save-snapshot.ts';
+import type { LocalNode } from '../server/local-node.ts';
+import { runBackupCommand } from './backup-command.ts';
+import { BackupDirectory } from './backup-directory.ts';
+import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';
+import {
+  advance,
+  type Clock,
+  firstSchedule,
+  isOfLaterPeriod,
+  isOfThisPeriod,
+  isOwnTurn,
+  type Report,
+  reportOf,
+  retryMs,
+  type Schedule,
+  tagOf,
+  turnMs,
+} from './schedule.ts';
+
+const limits = {
+  pollMs: 200,
+  /** Saving and the command may each take a third of the period, within these bounds. */
+  stepMsMin: 60_000,
+  stepMsMax: 3_600_000,
+} as const;
+
+export interface BackupsOptions {
+  readonly settings: BackupSettings;
+  readonly dataDir: string;
+  /** What the last run of the node has left. */
+  readonly record: BackupRecord | undefined;
+  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'status' | 'readBarrier' | 'view'>;
+  readonly readiness: { readonly hasCaughtUp: boolean };
+  readonly journal: Journal;
+  readonly log: Logger;
+  /** The version of mokv. */
+  readonly version: string;
+}
+
+export interface BackupPool {
+  members(): readonly Pick<Member, 'name' | 'status' | 'tags'>[];
+  setTag(name: string, value: string): void;
+}
+
+type Saved = NonNullable<BackupRecord['saved']>;
+
+/** Follows the schedule: tells the pool what this node has done, and saves when it is its turn. */
+export class Backups {
+  readonly #options: BackupsOptions;
+  readonly #inTurn = serialQueue();
+  #record: BackupRecord;
+  #schedule: Schedule;
+  #others: readonly Report[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #step: AbortController | undefined;
+  #retryAtMs = 0;
+  #isClosed = false;
+  #isPrepared = false;
+  /** One thing at a time: each call to a directory that hangs keeps one of the threads that also write the log. */
+  #isBusy = false;
+  #isSaving = false;
+
+  constructor(options: BackupsOptions) {
+    const { record, node } = options;
+    this.#options = options;
+    this.#record =
+      record && record.cluster === node.clusterId ? record : emptyRecord(node.clusterId);
+    this.#schedule = firstSchedule(this.#record.newest);
+  }
+
+  get record(): BackupRecord {
+    return this.#record;
+  }
+
+  status(): mokv.v1.IBackupStatus {
+    const { newest, failure } = this.#record;
+    return {
+      intervalMs: this.#options.settings.everyMs,
+      lastSuccessMs: newest?.timeMs ?? 0,
+      lastSuccessNode: newest?.node ?? '',
+      failure: failure?.reason ?? '',
+      failingNodes: this.#others.filter(({ failedMs }) => failedMs > 0).map(({ node }) => node),
+    };
+  }
+
+  start(pool: BackupPool): void {
+    this.#timer = setInterval(() => this.#poll(pool), limits.pollMs);
+    this.#poll(pool);
+  }
+
+  /** Gives up a backup that is under way, and does not wait for it. Another node takes over. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    const written = this.#keep(this.#record);
+    this.#isClosed = true;
+    this.#step?.abort(stopping());
+    await written;
+  }
+
+  #poll(pool: BackupPool): void {
+    const { node, readiness } = this.#options;
+    const clock = this.#clock();
+    const { leader, configuration } = node.status().raft;
+    this.#forgetOutdated(clock);
+    this.#others = pool.members().flatMap((member) => {
+      const { name, status, tags } = member;
+      const isMember = configuration.servers.some(({ id }) => id === name);
+      const counts = isMember && status === 'alive' && !isOfOtherCluster(member, node.clusterId);
+      return (counts && name !== node.id && reportOf(name, tags.get(gossipTags.backup))) || [];
+    });
+    const { saved, failure } = this.#record;
+    const times = { savedMs: saved?.timeMs ?? 0, failedMs: failure?.timeMs ?? 0 };
+    const own = { node: node.id, ...times, isSaving: this.#isSaving };
+    pool.setTag(gossipTags.backup, tagOf(own));
+    this.#schedule = advance(this.#schedule, {
+      ...{ ...clock, self: node.id, reports: [own, ...this.#others] },
+      leader: readiness.hasCaughtUp ? leader?.id : undefined,
+    });
+    const { newest } = this.#schedule;
+    if (newest !== this.#record.newest) this.#change({ newest });
+    if (!this.#isBusy && readiness.hasCaughtUp) void this.#work(clock);
+  }
+
+  #forgetOutdated(clock: Clock): void {
+    const { clusterId } = this.#options.node;
+    if (this.#record.cluster !== clusterId) {
+      this.#record = emptyRecord(clusterId);
+      this.#schedule = firstSchedule(undefined);
+    }
+    const { newest, saved, failure } = this.#record;
+    if (saved && isOfLaterPeriod(saved.timeMs, clock)) this.#change({ saved: undefined });
+    // A node that only stood in for another one may not be asked again for months.
+    const isOvertaken =
+      isOfThisPeriod(newest?.timeMs, clock) && !isOfThisPeriod(failure?.timeMs, clock);
+    if (failure && isOvertaken) this.#change({ failure: undefined });
+  }
+
+  async #work(clock: Clock): Promise<void> {
+    if (clock.monotonicMs < this.#retryAtMs) return;
+    const { saved, failure } = this.#record;
+    this.#isBusy = true;
+    try {
+      if (!this.#isPrepared) await this.#prepare();
+      else if (isOwnTurn(this.#schedule, clock)) await this.#backUp();
+      else if (failure?.ofCommand && saved && isOfThisPeriod(saved.timeMs, clock)) {
+        await this.#runCommand(saved);
+      }
+    } catch (error) {
+      this.#failed(messageOf(error), { ofCommand: false });
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  /** The directory is made only at the start. If it is gone later, a volume may be, and that is a failure. */
+  async #prepare(): Promise<void> {
+    const { settings, node, log } = this.#options;
+    this.#isPrepared = true;
+    try {
+      await mkdir(settings.directory, { recursive: true, mode: 0o700 });
+      await this.#directory().removePartial((name) => name === node.id);
+    } catch (error) {
+      log.warn({ reason: messageOf(error) }, 'backup-dir cannot be used');
+    }
+  }
+
+  async #backUp(): Promise<void> {
+    const { node, settings } = this.#options;
+    const timeMs = Date.now();
+    if (!(await this.#hasEverything())) return;
+    this.#isSaving = true;
+    try {
+      // After a crash the node finds this record. Every other end of the attempt replaces it.
+      const reason = 'the node ended while it saved a backup or ran backup-command';
+      await this.#keep({ ...this.#record, failure: { timeMs, reason, ofCommand: false } });
+      const directory = this.#directory();
+      const saved = await this.#save(directory, timeMs);
+      if (saved === undefined) return;
+      await this.#runCommand(saved);
+      this.#isSaving = false;
+      if (this.#isClosed) return;
+      await directory.rotate(saved.file, settings.keep);
+      await directory.removePartial(
+        (name) =>
+          name === node.id || !this.#others.some((one) => one.node === name && one.isSaving),
+      );
+    } finally {
+      this.#isSaving = false;
+    }
+  }
+
+  /**
+   * Whether the node has every acknowledged write in time, and it is still its turn. One that lags or is cut off has
+   * not failed: it lets its turn pass.
+   */
+  async #hasEverything(): Promise<boolean> {
+    const { node, settings } = this.#options;
+    const deadlineMs = performance.now() + turnMs(settings.everyMs);
+    const hasPassed = await node.readBarrier().then(
+      () => performance.now() < deadlineMs,
+      () => false,
+    );
+    return hasPassed && isOwnTurn(this.#schedule, this.#clock());
+  }
+
+  /** Undefined after a failure. */
+  async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
+    const { node, version, journal, log } = this.#options;
+    const startMs = performance.now();
+    const view = node.view();
+    const source = { nodeId: node.id, version, term: node.status().raft.term, timeMs };
+    const origin = { node: node.id, timeMs, index: view.appliedIndex };
+    let saving: Promise<{ readonly file: string; readonly bytes: number }> | undefined;
+    try {
+      const { file, bytes } = await this.#inTime((signal) => {
+        saving = directory
+          .removePartial((name) => name === node.id)
+          .then(() => directory.save(origin, snapshotParts(view, source), signal));
+        return Promise.race([
+          saving,
+          once(signal, 'abort').then(() => Promise.reject(signal.reason)),
+        ]);
+      });
+      const durationMs = Math.round(performance.now() - startMs);
+      const { keys, revision } = view;
+      log.info({ file, keys, revision, bytes, durationMs }, 'backup saved');
+      const text = `${keys} keys of revision ${revision} were saved to ${file}`;
+      journal.record({ type: 'snapshot', text, fields: { file } });
+      return { timeMs, file, bytes, durationMs };
+    } catch (error) {
+      this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
+      // The others take over now, even if the directory does not answer for hours.
+      this.#isSaving = false;
+      await saving?.catch(() => undefined);
+      return undefined;
+    }
+  }
+
+  /** The backup counts only when the command has ended, so that another node takes over if this one dies meanwhile. */
+  async #runCommand(saved: Saved): Promise<void> {
+    const { settings, journal } = this.#options;
+    const { command } = settings;
+    try {
+      if (command !== undefined) {
+        await this.#inTime((signal) => runBackupCommand(command, saved.file, signal));
+        journal.record({
+          type: 'snapshot',
+          text: `backup-command has succeeded for ${saved.file}`,
+        });
+      }
+      this.#change({ saved, failure: undefined });
+    } catch (error) {
+      this.#failed(messageOf(error), { ofCommand: true });
+      this.#change({ saved });
+    }
+  }
+
+  #failed(reason: string, { ofCommand }: { readonly ofCommand: boolean }): void {
+    if (this.#isClosed) return;
+    const { settings, journal, log } = this.#options;
+    this.#retryAtMs = performance.now() + retryMs(settings.everyMs);
+    log.error({ reason }, 'backup failed');
+    journal.record({ type: 'alarm', text: reason });
+    this.#change({ failure: { timeMs: Date.now(), reason, ofCommand } });
+  }
+
+  #change(change: Partial<BackupRecord>): void {
+    this.#record = { ...this.#record, ...change };
+    void this.#keep(this.#record);
+  }
+
+  async #keep(record: BackupRecord): Promise<void> {
+    if (this.#isClosed) return;
+    const { dataDir, log } = this.#options;
+    await this.#inTurn(() => writeRecord(dataDir, record)).catch((error: unknown) =>
+      log.warn({ reason: messageOf(error) }, 'the state of the backups was not written'),
+    );
+  }
+
+  /** Runs a step with a signal that is aborted when it takes too long or the node stops. */
+  async #inTime<Result>(run: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    if (this.#isClosed) throw stopping();
+    const { everyMs } = this.#options.settings;
+    const limitMs = Math.min(Math.max(everyMs / 3, limits.stepMsMin), limits.stepMsMax);
+    const step = new AbortController();
+    const reason = `it took more than ${Math.round(limitMs / 1000)} s`;
+    const timer = setTimeout(() => step.abort(new MokvError('DEADLINE_EXCEEDED', reason)), limitMs);
+    this.#step = step;
+    try {
+      return await run(step.signal);
+    } finally {
+      clearTimeout(timer);
+      this.#step = undefined;
+    }
+  }
+
+  #directory(): BackupDirectory {
+    const { settings, node } = this.#options;
+    return new BackupDirectory(settings.directory, node.view().cluster?.id ?? this.#record.series);
+  }
+
+  #clock(): Clock {
+    const { everyMs } = this.#options.settings;
+    return { everyMs, nowMs: Date.now(), monotonicMs: performance.now() };
+  }
+}
+
+function stopping(): MokvError {
+  return new MokvError('UNAVAILABLE', 'the node stops');
+}

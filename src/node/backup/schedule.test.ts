@@ -1,0 +1,186 @@
+import { describe, expect, it } from 'vitest';
+import {
+  advance,
+  firstSchedule,
+  isOwnTurn,
+  type Report,
+  reportOf,
+  retryMs,
+  type Schedule,
+  tagOf,
+} from './schedule.ts';
+
+const everyMs = 600_000;
+const stepMs = 500;
+const savingMs = 20_000;
+
+class TestNode {
+  report: Report;
+  schedule: Schedule = firstSchedule(undefined);
+  /** `cutOff` and `lagging` nodes are alive in the pool. Only the former knows no leader. */
+  state: 'up' | 'down' | 'cutOff' | 'lagging' | 'failing' = 'up';
+  clockOffsetMs = 0;
+  /** Until then it saves, or waits after a failure. */
+  busyUntilMs = 0;
+  beganMs = 0;
+
+  constructor(node: string) {
+    this.report = { node, savedMs: 0, failedMs: 0, isSaving: false };
+  }
+
+  restart(): void {
+    this.schedule = firstSchedule(this.schedule.newest);
+    this.report = { ...this.report, isSaving: false };
+    this.state = 'up';
+  }
+}
+
+/** Three nodes with their own clocks, whose reports take one step to arrive. It starts in the middle of period 100. */
+class TestCluster {
+  readonly n1 = new TestNode('n1');
+  readonly n2 = new TestNode('n2');
+  readonly n3 = new TestNode('n3');
+  readonly nodes = [this.n1, this.n2, this.n3];
+  leader = 'n1';
+  #realMs = 100.5 * everyMs;
+
+  /** @returns the backups of that time as "node@period", by the real time. */
+  run(periods: number, eachStep: (step: number) => void = () => {}): string[] {
+    const saved: string[] = [];
+    for (let step = 0; step < (periods * everyMs) / stepMs; step += 1) {
+      this.#realMs += stepMs;
+      eachStep(step);
+      const alive = this.nodes.filter(({ state }) => state !== 'down');
+      const reports = alive.map(({ report }) => report);
+      for (const node of alive) {
+        if (!this.#step(node, reports)) continue;
+        saved.push(`${node.report.node}@${Math.floor(this.#realMs / everyMs)}`);
+      }
+    }
+    return saved;
+  }
+
+  #step(node: TestNode, reports: readonly Report[]): boolean {
+    const monotonicMs = this.#realMs;
+    const clock = { everyMs, monotonicMs, nowMs: monotonicMs + node.clockOffsetMs };
+    const leader = node.state === 'cutOff' ? undefined : this.leader;
+    node.schedule = advance(node.schedule, { ...clock, self: node.report.node, leader, reports });
+    if (monotonicMs < node.busyUntilMs) return false;
+    if (node.report.isSaving) {
+      node.report = { ...node.report, savedMs: node.beganMs, failedMs: 0, isSaving: false };
+      return true;
+    }
+    if (!isOwnTurn(node.schedule, clock) || node.state === 'lagging') return false;
+    const fails = node.state === 'failing';
+    node.report = { ...node.report, ...(fails ? { failedMs: clock.nowMs } : { isSaving: true }) };
+    node.busyUntilMs = monotonicMs + (fails ? retryMs(everyMs) : savingMs);
+    node.beganMs = clock.nowMs;
+    return false;
+  }
+}
+
+describe('the schedule', () => {
+  it('gives one backup at once and one in each period, by the first follower', () => {
+    expect(new TestCluster().run(2)).toEqual(['n2@100', 'n2@101', 'n2@102']);
+  });
+
+  it.each(['down', 'cutOff', 'lagging', 'failing'] as const)(
+    'has the next follower save for one that is %s, and the leader for both',
+    (state) => {
+      const cluster = new TestCluster();
+      cluster.n2.state = state;
+      expect(cluster.run(1)).toEqual(['n3@100', 'n3@101']);
+      cluster.n3.state = state;
+      expect(cluster.run(1)).toEqual(['n1@102']);
+      for (const node of cluster.nodes) node.state = 'up';
+      expect(cluster.run(1)).toEqual(['n2@103']);
+    },
+  );
+
+  it('has one node take over from one that dies while it saves', () => {
+    const cluster = new TestCluster();
+    expect(cluster.run(0.025)).toEqual([]);
+    expect(cluster.n2.report.isSaving).toBe(true);
+    cluster.n2.state = 'down';
+    expect(cluster.run(0.4)).toEqual(['n3@100']);
+  });
+
+  it('tries again in the same period when all have failed', () => {
+    const cluster = new TestCluster();
+    for (const node of cluster.nodes) node.state = 'failing';
+    expect(cluster.run(0.2)).toEqual([]);
+    cluster.n3.state = 'up';
+    expect(cluster.run(0.2)).toEqual(['n3@100']);
+  });
+
+  it('saves nothing more after restarts, also without the node that saved', () => {
+    const cluster = new TestCluster();
+    cluster.run(0.1);
+    for (const node of cluster.nodes) node.restart();
+    cluster.n2.state = 'down';
+    expect(cluster.run(0.3)).toEqual([]);
+  });
+
+  it('lets a new node hear of the backup of the period', () => {
+    const cluster = new TestCluster();
+    cluster.n2.state = 'down';
+    cluster.run(0.1);
+    cluster.n2.restart();
+    expect(cluster.run(0.3)).toEqual([]);
+  });
+
+  it('makes up for the periods in which all were down, once', () => {
+    const cluster = new TestCluster();
+    cluster.run(0.1);
+    for (const node of cluster.nodes) node.state = 'down';
+    cluster.run(3);
+    for (const node of cluster.nodes) node.restart();
+    expect(cluster.run(0.3)).toEqual(['n2@103']);
+  });
+
+  it('gives one backup a period while the leader changes every two seconds', () => {
+    const cluster = new TestCluster();
+    const saved = cluster.run(3, (step) => {
+      cluster.leader = `n${(Math.floor(step / 4) % 3) + 1}`;
+    });
+    expect(saved.map((one) => one.slice(3))).toEqual(['100', '101', '102', '103']);
+  });
+
+  it.each([-30_000, 30_000])('gives one backup a period when a clock is off by %d ms', (offMs) => {
+    const cluster = new TestCluster();
+    cluster.n2.clockOffsetMs = offMs;
+    expect(cluster.run(4)).toHaveLength(5);
+  });
+
+  it.each([-50, 50])('goes on in each period when all clocks jump by %d periods', (periods) => {
+    const cluster = new TestCluster();
+    cluster.run(0.1);
+    for (const node of cluster.nodes) node.clockOffsetMs = periods * everyMs;
+    expect(cluster.run(2)).toEqual(['n2@100', 'n2@101', 'n2@102']);
+  });
+
+  it('does not rely on a node whose clock is far ahead', () => {
+    const cluster = new TestCluster();
+    cluster.n2.clockOffsetMs = 50 * everyMs;
+    cluster.run(0.1);
+    cluster.n2.state = 'lagging';
+    expect(cluster.run(2).slice(-2)).toEqual(['n3@101', 'n3@102']);
+  });
+
+  it('saves at most five times a period while the clocks jump without end', () => {
+    const cluster = new TestCluster();
+    const { length } = cluster.run(5, (step) => {
+      for (const node of cluster.nodes)
+        node.clockOffsetMs = (Math.floor(step / 80) % 2) * 7 * everyMs;
+    });
+    expect(length).toBeGreaterThanOrEqual(5);
+    expect(length).toBeLessThanOrEqual(25);
+  });
+});
+
+it('reads its own tag, one with further fields, and no other', () => {
+  const report = { node: 'n1', savedMs: 1_798_000_000_000, failedMs: 0, isSaving: true };
+  expect(reportOf('n1', tagOf(report))).toEqual(report);
+  expect(reportOf('n1', `${tagOf(report)},more`)).toEqual(report);
+  expect([reportOf('n1', undefined), reportOf('n1', 'daily')]).toEqual([undefined, undefined]);
+});

@@ -1,0 +1,65 @@
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { Member } from '../gossip/output.ts';
+import type { RaftStatus } from '../raft/status.ts';
+import { writeFileAtomically } from '../storage/directory.ts';
+import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';
+
+const limits = { pollMs: 250 } as const;
+
+export interface RestoredNodeOptions {
+  readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'founders'>;
+  raft(): Pick<RaftStatus, 'cluster' | 'configuration'>;
+  members(): readonly Pick<Member, 'name' | 'status' | 'tags'>[];
+  onFailure(error: MokvError): void;
+}
+
+/** Notes that the directory holds a restored backup, as a cluster that no other node has joined yet. */
+export function markRestored(dataDir: string, clusterId: string): Promise<void> {
+  return writeFileAtomically(markIn(dataDir), Buffer.from(clusterId));
+}
+
+/**
+ * Until another node has joined a restored one, stops it when one of its founders is in another cluster: the founders
+ * began an empty one before they met this node, or the backup was restored on several of them. Otherwise clients would
+ * reach two clusters under one configuration. @returns a function that ends the check.
+ */
+export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {
+  const { config, raft, members, onFailure } = options;
+  const mark = markIn(config.dataDir);
+  const clusterId = await readFile(mark, 'utf8').catch(() => undefined);
+  if (clusterId === undefined) return () => undefined;
+  const timer = setInterval(() => {
+    const { cluster, configuration } = raft();
+    if (cluster?.id !== clusterId || configuration.servers.length > 1) {
+      clearInterval(timer);
+      // A mark that stays is removed at the next start.
+      void rm(mark).catch(() => undefined);
+      return;
+    }
+    const other = members().find(
+      (member) =>
+        member.status === 'alive' &&
+        config.founders.includes(member.name) &&
+        isOfOtherCluster(member, clusterId),
+    );
+    if (other === undefined) return;
+    clearInterval(timer);
+    onFailure(twoClusters(config.nodeName, other));
+  }, limits.pollMs);
+  return () => clearInterval(timer);
+}
+
+function markIn(dataDir: string): string {
+  return join(dataDir, 'restored');
+}
+
+function twoClusters(nodeName: string, { name, tags }: Pick<Member, 'name' | 'tags'>): MokvError {
+  const other = tags.get(gossipTags.cluster);
+  const message = `${nodeName} holds a restored backup, but the founder ${name} is in another cluster, ${other}`;
+  return new MokvError('CONFIG', message, {
+    hint: `nothing is lost, and only one node is to be restored: stop the other founders, start ${nodeName}, then start them with an empty data-dir or with --set-aside ${other}`,
+  });
+}

@@ -1,0 +1,99 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { clusterVersions, newClusterId } from '../../shared/cluster-identity.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { formatHostPort } from '../../shared/host-port.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import { raiseRevisions } from '../kv/raise-revisions.ts';
+import { SnapshotReader } from '../kv/snapshot-reader.ts';
+import { encodeSnapshot } from '../kv/snapshot-writer.ts';
+import { markRestored } from '../membership/restored-node.ts';
+import { saveSnapshot } from '../start/replica-disk.ts';
+import { exists, prepareDirectoryLikeParent } from '../storage/directory.ts';
+import { diskError } from '../storage/disk-error.ts';
+import { refuseForeignData } from '../storage/node-file.ts';
+import { dataParts } from '../storage/set-aside.ts';
+import type { Storage } from '../storage/storage.ts';
+import { withStorage } from './offline-data.ts';
+import { leaveAuditRecord, type Recovery } from './recover-data.ts';
+
+/**
+ * Where the log of a restored cluster begins. A configuration at index 1 would pass for a bootstrap, which the node
+ * advises to give up when another cluster claims it.
+ */
+const start = { index: 2, term: 1 } as const;
+
+type RestoredNode = Pick<NodeConfig, 'dataDir' | 'nodeName' | 'advertised'>;
+
+/** Rejects with ALREADY_EXISTS if a node has ever started on the directory. Other files may be in it. */
+export async function refuseUsedDirectory({ dataDir, nodeName }: RestoredNode): Promise<void> {
+  for (const part of dataParts) {
+    const isThere = await exists(join(dataDir, part)).catch((error: unknown) => {
+      throw diskError(dataDir, error);
+    });
+    if (isThere) throw notEmpty(dataDir);
+  }
+  await refuseForeignData(dataDir, nodeName);
+}
+
+/** Plans a new cluster of this node alone with the data of a verified backup, and changes nothing. */
+export async function planRestore(
+  { nodeName, advertised }: RestoredNode,
+  data: AsyncIterable<Uint8Array>,
+): Promise<Recovery> {
+  const reader = new SnapshotReader(start.index);
+  for await (const piece of data) reader.push(piece);
+  const self = {
+    id: nodeName,
+    address: formatHostPort(advertised.rpc),
+    suffrage: 'voter',
+  } as const;
+  const cluster = { id: newClusterId(Math.random), version: clusterVersions.current };
+  const configuration = { servers: [self] };
+  return {
+    cluster,
+    snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
+    // The lost cluster went on after its backup, and its clients may remember later revisions.
+    state: { ...raiseRevisions(reader.finish().state()), cluster },
+  };
+}
+
+/** Makes an empty data directory that of the planned cluster. After a failure it is empty again. */
+export async function restoreData(
+  { dataDir, nodeName }: RestoredNode,
+  plan: Recovery,
+  file: string,
+): Promise<void> {
+  await prepareDirectoryLikeParent(dataDir).catch((error: unknown) => {
+    throw diskError(dataDir, error);
+  });
+  await withStorage(dataDir, nodeName, async ({ storage, firstStart }) => {
+    if (!firstStart) throw notEmpty(dataDir);
+    try {
+      await markRestored(dataDir, plan.cluster.id);
+      await writeCluster(storage, plan);
+    } catch (error) {
+      for (const part of dataParts) await rm(join(dataDir, part), { recursive: true, force: true });
+      throw diskError(dataDir, error);
+    }
+    await leaveAuditRecord(dataDir, {
+      ...{ node: nodeName, cluster: plan.cluster.id, revision: plan.state.revision },
+      method: 'data/Restore',
+      object: { file, keys: plan.state.items.size },
+    });
+  });
+}
+
+/** The term is written first: a node with a term founds no cluster, so a crash here cannot end in an empty one. */
+async function writeCluster(storage: Storage, { cluster, snapshot, state }: Recovery) {
+  const hardState = { term: snapshot.term, votedFor: '', votedForAddress: '', cluster };
+  await storage.write({ sequence: 1, entries: [], hardState });
+  await saveSnapshot(storage, snapshot, encodeSnapshot(state));
+  await storage.write({ sequence: 2, entries: [], resetTo: snapshot, hardState });
+}
+
+function notEmpty(dataDir: string): MokvError {
+  return new MokvError('ALREADY_EXISTS', `${dataDir} holds the data of a node already`, {
+    hint: "nothing was changed; stop the node and move the data away, or restore into the running cluster with 'mokv snapshot restore'",
+  });
+}
