@@ -35,12 +35,17 @@ export interface Authority extends Signer {
   readonly notAfter: Date;
 }
 
+export interface LoadedAuthority extends Authority {
+  readonly certificate: X509Certificate;
+}
+
 export interface NewAuthority extends KeyedCertificate {
   readonly authority: Authority;
 }
 
 export interface Issue {
-  readonly subject: readonly NamePart[];
+  /** The parts of a new name, or the certificate whose subject it is. */
+  readonly subject: readonly NamePart[] | X509Certificate;
   readonly role: CertificateRole;
   readonly validityMs: number;
   readonly now: Date;
@@ -50,7 +55,7 @@ export interface Issue {
  * Certificates are valid from five minutes before their creation, so that machines whose clocks are slow accept them
  * at once.
  */
-const backdateMs = 5 * 60 * 1000;
+export const backdateMs = 5 * 60 * 1000;
 
 /** A self-signed CA with a new ECDSA P-256 key. It may issue leaf certificates only. */
 export async function createAuthority(
@@ -77,7 +82,7 @@ export async function createAuthority(
  * Loads a CA from PEM. RSA keys, which cfssl creates, work too. @throws CONFIG if certificate and key are not a valid
  * pair.
  */
-export async function loadAuthority(pair: KeyedCertificate): Promise<Authority> {
+export async function loadAuthority(pair: KeyedCertificate): Promise<LoadedAuthority> {
   const bundle = parsed('CA certificate', () => certificatesIn(pair.certificatePem));
   const key = parsed('CA key', () => createPrivateKey(pair.keyPem));
   const certificate = bundle.find((one) => one.checkPrivateKey(key)) ?? bundle[0];
@@ -95,6 +100,7 @@ export async function loadAuthority(pair: KeyedCertificate): Promise<Authority> 
     keyId: keyId ?? (await keyIdOf(publicKey)),
     key: key.toCryptoKey(algorithm, false, ['sign']),
     notAfter: certificate.validToDate,
+    certificate,
   };
 }
 
@@ -111,10 +117,23 @@ export async function issueCertificate(
 ): Promise<KeyedCertificate> {
   if (authority.notAfter <= issue.now) {
     throw new MokvError('CONFIG', `the CA expired on ${authority.notAfter.toISOString()}`, {
-      hint: "all that it signed has expired, too: make a new one with 'mokv cert ca --force', give its ca.pem to all nodes and users, and issue their certificates again",
+      hint: "all that it signed has expired, too: change to a new one with 'mokv cert rotate-ca trust', and give --force to the next step",
     });
   }
   return issueFor(await generateKeys(), authority, issue);
+}
+
+/** Issues a certificate with the subject, names and purposes of another one, and with a new key. */
+export function reissueCertificate(
+  authority: Authority,
+  old: X509Certificate,
+  dates: Pick<Issue, 'validityMs' | 'now'>,
+): Promise<KeyedCertificate> {
+  return issueCertificate(authority, {
+    subject: old,
+    role: { type: 'like', der: old.raw },
+    ...dates,
+  });
 }
 
 async function issueFor(
@@ -124,7 +143,10 @@ async function issueFor(
 ): Promise<KeyedCertificate> {
   const end = Math.min(now.getTime() + validityMs, authority.notAfter.getTime());
   const der = await signCertificate(authority, {
-    subject: certificateName(subject),
+    subject:
+      subject instanceof X509Certificate
+        ? signerNameOf(subject.raw).name
+        : certificateName(subject),
     publicKey: pair.publicKey,
     role,
     notBefore: new Date(now.getTime() - backdateMs),

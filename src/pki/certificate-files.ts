@@ -2,7 +2,7 @@ import { access, link, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
-import { type Authority, type KeyedCertificate, loadAuthority } from './authority.ts';
+import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
 
 /** The files `<base>.pem` and `<base>-key.pem` in a directory, which mökv names in the same way. */
@@ -45,7 +45,7 @@ export async function writeKeyedCertificate(
 }
 
 /** Reads `ca.pem` and `ca-key.pem` of a directory. Of several CAs in `ca.pem`, the one with that key signs. */
-export async function readAuthority(directory: string): Promise<Authority> {
+export async function readAuthority(directory: string): Promise<LoadedAuthority> {
   const { certificate, key } = certificatePaths({ directory, base: authorityBase });
   return loadAuthority({
     certificatePem: await readText(certificate),

@@ -109,6 +109,17 @@ describe('planIdentitySet', () => {
     });
   });
 
+  it('issues nothing for the folder of a node, which has no users', () => {
+    const users = ['root', 'nobody'].flatMap((user) => [
+      `${user}-client.pem`,
+      `${user}-client-key.pem`,
+    ]);
+    expect(planIdentitySet(allFilesBut('ca-key.pem', ...users))).toMatchObject({
+      leaves: [],
+      files: [],
+    });
+  });
+
   it.each([
     [['ca-key.pem', 'peer.pem', 'peer-key.pem'], 'ca.pem is there but ca-key.pem is missing'],
     [['ca.pem'], 'ca-key.pem is there but ca.pem is missing'],

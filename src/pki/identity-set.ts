@@ -75,13 +75,22 @@ export function planIdentitySet(
   wanted: readonly LeafBase[] = leafBases,
 ): IdentityPlan {
   for (const base of wanted) assertWholePair(base, present);
-  const leaves = wanted.filter((base) => !present.has(pairNames(base).certificate));
+  const missing = wanted.filter((base) => !present.has(pairNames(base).certificate));
+  const leaves = isFolderOfNode(present) ? [] : missing;
   return {
     authority: planAuthority(leaves, present),
     leaves,
     files: plainFileNames.filter((name) => !present.has(name)),
     kept: setFileNames().filter((name) => present.has(name)),
   };
+}
+
+/** A node whose certificates were made elsewhere has neither the CA's key nor certificates of users, and needs none. */
+function isFolderOfNode(present: ReadonlySet<string>): boolean {
+  const isThere = (base: string) => present.has(pairNames(base).certificate);
+  return (
+    [authorityBase, 'server', 'peer'].every(isThere) && !present.has(pairNames(authorityBase).key)
+  );
 }
 
 function planAuthority(

@@ -36,7 +36,7 @@ export function nodeFolder(directory: string, nodeId: string): string {
 }
 
 /** The folders of all nodes of a directory, sorted. */
-async function nodeFolders(directory: string): Promise<string[]> {
+export async function nodeFolders(directory: string): Promise<string[]> {
   const parent = join(directory, 'nodes');
   const entries = await readdir(parent, { withFileTypes: true }).catch((error: unknown) => {
     if (errnoCodeOf(error) === 'ENOENT') return [];
@@ -44,6 +44,22 @@ async function nodeFolders(directory: string): Promise<string[]> {
   });
   const names = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
   return names.sort().map((name) => join(parent, name));
+}
+
+/** Writes a public file into the directory and into the folder of each node. Resolves with those that changed. */
+export async function publishFile(
+  directory: string,
+  name: string,
+  text: string,
+): Promise<string[]> {
+  const made: string[] = [];
+  for (const folder of [directory, ...(await nodeFolders(directory))]) {
+    const path = join(folder, name);
+    if ((await isPresent(path)) && (await readText(path)) === text) continue;
+    await writeNewFile({ path, text, access: 'public', ifPresent: 'replace' });
+    made.push(path);
+  }
+  return made;
 }
 
 /**

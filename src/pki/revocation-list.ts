@@ -52,6 +52,8 @@ function revocationListsIn(bytes: Buffer): readonly Buffer[] {
 /** The certificates that a CA has revoked (a CRL of RFC 5280 §5). The signature of the list has been checked. */
 export interface RevocationList {
   readonly authority: X509Certificate;
+  /** The whole list. */
+  readonly der: Buffer;
   readonly madeAt: Date;
   /** When the CA will publish the next list. */
   readonly nextAt: Date | undefined;
@@ -88,7 +90,7 @@ function readRevocationList(der: Buffer, authorities: readonly X509Certificate[]
   const isSignedBy = signatureCheck(signed.whole, algorithm, signature);
   const authority = authorities.find(({ publicKey }) => isSignedBy(publicKey));
   if (authority === undefined) throw unusable('it is signed by none of the CAs that are trusted');
-  return { authority, ...contentsOf(fields) };
+  return { authority, der, ...contentsOf(fields) };
 }
 
 /** Whether the list comes from the CA of this certificate and contains the certificate. */
@@ -104,7 +106,7 @@ export function normalSerial(hex: string): string {
   return bytes.toUpperCase().replace(/^(00)+(?=.)/, '');
 }
 
-function contentsOf(fields: readonly DerValue[]): Omit<RevocationList, 'authority'> {
+function contentsOf(fields: readonly DerValue[]): Omit<RevocationList, 'authority' | 'der'> {
   const hasVersion = fields[0]?.tag === derTags.integer;
   const [, , made, ...rest] = hasVersion ? fields.slice(1) : fields;
   if (made === undefined) throw unusable('it does not say when it was made');

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,7 +7,7 @@ import { denialHint, readSecretFile, refuseOpenKey } from './secret-file.ts';
 const root = { uid: 0, gid: 0 };
 const service = { uid: 999, gid: 998 };
 const key = (uid: number, gid: number, mode: number) => ({
-  ...{ path: 'key.pem', isOfKubernetes: false },
+  ...{ path: 'key.pem', isOfKubernetes: false, isOfVolumeGroup: false },
   ...{ uid, gid, mode },
 });
 
@@ -54,4 +54,15 @@ it('does not advise chmod for a mounted Secret', async () => {
     code: 'CONFIG',
     hint: expect.stringContaining('defaultMode: 0440'),
   });
+});
+
+it('accepts what the kubelet makes of a key on a volume with fsGroup, and only there', async () => {
+  const volume = await mkdtemp(join(tmpdir(), 'mokv-volume-'));
+  onTestFinished(() => rm(volume, { recursive: true }));
+  const path = join(volume, 'gossip.key');
+  await writeFile(path, 'key');
+  await chmod(path, 0o660);
+  await expect(readSecretFile(path, 100)).rejects.toMatchObject({ code: 'CONFIG' });
+  await chmod(volume, 0o2770);
+  expect(`${await readSecretFile(path, 100)}`).toBe('key');
 });

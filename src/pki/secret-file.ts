@@ -1,5 +1,6 @@
 import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { readSmallFile } from './pem-file.ts';
 
@@ -14,7 +15,12 @@ interface KeyFile extends Pick<Stats, 'mode' | 'uid' | 'gid'> {
   readonly path: string;
   /** The kubelet has put it there, and no chmod changes it. */
   readonly isOfKubernetes: boolean;
+  /** It lies on a volume with fsGroup, where the kubelet gives all files to that group at each mount. */
+  readonly isOfVolumeGroup: boolean;
 }
+
+/** Setgid and all rights of the group: what the kubelet adds to each directory of a volume with fsGroup. */
+const volumeBits = 0o2070;
 
 const kubernetesHint =
   "set defaultMode: 0440 on the Secret's volume, and fsGroup in the securityContext of the pod";
@@ -39,7 +45,8 @@ export async function readSecretFile(path: string, bytesMax: number): Promise<Bu
 export function refuseOpenKey(file: KeyFile, reader: Reader): void {
   const { path, mode, uid } = file;
   const isLent = uid === 0 || uid !== reader.uid;
-  if ((mode & (isLent ? 0o037 : 0o077)) === 0) return;
+  const groupMay = file.isOfVolumeGroup ? 0o060 : isLent ? 0o040 : 0;
+  if ((mode & 0o077 & ~groupMay) === 0) return;
   const shown = (mode & 0o777).toString(8).padStart(4, '0');
   const rule =
     uid === reader.uid
@@ -77,5 +84,10 @@ export function denialHint(file: KeyFile, reader: Reader): string {
 /** The files of a mounted Secret are links into a folder such as `..2026_01_31_12_00_00.123`. */
 async function keyFileOf(path: string, { mode, uid, gid }: Stats): Promise<KeyFile> {
   const target = await realpath(path).catch(() => path);
-  return { path, mode, uid, gid, isOfKubernetes: /\/\.\.\d{4}_/.test(target) };
+  const folder = await stat(dirname(target)).catch(() => undefined);
+  return {
+    ...{ path, mode, uid, gid },
+    isOfKubernetes: /\/\.\.\d{4}_/.test(target),
+    isOfVolumeGroup: folder?.gid === gid && (folder.mode & volumeBits) === volumeBits,
+  };
 }

@@ -11,7 +11,9 @@ export type CertificateRole =
       readonly type: 'leaf';
       readonly purposes: readonly KeyPurpose[];
       readonly names: readonly SubjectAltName[];
-    };
+    }
+  /** A leaf with the purposes and names of this certificate. */
+  | { readonly type: 'like'; readonly der: Uint8Array };
 
 export type KeyPurpose = 'serverAuth' | 'clientAuth';
 
@@ -59,7 +61,7 @@ export async function keyIdOf(publicKey: CryptoKey): Promise<string> {
   return (await x509.SubjectKeyIdentifierExtension.create(publicKey)).keyId;
 }
 
-/** The name and key identifier of a CA certificate in DER. */
+/** The subject and key identifier of a certificate in DER. */
 export function signerNameOf(certificate: Uint8Array): {
   readonly name: x509.Name;
   readonly keyId: string | undefined;
@@ -86,10 +88,23 @@ function roleExtensions(role: CertificateRole): x509.Extension[] {
       new x509.KeyUsagesExtension(usages, critical),
     ];
   }
-  const names = role.names.map(({ type, value }) => ({ type: generalNameType[type], value }));
   return [
     new x509.BasicConstraintsExtension(false, undefined, critical),
     new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, critical),
+    ...identityExtensions(role),
+  ];
+}
+
+function identityExtensions(role: Exclude<CertificateRole, { type: 'ca' }>): x509.Extension[] {
+  if (role.type === 'like') {
+    return new x509.X509Certificate(Uint8Array.from(role.der)).extensions.filter(
+      (one) =>
+        one instanceof x509.ExtendedKeyUsageExtension ||
+        one instanceof x509.SubjectAlternativeNameExtension,
+    );
+  }
+  const names = role.names.map(({ type, value }) => ({ type: generalNameType[type], value }));
+  return [
     new x509.ExtendedKeyUsageExtension(role.purposes.map((name) => x509.ExtendedKeyUsage[name])),
     ...(names.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(names)]),
   ];

@@ -35,10 +35,11 @@ export function signRevocationList(
   );
   const unusedBits = Buffer.of(0);
   const signature = derOf(derTags.bitString, unusedBits, sign('sha256', signed, signer));
-  const lines =
-    sequence(signed, algorithm, signature)
-      .toString('base64')
-      .match(/.{1,64}/g) ?? [];
+  return revocationListPem(sequence(signed, algorithm, signature));
+}
+
+export function revocationListPem(der: Buffer): string {
+  const lines = der.toString('base64').match(/.{1,64}/g) ?? [];
   return ['-----BEGIN X509 CRL-----', ...lines, '-----END X509 CRL-----', ''].join('\n');
 }
 

@@ -144,14 +144,7 @@ describe('checkTlsFiles', () => {
     await expect(check(undefined, new Date('2027-06-02T00:00:00Z'))).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${path('server.pem')} expired on 2027-06-01T00:00:00.000Z, and now is 2027-06-02T00:00:00.000Z`,
-      hint: `mokv cert server --dir ${home} --name server --host localhost,127.0.0.1,::1,node1.example.com --force`,
-    });
-  });
-
-  it('names the node when the certificate of a peer has expired', async () => {
-    await installPair('server', await issue({ type: 'server', hosts: [] }, later));
-    await expect(check(undefined, later)).rejects.toMatchObject({
-      hint: `mokv cert peer n1 --dir ${home} --name peer --host localhost,127.0.0.1,::1 --force`,
+      hint: `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${home}`,
     });
   });
 
@@ -174,6 +167,16 @@ describe('checkTlsFiles', () => {
       `${path('server.pem')} expires on 2027-06-01T00:00:00.000Z`,
       `${path('peer.pem')} expires on 2027-06-01T00:00:00.000Z`,
     ]);
+  });
+
+  it('does not warn of a certificate that lives three days before its last fifth', async () => {
+    const profile = { ...builtInProfiles.server, validityMs: 3 * day };
+    await installPair(
+      'server',
+      await issueIdentity(ca.authority, { type: 'server', hosts: [] }, { profile, now }),
+    );
+    expect(await check(undefined, new Date(now.getTime() + 2 * day))).toEqual([]);
+    expect(await check(undefined, new Date(now.getTime() + 2.5 * day))).toHaveLength(1);
   });
 
   it('warns of a certificate from another CA', async () => {

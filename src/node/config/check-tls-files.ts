@@ -125,7 +125,9 @@ function refuseWrongTime(pair: Pair, now: Date): void {
   if (now > facts.notAfter) {
     const until = facts.notAfter.toISOString();
     throw new MokvError('CONFIG', `${path} expired on ${until}, and now is ${today}`, {
-      hint: renewalHint(pair, hostsOf(facts)),
+      hint: isOurs(pair)
+        ? `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${dirname(path)}`
+        : renewalHint(pair, hostsOf(facts)),
     });
   }
 }
@@ -175,19 +177,17 @@ function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): stri
  * The command that replaces the certificate by one for these hosts. Without `--host` the new one would only be valid
  * for the hosts of the profile.
  */
-function renewalHint(
-  { path, keyPath, certificate, facts }: Pair,
-  hosts: readonly string[],
-): string {
-  const directory = dirname(path);
-  const base = basename(path, '.pem');
-  const isOurs =
-    (facts.kind === 'server' || facts.kind === 'peer') &&
-    path === join(directory, `${base}.pem`) &&
-    keyPath === join(directory, `${base}-key.pem`);
-  if (!isOurs) return `have its CA make a new one for ${hosts.join(', ')}, and put it in its place`;
-  const who = facts.kind === 'peer' ? `peer ${nodeIdOfCertificate(certificate)}` : 'server';
-  return `mokv cert ${who} --dir ${directory} --name ${base} --host ${hosts.join(',')} --force`;
+function renewalHint(pair: Pair, hosts: readonly string[]): string {
+  const { path } = pair;
+  if (!isOurs(pair))
+    return `have its CA make a new one for ${hosts.join(', ')}, and put it in its place`;
+  return `mokv cert server --dir ${dirname(path)} --name ${basename(path, '.pem')} --host ${hosts.join(',')} --force`;
+}
+
+/** Whether `mokv cert` may have made it, by its kind and the names of its files. */
+function isOurs({ path, keyPath, facts }: Pair): boolean {
+  const isOfNode = facts.kind === 'server' || facts.kind === 'peer';
+  return isOfNode && path.endsWith('.pem') && keyPath === path.replace(/\.pem$/, '-key.pem');
 }
 
 /** The new pair gets a file name of its own, because the other node may still need its pair. */

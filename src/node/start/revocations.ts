@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { isSameAuthority } from '../../pki/certificate-chain.ts';
 import { isRevokedBy, type RevocationList, readRevocationFile } from '../../pki/revocation-list.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
@@ -111,6 +112,7 @@ export class Revocations {
       const authorities = (await Promise.all(this.#caFiles.map(readAuthorities))).flat();
       const lists = await readRevocationFile(this.#crlFile, authorities);
       for (const list of lists) this.#refuseOlder(list);
+      this.#refuseLoss(lists, authorities);
       this.#authorities = authorities;
       this.#lists = lists;
       this.#refusal = undefined;
@@ -131,6 +133,22 @@ export class Revocations {
       'CONFIG',
       `${this.#crlFile} has list ${number} of a CA whose list ${current.number} is in force`,
       { hint: 'copy the newest one there; a node that starts takes the file as it is' },
+    );
+  }
+
+  /** When a CA is dropped, the file without its list may arrive first. Until the CA is gone, the list must stay. */
+  #refuseLoss(lists: readonly RevocationList[], authorities: Chain): void {
+    const lost = this.#lists.find(
+      ({ authority, revoked }) =>
+        revoked.size > 0 &&
+        authorities.some((one) => isSameAuthority(one, authority)) &&
+        !lists.some((list) => isSameAuthority(list.authority, authority)),
+    );
+    if (lost === undefined) return;
+    throw new MokvError(
+      'CONFIG',
+      `${this.#crlFile} has no list of the CA ${nameOf(lost.authority)}, which is trusted and has revoked certificates`,
+      { hint: 'add its list, or take the CA out of the CA files' },
     );
   }
 

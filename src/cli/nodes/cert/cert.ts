@@ -31,7 +31,9 @@ import {
 import { expirySchemas, registerExpiry } from './expiry.ts';
 import { inspectSchemas, registerInspect } from './inspect.ts';
 import { registerNode } from './node.ts';
+import { registerRenew, renewSchemas } from './renew.ts';
 import { registerRevoke, revokeSchemas } from './revoke.ts';
+import { registerRotateCa, rotateCaSchemas } from './rotate-ca.ts';
 
 /** `mokv cert`: a small certificate authority in a directory, by default `~/.mokv`. */
 export function register(program: Command, context: CommandContext): void {
@@ -43,6 +45,7 @@ export function register(program: Command, context: CommandContext): void {
       'mokv cert client alice',
       'mokv cert inspect',
       'mokv cert expiry',
+      'mokv cert renew',
       'mokv cert revoke alice-client.pem',
     ],
     exitCodes: [0, 2, 4, 5, 6, 8],
@@ -55,7 +58,9 @@ export function register(program: Command, context: CommandContext): void {
   registerClient(cert, context);
   registerInspect(cert, context);
   registerExpiry(cert, context);
+  registerRenew(cert, context);
   registerRevoke(cert, context);
+  registerRotateCa(cert, context);
   refuseUnknownSubcommand(cert);
 }
 
@@ -73,6 +78,8 @@ export const schemas: SchemasOf = (parts) => {
     ...inspectSchemas(parts),
     ...revokeSchemas(parts),
     ...expirySchemas(parts),
+    ...renewSchemas(parts),
+    ...rotateCaSchemas(parts),
   };
 };
 

@@ -1,21 +1,13 @@
-import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import {
-  authorityBase,
-  certificatePaths,
-  isPresent,
-  readAuthority,
-} from '../../../pki/certificate-files.ts';
+import type { LoadedAuthority } from '../../../pki/authority.ts';
+import { isSameAuthority } from '../../../pki/certificate-chain.ts';
+import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
+import { authorityPaths, readOtherAuthority } from '../../../pki/directory-authority.ts';
+import { publishLists, readLists, signNextList } from '../../../pki/directory-lists.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import { crlName } from '../../../pki/node-folders.ts';
-import { writeNewFile } from '../../../pki/private-file.ts';
-import {
-  normalSerial,
-  type RevocationList,
-  readRevocationFile,
-} from '../../../pki/revocation-list.ts';
-import { revocation, signRevocationList } from '../../../pki/sign-revocation-list.ts';
+import { normalSerial } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { anyServerName } from '../../../shared/names.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -67,33 +59,36 @@ interface RevokeOptions extends DirectoryOptions {
   readonly days: number;
 }
 
-/** Writes a new revocation list of the CA: the old entries and these certificates. */
+/** Writes a new revocation list of the CA, and of both while it is changed: the old entries and these certificates. */
 async function revokeCertificates(
   context: CommandContext,
   words: readonly string[],
   options: RevokeOptions,
 ): Promise<void> {
   const directory = directoryOf(context, options);
-  const authority = await readAuthority(directory);
-  const { certificate: caFile } = certificatePaths({ directory, base: authorityBase });
-  const [ca] = await readCertificates(caFile);
-  const path = join(directory, crlName);
-  const old = (await isPresent(path)) ? await readRevocationFile(path, [ca]) : [];
+  const other = await readOtherAuthority(directory);
+  const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
+  const old = await readLists(directory);
+  const named: Revoked[] = [];
+  for (const word of words) named.push(await revokedBy(word, authorities, directory));
   const madeAt = new Date();
-  const revoked = new Map(old.flatMap((list) => [...list.revoked]));
-  const before = new Set(revoked.keys());
-  const servers: string[] = [];
-  for (const word of words) {
-    const { serial, isOfServer } = await revokedBy(word, ca, caFile);
-    if (isOfServer) servers.push(word);
-    if (!revoked.has(serial)) revoked.set(serial, revocation(serial, madeAt));
-  }
-  const number = numberAfter(old);
   const nextAt = new Date(madeAt.getTime() + options.days * dayMs);
-  const content = { number, madeAt, nextAt, revoked: [...revoked.values()] };
-  const text = signRevocationList(authority, content);
-  await writeNewFile({ path, text, access: 'public', ifPresent: 'replace' });
-  const added = [...revoked.keys()].filter((serial) => !before.has(serial));
+  const signed = authorities.map((authority) => {
+    const own = named.filter(({ issuers }) => issuers.includes(authority));
+    return signNextList({ authority, serials: own.map(({ serial }) => serial) }, old, {
+      madeAt,
+      nextAt,
+    });
+  });
+  const foreign = old.filter((list) =>
+    authorities.every(({ certificate }) => !isSameAuthority(certificate, list.authority)),
+  );
+  await publishLists(directory, signed, foreign);
+  const path = join(directory, crlName);
+  const number = signed[0]?.number;
+  const revoked = new Set(signed.flatMap(({ serials }) => serials));
+  const added = [...revoked].filter((serial) => !old.some((list) => list.revoked.has(serial)));
+  const servers = named.filter(({ isOfServer }) => isOfServer).map(({ word }) => word);
   const due = nextAt.toISOString().slice(0, 10);
   await printResult(context, options, {
     text: [
@@ -110,17 +105,25 @@ async function revokeCertificates(
       number: Number(number),
       next_update: nextAt.toISOString(),
       revoked: added,
-      serials: [...revoked.keys()],
+      serials: [...revoked],
     },
   });
+}
+
+interface Revoked {
+  readonly word: string;
+  readonly serial: string;
+  readonly isOfServer: boolean;
+  /** The CAs that may have signed it. */
+  readonly issuers: readonly LoadedAuthority[];
 }
 
 /** Finds the serial number; `word` is the file of a certificate, or the number itself. */
 async function revokedBy(
   word: string,
-  ca: X509Certificate,
-  caFile: string,
-): Promise<{ readonly serial: string; readonly isOfServer: boolean }> {
+  authorities: readonly LoadedAuthority[],
+  directory: string,
+): Promise<Revoked> {
   const isFile = await isPresent(word);
   if (!isFile && !/^(0x)?[0-9a-f]+(:[0-9a-f]+)*$/i.test(word)) {
     throw new MokvError('USAGE', `${quoted(word)} is neither a file nor a serial number`, {
@@ -128,21 +131,20 @@ async function revokedBy(
     });
   }
   const [certificate] = isFile ? await readCertificates(word) : [];
-  if (certificate !== undefined && !certificate.verify(ca.publicKey)) {
+  const issuers = authorities.filter(
+    (one) => certificate?.verify(one.certificate.publicKey) ?? true,
+  );
+  if (issuers.length === 0) {
+    const { certificate: caFile } = authorityPaths(directory);
     throw new MokvError('CONFIG', `${word} does not come from the CA ${caFile}`, {
       hint: 'only the CA that has signed a certificate can revoke it: give its directory with --dir',
     });
   }
   const serial = normalSerial(certificate?.serialNumber ?? word.replace(/^0x|:/gi, ''));
   const isOfServer = certificate?.checkHost(anyServerName) !== undefined;
-  if (serial !== normalSerial(ca.serialNumber)) return { serial, isOfServer };
+  const isAuthority = issuers.some((one) => serial === normalSerial(one.certificate.serialNumber));
+  if (!isAuthority) return { word, serial, isOfServer, issuers };
   throw new MokvError('CONFIG', `${word} is the CA itself, which no list can revoke`, {
-    hint: "replace it: make a new one with 'mokv cert ca --dir', and issue all certificates again",
+    hint: "replace it: see 'mokv cert rotate-ca --help'",
   });
-}
-
-function numberAfter(lists: readonly RevocationList[]): bigint {
-  let highest = 0n;
-  for (const { number = 0n } of lists) if (number > highest) highest = number;
-  return highest + 1n;
 }

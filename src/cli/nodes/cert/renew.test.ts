@@ -1,0 +1,176 @@
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import {
+  chmod,
+  chown,
+  copyFile,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runCommand } from '../../../../test/support/cli/command-run.ts';
+import { readCertificates } from '../../../pki/inspect-certificate.ts';
+import { renewCertificates } from '../../../pki/renewal.ts';
+import { readRevocationFile } from '../../../pki/revocation-list.ts';
+
+const dayMs = 86_400_000;
+let directory: string;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'mokv-cert-'));
+  await cert('node', 'n1', '--host', '10.0.0.1', '--days', '30');
+  await cert('client', 'alice', '--days', '90');
+});
+
+afterEach(() => rm(directory, { recursive: true, force: true }));
+
+const path = (name: string): string => join(directory, name);
+const cert = (...words: string[]) => runCommand(['cert', ...words, '--dir', directory], {});
+const read = async (name: string) => (await readCertificates(path(name)))[0];
+const daysOf = ({ validToDate }: X509Certificate) =>
+  Math.round((validToDate.getTime() - Date.now()) / dayMs);
+
+async function isPair(base: string): Promise<boolean> {
+  const key = createPrivateKey(await readFile(path(`${base}-key.pem`)));
+  return (await read(`${base}.pem`)).checkPrivateKey(key);
+}
+
+async function statesAfter(days: number): Promise<Record<string, string>> {
+  const now = new Date(Date.now() + days * dayMs);
+  const renewals = await renewCertificates({
+    directory,
+    files: [],
+    isForced: false,
+    validityMs: undefined,
+    now,
+  });
+  return Object.fromEntries(
+    renewals.map((one) => [one.path.slice(directory.length + 1), one.state]),
+  );
+}
+
+describe('mokv cert renew', () => {
+  it('renews what is in the last third of its life, and nothing else', async () => {
+    expect((await cert('renew')).stdout).toContain('nothing is due');
+    expect(Object.values(await statesAfter(19))).not.toContain('renewed');
+    expect(await statesAfter(21)).toEqual({
+      ...{ 'alice-client.pem': 'not due', 'root-client.pem': 'not due' },
+      ...{ 'nodes/n1/peer.pem': 'renewed', 'nodes/n1/server.pem': 'renewed' },
+    });
+    expect(daysOf(await read('nodes/n1/peer.pem'))).toBe(21 + 30);
+  });
+
+  it('keeps subject, names and purposes, and changes the key', async () => {
+    const old = await read('nodes/n1/peer.pem');
+    await cert('renew', '--force', path('nodes/n1/peer.pem'), '--days', '7');
+    const renewed = await read('nodes/n1/peer.pem');
+    const { subject, subjectAltName, keyUsage } = old;
+    expect(renewed).toMatchObject({ subject, subjectAltName, keyUsage });
+    expect([daysOf(renewed), renewed.publicKey.equals(old.publicKey)]).toEqual([7, false]);
+    expect(await isPair('nodes/n1/peer')).toBe(true);
+    expect(daysOf(await read('nodes/n1/server.pem'))).toBe(30);
+  });
+
+  it('completes a renewal that ended between key and certificate', async () => {
+    await cert('renew', '--force');
+    await copyFile(path('alice-client.pem.old'), path('alice-client.pem'));
+    expect(await statesAfter(0)).toMatchObject({ 'alice-client.pem': 'renewed' });
+    expect(await isPair('alice-client')).toBe(true);
+  });
+
+  it('lets a revoked user in again only when asked to by name', async () => {
+    await cert('revoke', path('alice-client.pem'));
+    expect(await statesAfter(80)).toMatchObject({ 'alice-client.pem': 'revoked' });
+    expect((await cert('renew', '--force')).stdout).toMatch(/alice-client.pem, .*: revoked/);
+    expect((await cert('renew', '--force', path('alice-client.pem'))).stdout).toMatch(/^renewed/);
+  });
+
+  it('stops when the CA allows no later end', async () => {
+    expect(await statesAfter(3640)).toMatchObject({ 'alice-client.pem': 'renewed' });
+    expect(await statesAfter(3649)).toMatchObject({ 'alice-client.pem': 'ends with its CA' });
+  });
+
+  it('signs nothing of another CA, and changes nothing then', async () => {
+    await runCommand(['cert', 'init', '--dir', path('other')], {});
+    const files = [path('alice-client.pem'), path('other/root-client.pem')];
+    const { exit, stderr } = await cert('renew', '--force', ...files);
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('comes from another CA')]);
+    expect(await readdir(directory)).not.toContain('alice-client.pem.old');
+  });
+
+  it('leaves a key readable for the service that root has lent it to', async ({ skip }) => {
+    skip(process.geteuid?.() !== 0, 'only root can give a file to another group');
+    await chown(path('alice-client-key.pem'), 0, 4321);
+    await chmod(path('alice-client-key.pem'), 0o640);
+    await cert('renew', '--force');
+    const { gid, mode } = await stat(path('alice-client-key.pem'));
+    expect([gid, mode & 0o777]).toEqual([4321, 0o640]);
+  });
+});
+
+describe('mokv cert rotate-ca', () => {
+  const rotate = (step: string) => cert('rotate-ca', step, '--force');
+  const trusted = () => readCertificates(path('nodes/n1/ca.pem'));
+
+  it('refuses steps out of their order', async () => {
+    const refused = (next: string) => ({
+      exit: 2,
+      stderr: expect.stringContaining(`hint: mokv cert rotate-ca ${next}`),
+    });
+    expect(await rotate('issue')).toMatchObject(refused('trust'));
+    await rotate('trust');
+    expect(await rotate('drop')).toMatchObject(refused('issue'));
+    await rotate('issue');
+    expect(await rotate('trust')).toMatchObject(refused('drop'));
+  });
+
+  it('can repeat a step, and completes one that was interrupted', async () => {
+    const old = await readFile(path('ca.pem'));
+    await rotate('trust');
+    await writeFile(path('nodes/n1/ca.pem'), old);
+    expect((await rotate('trust')).stdout).toMatch(/^made .*nodes\/n1\/ca.pem\nnext:/);
+    expect(await trusted()).toHaveLength(2);
+    await rotate('issue');
+    await copyFile(path('alice-client.pem.old'), path('alice-client.pem'));
+    expect((await rotate('drop')).stderr).toContain('alice-client.pem still comes from the old CA');
+    expect((await rotate('issue')).stdout).toMatch(/^made .*alice-client.pem\nnext:/);
+    await rotate('drop');
+    const [ca, ...others] = await trusted();
+    expect([others, (await read('alice-client.pem')).verify(ca.publicKey)]).toEqual([[], true]);
+    expect(await readdir(directory)).not.toContain('rotation');
+  });
+
+  it('works without the key of the old CA', async () => {
+    await rm(path('ca-key.pem'));
+    for (const step of ['trust', 'issue', 'drop'])
+      expect(await rotate(step)).toMatchObject({ exit: 0 });
+    const [ca] = await trusted();
+    expect((await read('nodes/n1/peer.pem')).verify(ca.publicKey)).toBe(true);
+  });
+
+  it('revokes for both CAs meanwhile, and issues nothing to who is revoked', async () => {
+    const revoked = async () => {
+      const lists = await readRevocationFile(path('nodes/n1/crl.pem'), await trusted());
+      return lists.flatMap((list) => [...list.revoked.keys()]);
+    };
+    const serialOf = async (name: string) => (await read(name)).serialNumber;
+    await cert('revoke', path('alice-client.pem'));
+    const alice = await serialOf('alice-client.pem');
+    await rotate('trust');
+    await rotate('issue');
+    expect(await serialOf('alice-client.pem')).toBe(alice);
+    await cert('revoke', path('root-client.pem'), path('root-client.pem.old'));
+    const [root, oldRoot] = [
+      await serialOf('root-client.pem'),
+      await serialOf('root-client.pem.old'),
+    ];
+    expect(await revoked()).toEqual([root, alice, oldRoot]);
+    expect(await rotate('drop')).toMatchObject({ exit: 0 });
+    expect(await revoked()).toEqual([root]);
+  });
+});

@@ -1,0 +1,233 @@
+import { join } from 'node:path';
+import { Argument, type Command } from 'commander';
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { certificatePaths } from '../../../pki/certificate-files.ts';
+import { authorityPaths, type Rotation, readRotation } from '../../../pki/directory-authority.ts';
+import { readCertificates } from '../../../pki/inspect-certificate.ts';
+import {
+  dropOldAuthority,
+  issueFromNewAuthority,
+  refuseOldCertificates,
+  trustNewAuthority,
+} from '../../../pki/rotation.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import {
+  addConnectionOptions,
+  type ConnectionOptions,
+  withClient,
+} from '../../arguments/connection-options.ts';
+import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { escapeLine } from '../../output/escape-control.ts';
+import { printResult } from '../../output/output.ts';
+import { addOutputOptions } from '../../output/output-options.ts';
+import { addDirectoryCommand, type DirectoryOptions, directoryOf } from './directory.ts';
+import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
+
+const steps = ['trust', 'issue', 'drop'] as const;
+
+type Step = (typeof steps)[number];
+
+export function registerRotateCa(cert: Command, context: CommandContext): void {
+  const command = addDirectoryCommand(cert, 'rotate-ca', {
+    sentence: 'Change to a new CA in three steps, or show which nodes have taken the last one.',
+    examples: [
+      'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
+      'mokv cert rotate-ca issue   # and again',
+      'mokv cert rotate-ca drop    # and again',
+      'mokv cert rotate-ca',
+    ],
+    exitCodes: [0, 2, 5, 6, 8],
+  });
+  command.addArgument(
+    new Argument('[step]', 'trust both CAs, issue from the new one, drop the old one').choices(
+      steps,
+    ),
+  );
+  command.option('--force', 'do not ask the nodes whether they have taken the step before');
+  addOutputOptions(command);
+  addConnectionOptions(command, '10s');
+  command.action((step: Step | undefined, options: RotateOptions) =>
+    step === undefined ? showProgress(context, options) : takeStep(context, step, options),
+  );
+}
+
+export const rotateCaSchemas: SchemasOf = ({ z }) => {
+  const node = z.object({
+    id: z.string(),
+    lacks: z.string().nullable().describe('why it has not taken the step; null: it has'),
+    old_connections: z
+      .array(z.string())
+      .describe('who is connected with a certificate of the old CA'),
+  });
+
+  return {
+    'cert rotate-ca': {
+      json: z.object({
+        step: z.enum([...steps, 'none']).describe('the last one that the directory has taken'),
+        made: z.array(z.string()),
+        nodes: z.array(node).describe('as they were before this step; none if they were not asked'),
+      }),
+    },
+  };
+};
+
+interface RotateOptions extends DirectoryOptions, ConnectionOptions {
+  readonly force?: boolean;
+}
+
+async function takeStep(
+  context: CommandContext,
+  step: Step,
+  options: RotateOptions,
+): Promise<void> {
+  const directory = directoryOf(context, options);
+  const rotation = await readRotation(directory);
+  refuseOutOfOrder(step, rotation);
+  const now = new Date();
+  if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
+  // To repeat a step is harmless, and completes one that was interrupted.
+  const mustAsk = rotation !== undefined && rotation.step !== step && !options.force;
+  const nodes = mustAsk ? await askNodes(context, options, rotation).catch(explainSilence) : [];
+  refuseLaggards(nodes, directory, '; --force goes on without them, and cuts them off');
+  const made = await writeStep(directory, step, rotation, now);
+  const lines = [
+    ...made.map((path) => `made ${path}`),
+    ...oldConnectionsText(nodes),
+    `next: copy ${join(directory, 'nodes/NAME/*.pem')} to each node, ${forClients[step]}`,
+    `then: ${nextCommand[step]}`,
+  ];
+  await printResult(context, options, {
+    text: lines.map(escapeLine).join('\n'),
+    record: { step, made, nodes },
+  });
+}
+
+function explainSilence(error: unknown): never {
+  if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') throw error;
+  throw new MokvError(error.code, error.message, {
+    hint: 'the nodes are asked whether they have taken the step before: name one with -e, or go on unchecked with --force',
+    cause: error,
+  });
+}
+
+function writeStep(
+  directory: string,
+  step: Step,
+  rotation: Rotation | undefined,
+  now: Date,
+): Promise<string[]> {
+  if (step === 'trust' || rotation === undefined) return trustNewAuthority(directory, now);
+  if (step === 'issue') return issueFromNewAuthority(directory, now);
+  return dropOldAuthority(directory, rotation, now);
+}
+
+const forClients: Readonly<Record<Step, string>> = {
+  trust: 'and ca.pem to every client: one without it will refuse the nodes after the next step',
+  issue: 'and to each user their new certificate and key',
+  drop: 'and ca.pem to every client',
+};
+
+const nextCommand: Readonly<Record<Step, string>> = {
+  trust: 'mokv cert rotate-ca issue',
+  issue: 'mokv cert rotate-ca drop',
+  drop: "'mokv cert rotate-ca' shows whether all nodes have dropped it",
+};
+
+function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
+  const next = rotation === undefined ? 'trust' : rotation.step === 'trust' ? 'issue' : 'drop';
+  if (step === next || step === rotation?.step) return;
+  const state =
+    rotation === undefined
+      ? 'no change of the CA is under way'
+      : `the last step was ${rotation.step}`;
+  throw new MokvError('CONFIG', `${step} is not the next step: ${state}`, {
+    hint: `mokv cert rotate-ca ${next}`,
+  });
+}
+
+async function showProgress(context: CommandContext, options: RotateOptions): Promise<void> {
+  const directory = directoryOf(context, options);
+  const rotation = await readRotation(directory);
+  const nodes = await askNodes(context, options, rotation);
+  const step = rotation?.step ?? 'none';
+  const isTaken = nodes.every(({ lacks }) => lacks === null);
+  const done = rotation === undefined ? 'has the CAs of ca.pem' : `has taken the step ${step}`;
+  const next =
+    rotation === undefined
+      ? "no change of the CA is under way; 'mokv cert rotate-ca trust' begins one"
+      : `next: ${nextCommand[rotation.step]}`;
+  const lines = [
+    ...nodes.map(({ id, lacks }) => `${id} ${lacks ?? done}`),
+    ...oldConnectionsText(nodes),
+    ...(isTaken ? [next] : []),
+  ];
+  await printResult(context, options, {
+    text: lines.map(escapeLine).join('\n'),
+    record: { step, made: [], nodes },
+  });
+  refuseLaggards(nodes, directory, '');
+}
+
+function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
+  // A node leaves its old connections by itself.
+  const names = new Set(nodes.flatMap(({ old_connections }) => old_connections));
+  for (const { id } of nodes) names.delete(id);
+  if (names.size === 0) return [];
+  return [
+    `still connected with a certificate of the old CA: ${[...names].join(', ')}; who has no new one is shut out when a node drops it`,
+  ];
+}
+
+function refuseLaggards(nodes: readonly NodeProgress[], directory: string, orElse: string): void {
+  const lagging = nodes.filter(({ lacks }) => lacks !== null);
+  if (lagging.length === 0) return;
+  throw new MokvError('UNHEALTHY', lagging.map(({ id, lacks }) => `${id} ${lacks}`).join('; '), {
+    hint: `copy ${join(directory, 'nodes/NAME/*.pem')} to each of them${orElse}`,
+  });
+}
+
+async function askNodes(
+  context: CommandContext,
+  options: RotateOptions,
+  rotation: Rotation | undefined,
+): Promise<NodeProgress[]> {
+  const directory = directoryOf(context, options);
+  const goal = await goalOf(directory, rotation);
+  const connection = { ...options, ...(await defaultIdentity(context, options, directory)) };
+  return withClient(context, connection, ({ cluster }, call) => awaitProgress(cluster, goal, call));
+}
+
+async function goalOf(directory: string, rotation: Rotation | undefined): Promise<Goal> {
+  if (rotation !== undefined) {
+    return {
+      step: rotation.step,
+      old: rotation.old.fingerprint256,
+      new: rotation.new.fingerprint256,
+    };
+  }
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  return { step: 'none', trusted: trusted.map(({ fingerprint256 }) => fingerprint256) };
+}
+
+/** Files that no flag, variable or context names are those of the CA's directory, which follow each step. */
+async function defaultIdentity(
+  { environment }: CommandContext,
+  options: RotateOptions,
+  directory: string,
+) {
+  const { security } = await resolveConnection(
+    { ...environment, home: environment.home ?? directory },
+    options,
+  );
+  if (security.type === 'insecure') return {};
+  const root = certificatePaths({ directory, base: 'root-client' });
+  const files = {
+    cacert: authorityPaths(directory).certificate,
+    cert: root.certificate,
+    key: root.key,
+  };
+  const names = ['cacert', 'cert', 'key'] as const;
+  return Object.fromEntries(
+    names.filter((name) => security[name].source === 'default').map((name) => [name, files[name]]),
+  );
+}

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { lackOf } from './rotation-progress.ts';
+
+it.each([
+  [{}, 'does not tell which CAs it trusts: it runs an older mokv'],
+  [{ tlsFiles: [{ use: 'peer', authorities: ['x'] }] }, 'trusts no CA of this directory'],
+  [{ tlsFiles: [{ refusal: 'empty' }] }, 'refuses its files: empty'],
+  [{ tlsFiles: [{}], revocations: { refusal: 'empty' } }, 'refuses its files: empty'],
+  [
+    {
+      tlsFiles: [
+        { authorities: ['x'], issuer: 'x' },
+        { authorities: ['a', 'b'], issuer: 'b' },
+      ],
+    },
+    null,
+  ],
+])('judges a node that says %j', (status, lack) => {
+  expect(lackOf(status, { step: 'issue', old: 'a', new: 'b' })).toBe(lack);
+});

@@ -1,0 +1,95 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { mokv } from '../../../api/gen/messages.js';
+import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
+import type { CallLimits } from '../../../client/routing/call-limits.ts';
+import { formatHostPort } from '../../../shared/host-port.ts';
+import { everyNode } from '../../arguments/node-targets.ts';
+import { callEach } from '../../cluster/call-nodes.ts';
+import { refusedFiles } from '../../cluster/certificates-in-force.ts';
+
+const limits = {
+  pauseMs: 250,
+  /** No round begins with less time than this: its timeouts would hide what the round before has found. */
+  roundMs: 2000,
+} as const;
+
+/** What the directory of the CA holds. CAs are named by their fingerprints. */
+export type Goal =
+  | { readonly step: 'trust' | 'issue'; readonly old: string; readonly new: string }
+  | { readonly step: 'none'; readonly trusted: readonly string[] };
+
+export interface NodeProgress {
+  readonly id: string;
+  /** Why it has not taken the last step; null when it has. */
+  readonly lacks: string | null;
+  /** Users and nodes that are connected to it with a certificate of the old CA. */
+  readonly old_connections: readonly string[];
+}
+
+/** Asks every member, again and again while some lag and there is time: a node takes new files within seconds. */
+export async function awaitProgress(
+  cluster: ClusterClient,
+  goal: Goal,
+  call: CallLimits,
+): Promise<NodeProgress[]> {
+  for (;;) {
+    const nodes = await progressOf(cluster, goal, call);
+    const isLate = Date.now() + limits.pauseMs + limits.roundMs > call.deadline;
+    if (isLate || nodes.every(({ lacks }) => lacks === null)) return nodes;
+    await delay(limits.pauseMs);
+  }
+}
+
+async function progressOf(
+  cluster: ClusterClient,
+  goal: Goal,
+  call: CallLimits,
+): Promise<NodeProgress[]> {
+  const outcomes = await callEach(await everyNode(cluster, call), async ({ id, at }) => {
+    const status = await cluster.statusAt(formatHostPort(at), call);
+    const lacks =
+      status.nodeId === id
+        ? lackOf(status, goal)
+        : `is not at its address, where ${status.nodeId} answers`;
+    if (goal.step !== 'issue') return { lacks, old_connections: [] };
+    const { connected } = await cluster.nodeInfo(0, { ...call, at });
+    const names = connected.flatMap(({ name, authority }) =>
+      authority === goal.old ? [name ?? ''] : [],
+    );
+    return { lacks, old_connections: [...new Set(names)].sort() };
+  });
+  return outcomes.map((outcome) =>
+    outcome.type === 'answer'
+      ? { id: outcome.id, ...outcome.answer }
+      : {
+          id: outcome.id,
+          lacks: `does not answer: ${outcome.failure.message}`,
+          old_connections: [],
+        },
+  );
+}
+
+export function lackOf(status: mokv.v1.IStatusResponse, goal: Goal): string | null {
+  const { tlsFiles, revocations } = status;
+  if (!tlsFiles?.length) return 'does not tell which CAs it trusts: it runs an older mokv';
+  const refusal = refusedFiles(status)[0]?.reason ?? revocations?.refusal;
+  if (refusal) return `refuses its files: ${refusal}`;
+  // Clients or peers may have a CA of their own, which is not this directory's business.
+  const own = goal.step === 'none' ? goal.trusted : [goal.old, goal.new];
+  const concerned = tlsFiles.filter(({ authorities }) =>
+    authorities?.some((one) => own.includes(one)),
+  );
+  if (concerned.length === 0) return 'trusts no CA of this directory';
+  return concerned.map((files) => lackOfFiles(files, goal)).find((lack) => lack !== null) ?? null;
+}
+
+function lackOfFiles({ use, issuer, authorities }: mokv.v1.ITlsFiles, goal: Goal): string | null {
+  if (goal.step === 'none') {
+    const isSame = authorities?.every((one) => goal.trusted.includes(one));
+    return isSame ? null : 'trusts a CA that is not in ca.pem';
+  }
+  if (!authorities?.includes(goal.new)) return 'does not trust the new CA yet';
+  return goal.step === 'issue' && issuer === goal.old
+    ? `still has a ${use} certificate of the old CA`
+    : null;
+}

@@ -1,0 +1,126 @@
+import { createPrivateKey } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { CapturedLog } from '../../../test/support/captured-log.ts';
+import { OpensslAuthority } from '../../../test/support/openssl-authority.ts';
+import { until } from '../../../test/support/poll.ts';
+import {
+  createAuthority,
+  type Identity,
+  issueIdentity,
+  type KeyedCertificate,
+  type NewAuthority,
+} from '../../pki/authority.ts';
+import { builtInProfiles } from '../../pki/profiles.ts';
+import { loadConfig } from '../config/load-config.ts';
+import { certificateInfos } from './certificate-reports.ts';
+import { type Certificates, followCertificates } from './certificates.ts';
+import { Shutdown } from './shutdown.ts';
+
+const dayMs = 86_400_000;
+const inDays = (days: number): Date => new Date(Date.now() + days * dayMs);
+const n1: Identity = { type: 'peer', nodeId: 'n1', hosts: [] };
+let home: string;
+let ca: NewAuthority;
+let shutdown: Shutdown;
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'mokv-followed-'));
+  shutdown = new Shutdown();
+  ca = await createAuthority(builtInProfiles.ca, inDays(-1000));
+  await writeFile(join(home, 'ca.pem'), ca.certificatePem);
+  await install('server', await issue({ type: 'server', hosts: [] }));
+  await install('peer', await issue(n1));
+});
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await shutdown.stop();
+  await rm(home, { recursive: true });
+});
+
+function issue(
+  identity: Identity,
+  now = new Date(),
+  { authority } = ca,
+): Promise<KeyedCertificate> {
+  return issueIdentity(authority, identity, { profile: builtInProfiles[identity.type], now });
+}
+
+async function install(base: string, { certificatePem, keyPem }: KeyedCertificate): Promise<void> {
+  await writeFile(join(home, `${base}.pem`), certificatePem);
+  await writeFile(join(home, `${base}-key.pem`), keyPem, { mode: 0o600 });
+}
+
+async function follow(): Promise<Certificates> {
+  const flags = { 'cert-dir': home, 'node-name': 'n1' };
+  const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n1' });
+  const options = { config, log: new CapturedLog(), audit: { did: () => undefined }, reloads: [] };
+  const certificates = await followCertificates(shutdown, options);
+  if (certificates === undefined) throw new Error('the node has no TLS');
+  return certificates;
+}
+
+const otherCa = (): Promise<NewAuthority> => createAuthority(builtInProfiles.ca, new Date());
+
+it.each<[string, () => Promise<KeyedCertificate>]>([
+  ['is for the node n2', () => issue({ ...n1, nodeId: 'n2' })],
+  ['comes from none of the CAs', async () => issue(n1, new Date(), await otherCa())],
+  ['expired on', () => issue(n1, inDays(-400))],
+  ['clientAuth is needed', () => issue({ type: 'server', hosts: [] })],
+  [
+    'has no end',
+    async () => ({ ...(await issue(n1)), certificatePem: '-----BEGIN CERTIFICATE-----\nMII' }),
+  ],
+])('keeps its certificate when a new one %s', async (reason, make) => {
+  const { peer } = await follow();
+  const before = peer.content;
+  await install('peer', await make());
+  await expect(peer.reload()).rejects.toMatchObject({ code: 'CONFIG' });
+  expect(peer.refusal).toContain(reason);
+  expect(peer.content).toBe(before);
+});
+
+it('does not drop the CA of its own certificate', async () => {
+  const { server } = await follow();
+  await writeFile(join(home, 'ca.pem'), (await otherCa()).certificatePem);
+  await expect(server.reload()).rejects.toThrow('comes from none of the CAs');
+});
+
+it('takes a certificate that came too early when its time has come', async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  await install('peer', await issue(n1));
+  const { peer } = await follow();
+  const early = await issue(n1, inDays(1));
+  await install('peer', early);
+  await expect(peer.reload()).rejects.toThrow('is not valid before');
+  vi.setSystemTime(inDays(1));
+  vi.advanceTimersByTime(5000);
+  await until('the new certificate', () => peer.refusal === undefined || undefined);
+  expect(`${peer.content.certificate}`).toBe(early.certificatePem);
+});
+
+it('reports of a bundle the CA that its certificates come from', async () => {
+  const stale = await createAuthority({ ...builtInProfiles.ca, validityMs: dayMs }, inDays(-5));
+  await writeFile(
+    join(home, 'ca.pem'),
+    [stale, ca, await otherCa()].map((one) => one.certificatePem).join(''),
+  );
+  const reported = certificateInfos(await follow()).find(({ use }) => use === 'ca');
+  expect(reported?.expiryMs).toBe(Math.floor(ca.authority.notAfter.getTime() / 1000) * 1000);
+});
+
+it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA behind the certificate", async () => {
+  const issuer = await OpensslAuthority.create('rsa:2048');
+  onTestFinished(() => issuer.remove());
+  const office = await issuer.issue('office', 'ca', 'basicConstraints = critical, CA:true');
+  const leaf = await issuer.issue('n1', 'office', 'subjectAltName = DNS:server.mokv.internal');
+  const key = createPrivateKey(await readFile(join(issuer.directory, 'n1-key.pem')));
+  const keyPem = `${key.export({ type: 'pkcs1', format: 'pem' })}`;
+  await install('server', { certificatePem: `${leaf}${office}`, keyPem });
+  await writeFile(join(home, 'ca.pem'), `${ca.certificatePem}${await issuer.certificate()}`);
+  const { server } = await follow();
+  expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=openssl CA']);
+});

@@ -1,0 +1,57 @@
+import { X509Certificate } from 'node:crypto';
+import { PassThrough } from 'node:stream';
+import { beforeAll, expect, it } from 'vitest';
+import { TestAuthority } from '../../../test/support/server/tls-identities.ts';
+import { onRetired } from '../../shared/retired-connection.ts';
+import { OpenConnections } from './open-connections.ts';
+
+let ca: X509Certificate;
+let other: X509Certificate;
+let third: X509Certificate;
+let alice: X509Certificate;
+
+beforeAll(async () => {
+  const authority = await TestAuthority.create();
+  ca = new X509Certificate(authority.certificatePem);
+  other = new X509Certificate((await TestAuthority.create()).certificatePem);
+  third = new X509Certificate((await TestAuthority.create()).certificatePem);
+  alice = new X509Certificate((await authority.client('alice')).cert);
+});
+
+/** Opens a connection of alice. `look` says what has become of it. */
+function open(authorities: readonly X509Certificate[], nowMs = Date.now()) {
+  const connections = new OpenConnections(() => undefined);
+  const socket = new PassThrough();
+  let state = 'open';
+  onRetired(socket, (reason) => {
+    state = reason;
+  });
+  connections.add(socket, alice, authorities, nowMs);
+  return (trusted: readonly X509Certificate[], atMs: number): string => {
+    connections.look(trusted, atMs);
+    return socket.destroyed ? 'closed' : state;
+  };
+}
+
+it('retires a connection shortly before its certificate expires, and closes it then', () => {
+  const expiryMs = alice.validToDate.getTime();
+  const look = open([ca]);
+  expect(look([ca], expiryMs - 6000)).toBe('open');
+  expect(look([ca], expiryMs - 5000)).toMatch(/^the certificate of "alice" expires on/);
+  expect(look([ca], expiryMs)).toBe('closed');
+  expect(open([ca], expiryMs - 3000)([ca], expiryMs - 1000)).toBe('open');
+});
+
+it('ends a connection whose CA is dropped, and no other', () => {
+  const nowMs = Date.now();
+  const look = open([ca, other]);
+  expect(look([ca], nowMs)).toBe('open');
+  expect(look([other], nowMs)).toBe('the CA of "alice" is trusted no longer');
+  expect(look([other], nowMs + 5000)).toBe('closed');
+});
+
+it('ends a connection whose CA it does not know when any is dropped', () => {
+  const look = open([other]);
+  expect(look([other, third], Date.now())).toBe('open');
+  expect(look([third], Date.now())).toBe('the CA of "alice" may be trusted no longer');
+});

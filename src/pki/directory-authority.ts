@@ -1,0 +1,65 @@
+import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import { join } from 'node:path';
+import { type LoadedAuthority, loadAuthority } from './authority.ts';
+import { authorityBase, certificatePaths, isPresent, readText } from './certificate-files.ts';
+import { readCertificates } from './inspect-certificate.ts';
+
+/**
+ * A change of the CA that is under way. Its folder holds both CAs, and `ca-key.pem` says which of them signs. So one
+ * file decides each step, and a step that was interrupted can be run again.
+ */
+export interface Rotation {
+  /** After `trust` both CAs are trusted and the old one signs; after `issue` the new one signs. */
+  readonly step: 'trust' | 'issue';
+  readonly old: X509Certificate;
+  readonly new: X509Certificate;
+}
+
+export function rotationFolder(directory: string): string {
+  return join(directory, 'rotation');
+}
+
+export function rotationPaths(directory: string, base: 'old' | 'new') {
+  return certificatePaths({ directory: rotationFolder(directory), base });
+}
+
+export function authorityPaths(directory: string) {
+  return certificatePaths({ directory, base: authorityBase });
+}
+
+/** Resolves with undefined if no change is under way. */
+export async function readRotation(directory: string): Promise<Rotation | undefined> {
+  const { certificate } = rotationPaths(directory, 'new');
+  if (!(await isPresent(certificate))) return undefined;
+  const [next] = await readCertificates(certificate);
+  const [old] = await readCertificates(rotationPaths(directory, 'old').certificate);
+  const signs = (await keyOwnerOf([next], authorityPaths(directory).key)) !== undefined;
+  return { step: signs ? 'issue' : 'trust', old, new: next };
+}
+
+/** The certificate that the key in this file belongs to; undefined also if the file is missing or damaged. */
+export async function keyOwnerOf(
+  certificates: readonly X509Certificate[],
+  keyFile: string,
+): Promise<X509Certificate | undefined> {
+  if (!(await isPresent(keyFile))) return undefined;
+  const text = await readText(keyFile);
+  try {
+    const key = createPrivateKey(text);
+    return certificates.find((one) => one.checkPrivateKey(key));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The CA of a change that does not sign certificates now, if its key is there. It still signs its revocation list. */
+export async function readOtherAuthority(directory: string): Promise<LoadedAuthority | undefined> {
+  const rotation = await readRotation(directory);
+  if (rotation === undefined) return undefined;
+  const { certificate, key } = rotationPaths(directory, rotation.step === 'trust' ? 'new' : 'old');
+  if (!(await isPresent(key))) return undefined;
+  return loadAuthority({
+    certificatePem: await readText(certificate),
+    keyPem: await readText(key),
+  });
+}

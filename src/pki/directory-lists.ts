@@ -1,0 +1,56 @@
+import { join } from 'node:path';
+import type { LoadedAuthority } from './authority.ts';
+import { isSameAuthority } from './certificate-chain.ts';
+import { isPresent } from './certificate-files.ts';
+import { authorityPaths, readRotation } from './directory-authority.ts';
+import { readCertificates } from './inspect-certificate.ts';
+import { crlName, publishFile } from './node-folders.ts';
+import { type RevocationList, readRevocationFile } from './revocation-list.ts';
+import { revocation, revocationListPem, signRevocationList } from './sign-revocation-list.ts';
+
+/** The revocation lists in the `crl.pem` of a directory; none if there is no such file. */
+export async function readLists(directory: string): Promise<readonly RevocationList[]> {
+  const path = join(directory, crlName);
+  if (!(await isPresent(path))) return [];
+  const rotation = await readRotation(directory);
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  return readRevocationFile(path, [...trusted, ...(rotation ? [rotation.old, rotation.new] : [])]);
+}
+
+export interface NextList {
+  readonly authority: LoadedAuthority;
+  /** Serial numbers, in addition to those that the CA has revoked before. */
+  readonly serials: readonly string[];
+}
+
+export interface SignedList {
+  readonly pem: string;
+  readonly number: bigint;
+  readonly serials: readonly string[];
+}
+
+/** Signs the list of a CA that follows its lists among `before`. */
+export function signNextList(
+  { authority, serials }: NextList,
+  before: readonly RevocationList[],
+  { madeAt, nextAt }: { readonly madeAt: Date; readonly nextAt: Date },
+): SignedList {
+  const own = before.filter((list) => isSameAuthority(list.authority, authority.certificate));
+  const revoked = new Map(own.flatMap((list) => [...list.revoked]));
+  for (const serial of serials) {
+    if (!revoked.has(serial)) revoked.set(serial, revocation(serial, madeAt));
+  }
+  const number = own.reduce((most, { number = 0n }) => (number > most ? number : most), 0n) + 1n;
+  const content = { number, madeAt, nextAt, revoked: [...revoked.values()] };
+  return { pem: signRevocationList(authority, content), number, serials: [...revoked.keys()] };
+}
+
+/** Writes `crl.pem` for the directory and its nodes: the new lists, and those of other CAs as they are. */
+export function publishLists(
+  directory: string,
+  signed: readonly SignedList[],
+  kept: readonly RevocationList[],
+): Promise<string[]> {
+  const texts = [...signed.map(({ pem }) => pem), ...kept.map(({ der }) => revocationListPem(der))];
+  return publishFile(directory, crlName, texts.join(''));
+}

@@ -1,0 +1,134 @@
+import { rm } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { MokvError } from '../shared/errors.ts';
+import { createAuthority } from './authority.ts';
+import { isSameAuthority } from './certificate-chain.ts';
+import { readAuthority, readText, writeKeyedCertificate } from './certificate-files.ts';
+import {
+  authorityPaths,
+  keyOwnerOf,
+  type Rotation,
+  readRotation,
+  rotationFolder,
+  rotationPaths,
+} from './directory-authority.ts';
+import { publishLists, readLists, signNextList } from './directory-lists.ts';
+import { readCertificates } from './inspect-certificate.ts';
+import { publishFile } from './node-folders.ts';
+import { makePrivateDirectory, writeNewFile } from './private-file.ts';
+import { builtInProfiles } from './profiles.ts';
+import { findCandidates, renewCertificates } from './renewal.ts';
+
+const limits = { listMs: 365 * 86_400_000 } as const;
+
+/**
+ * The first step of a change of the CA: makes the new one, and adds it to every `ca.pem`. Like the other steps, it
+ * resolves with the files that it wrote. The key of the old CA may be lost.
+ */
+export async function trustNewAuthority(directory: string, now: Date): Promise<string[]> {
+  const rotation = (await readRotation(directory)) ?? (await beginRotation(directory, now));
+  const others = await othersThan(rotation.new, directory);
+  return publishAuthorities(directory, [...others, rotation.new]);
+}
+
+async function beginRotation(directory: string, now: Date): Promise<Rotation> {
+  const { certificate, key } = authorityPaths(directory);
+  const trusted = await readCertificates(certificate);
+  const signer = await keyOwnerOf(trusted, key);
+  const old = signer ?? trusted[0];
+  await removeRotation(directory);
+  await makePrivateDirectory(rotationFolder(directory));
+  const kept = rotationPaths(directory, 'old');
+  await writeNewFile({
+    path: kept.certificate,
+    text: `${old}`,
+    access: 'public',
+    ifPresent: 'refuse',
+  });
+  if (signer !== undefined) await copyKey(key, kept.key);
+  // The date tells the two apart in messages.
+  const name = `mokv CA ${now.toISOString().slice(0, 16).replace('T', ' ')}`;
+  const profile = { ...builtInProfiles.ca, subject: [{ field: 'CN', value: name }] } as const;
+  const place = { directory: rotationFolder(directory), base: 'new' };
+  await writeKeyedCertificate(place, await createAuthority(profile, now), 'refuse');
+  const [next] = await readCertificates(rotationPaths(directory, 'new').certificate);
+  return { step: 'trust', old, new: next };
+}
+
+/** The second step: the new CA signs from now on, and replaces the certificates of the old one. */
+export async function issueFromNewAuthority(directory: string, now: Date): Promise<string[]> {
+  const made = await trustNewAuthority(directory, now);
+  await copyKey(rotationPaths(directory, 'new').key, authorityPaths(directory).key);
+  const renewals = await renewCertificates(everything(directory, now));
+  return [...made, ...renewals.filter(({ state }) => state === 'renewed').map(({ path }) => path)];
+}
+
+/** Rejects with CONFIG if the second step was interrupted. */
+export async function refuseOldCertificates(
+  directory: string,
+  { old }: Rotation,
+  now: Date,
+): Promise<void> {
+  const candidates = await findCandidates(everything(directory, now));
+  const left = candidates.find(
+    ({ issuer, state }) => state === 'due' && issuer?.raw.equals(old.raw),
+  );
+  if (left === undefined) return;
+  throw new MokvError('CONFIG', `${left.path} still comes from the old CA`, {
+    hint: "run 'mokv cert rotate-ca issue' again",
+  });
+}
+
+/** The last step: takes the old CA out of every `ca.pem` and `crl.pem`, and deletes its key. */
+export async function dropOldAuthority(
+  directory: string,
+  { old }: Rotation,
+  now: Date,
+): Promise<string[]> {
+  const made: string[] = [];
+  const lists = await readLists(directory);
+  if (lists.length > 0) {
+    const authority = await readAuthority(directory);
+    const dates = { madeAt: now, nextAt: new Date(now.getTime() + limits.listMs) };
+    const signed = signNextList({ authority, serials: [] }, lists, dates);
+    const kept = lists.filter((list) =>
+      [old, authority.certificate].every((one) => !isSameAuthority(one, list.authority)),
+    );
+    made.push(...(await publishLists(directory, [signed], kept)));
+  }
+  made.push(...(await publishAuthorities(directory, await othersThan(old, directory))));
+  await removeRotation(directory);
+  return made;
+}
+
+function everything(directory: string, now: Date) {
+  return { directory, files: [], isForced: false, validityMs: undefined, now };
+}
+
+async function othersThan(authority: Rotation['old'], directory: string) {
+  const trusted = await readCertificates(authorityPaths(directory).certificate);
+  return trusted.filter((one) => !isSameAuthority(one, authority));
+}
+
+function publishAuthorities(
+  directory: string,
+  authorities: readonly Rotation['old'][],
+): Promise<string[]> {
+  return publishFile(
+    directory,
+    basename(authorityPaths(directory).certificate),
+    authorities.join(''),
+  );
+}
+
+async function copyKey(from: string, path: string): Promise<void> {
+  await writeNewFile({ path, text: await readText(from), access: 'private', ifPresent: 'replace' });
+}
+
+/** The keys go first, and then the file that says that a change is under way. */
+async function removeRotation(directory: string): Promise<void> {
+  const [old, next] = [rotationPaths(directory, 'old'), rotationPaths(directory, 'new')];
+  for (const path of [old.key, next.key, next.certificate, old.certificate])
+    await rm(path, { force: true });
+  await rm(rotationFolder(directory), { recursive: true, force: true });
+}

@@ -1,0 +1,199 @@
+import { copyFile, cp, mkdtemp, readdir, rename, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { kvService } from '../../src/api/services.ts';
+import { connect } from '../../src/client/connect.ts';
+import type { KvClient } from '../../src/client/kv-client.ts';
+import { runCommand } from '../support/cli/command-run.ts';
+import { until } from '../support/poll.ts';
+import { CommandProcess, NodeProcess } from '../support/processes/mokv-process.ts';
+import { untilReady, untilVoters } from '../support/processes/node-clusters.ts';
+import { SteadyWriter } from '../support/processes/steady-writer.ts';
+import { RawClient } from '../support/raw-client.ts';
+
+const names = ['n1', 'n2', 'n3'] as const;
+
+// In order: each test goes on with the files of the one before.
+describe('three nodes under steady writes', () => {
+  let home: string;
+  const nodes: NodeProcess[] = [];
+  let client: KvClient;
+  let writers: SteadyWriter[] = [];
+  let watch: CommandProcess;
+  let term: number;
+  /** Connections of grpc-js to each node. It knows no leader, so followers pass its writes on. */
+  let plain: readonly RawClient[] = [];
+  const formerPlain: RawClient[] = [];
+
+  const file = (name: string): string => join(home, '.mokv', name);
+  const endpoints = (): string => nodes.map(({ endpoint }) => endpoint).join(',');
+  const run = (...words: string[]) =>
+    runCommand(words, { environment: { home, endpoints: endpoints() } });
+
+  beforeAll(async () => {
+    home = await mkdtemp(join(tmpdir(), 'mokv-certificates-'));
+    await mustRun('cert', 'node', ...names);
+    await mustRun('cert', 'client', 'alice');
+    await mustRun('cert', 'revoke', file('alice-client.pem'));
+    for (const name of names) nodes.push(await createNode(name));
+    for (const node of nodes) node.spawn();
+    await untilReady(nodes);
+    await untilVoters(node(0), names);
+    const [ca, cert, key] = [file('ca.pem'), file('root-client.pem'), file('root-client-key.pem')];
+    client = await connect(endpoints(), { ca, cert, key });
+    watch = new CommandProcess(['watch', 'mark'], { HOME: home, MOKV_ENDPOINTS: endpoints() });
+    await watch.printed('watching');
+    ({ term } = JSON.parse(await mustRun('status', '-j')));
+    startPlainClients();
+    const value = Buffer.from('v');
+    writers = [
+      ...['a', 'b'].map((name) => new SteadyWriter(name, (key) => client.set(key, value))),
+      ...names.map(
+        (name, at) =>
+          new SteadyWriter(name, async (key) =>
+            plain[at]?.unary(kvService.set, { key, value }, 30_000),
+          ),
+      ),
+    ];
+  });
+
+  afterAll(async () => {
+    await Promise.all(nodes.map((one) => one.end('SIGKILL')));
+    await Promise.all(writers.map((writer) => writer.end()));
+    for (const one of [client, ...plain, ...formerPlain]) one.close();
+    await watch.end('SIGKILL');
+    await rm(home, { recursive: true });
+  });
+
+  function node(at: number): NodeProcess {
+    const found = nodes[at];
+    if (found === undefined) throw new Error(`there is no node ${at}`);
+    return found;
+  }
+
+  async function mustRun(...words: string[]): Promise<string> {
+    const result = await run(...words);
+    expect(result).toMatchObject({ exit: 0 });
+    return result.stdout;
+  }
+
+  /** n3 has its files as a pod has those of a Secret: links into `..data`, which is replaced at once. */
+  async function createNode(name: string): Promise<NodeProcess> {
+    const folder = join(home, name);
+    if (name === 'n3') {
+      await deliver(name);
+      for (const one of await readdir(join(folder, '..data')))
+        await symlink(`..data/${one}`, join(folder, one));
+    } else await cp(file(`nodes/${name}`), folder, { recursive: true });
+    return NodeProcess.create(home, [
+      ...['--node-name', name, '--cert-dir', folder, '--data-dir', `${folder}-data`],
+      ...['--tls-crl-file', join(folder, 'crl.pem')],
+      ...nodes
+        .slice(0, 1)
+        .flatMap(({ ports }) => ['--start-join-addrs', `127.0.0.1:${ports.gossip}`]),
+    ]);
+  }
+
+  async function deliver(...some: readonly string[]): Promise<void> {
+    for (const name of some) {
+      const [from, to] = [file(`nodes/${name}`), join(home, name)];
+      if (name === 'n3') {
+        const version = `..2026_${performance.now()}`;
+        await cp(from, join(to, version), { recursive: true });
+        await symlink(version, join(to, '..data_tmp'));
+        await rename(join(to, '..data_tmp'), join(to, '..data'));
+      } else {
+        const pems = (await readdir(from)).filter((one) => one.endsWith('.pem'));
+        for (const pem of pems) await copyFile(join(from, pem), join(to, pem));
+      }
+    }
+  }
+
+  /** grpc-js reads its files once, so its program starts again when they change. */
+  function startPlainClients(): void {
+    formerPlain.push(...plain);
+    plain = nodes.map(({ endpoint }) => new RawClient(endpoint, home));
+  }
+
+  async function expectNoLoss(mark: string): Promise<void> {
+    await Promise.all(writers.map((writer) => writer.goOn(20)));
+    expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
+    await client.set('mark', mark);
+    await watch.printed(mark);
+  }
+
+  async function metricsOf({ ports }: NodeProcess): Promise<string> {
+    return (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text();
+  }
+
+  it('keep the old certificate while the new one is not whole, and then take it', async () => {
+    await mustRun('cert', 'renew', '--force', '--days', '3');
+    await copyFile(file('nodes/n1/peer.pem'), join(home, 'n1/peer.pem'));
+    await deliver('n2', 'n3');
+    await node(0).logged('peer-key.pem is not the key of');
+    expect(await metricsOf(node(0))).toContain('mokv_tls_files_refused{certificate="peer"} 1');
+    expect((await run('doctor')).stdout).toContain('the peer certificate of n1 are refused');
+    await deliver('n1');
+    await until('three days on all nodes', async () => {
+      const { certificates } = JSON.parse(await mustRun('cert', 'expiry', '-j')) as {
+        certificates: { expiry_ms: number }[];
+      };
+      const short = certificates.filter((one) => one.expiry_ms < Date.now() + 4 * 86_400_000);
+      return short.length === 6 || undefined;
+    });
+    expect(await metricsOf(node(0))).toContain('mokv_tls_files_refused{certificate="peer"} 0');
+    expect(await metricsOf(node(2))).toContain(
+      'mokv_tls_lifetime_seconds{certificate="peer"} 259500',
+    );
+    await expectNoLoss('renewed');
+  });
+
+  it('change their CA in three steps, each after all have taken the one before', async () => {
+    await cp(file(''), join(home, 'old'), { recursive: true });
+    await mustRun('cert', 'rotate-ca', 'trust');
+    await deliver('n1', 'n3');
+    expect(await run('cert', 'rotate-ca', 'issue', '--timeout', '2s')).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('n2 does not trust the new CA yet'),
+    });
+    await deliver('n2');
+    await mustRun('cert', 'rotate-ca', 'issue', '--timeout', '30s');
+    startPlainClients();
+    await deliver(...names);
+    await until('the nodes to leave their old connections', async () => {
+      const progress = await mustRun('cert', 'rotate-ca', '-j', '--timeout', '30s');
+      return /"old_connections":\[[^\]]*"n\d"/.test(progress) ? undefined : progress;
+    });
+    await mustRun('cert', 'rotate-ca', 'drop', '--timeout', '30s');
+    await expectNoLoss('issued');
+    const old = {
+      HOME: home,
+      MOKV_CERT: join(home, 'old/root-client.pem'),
+      MOKV_KEY: join(home, 'old/root-client-key.pem'),
+    };
+    const outdated = new CommandProcess(['watch', 'mark'], { ...old, MOKV_ENDPOINTS: endpoints() });
+    await outdated.printed('watching');
+    await deliver(...names);
+    await mustRun('cert', 'rotate-ca', '--timeout', '30s');
+    expect(await outdated.end()).toMatchObject({
+      code: 5,
+      stderr: expect.stringContaining('comes from a CA ("CN=mokv CA") that is not in'),
+    });
+    await until('a node to name the old certificate', () =>
+      nodes.find(({ log }) =>
+        log.includes('comes from a CA named \\"mokv CA\\" that is not trusted here'),
+      ),
+    );
+    await expectNoLoss('dropped');
+  });
+
+  it('have kept their leader and every write', async () => {
+    await Promise.all(writers.map((writer) => writer.end()));
+    const status = JSON.parse(await mustRun('status', '-j'));
+    const written = writers.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0);
+    expect(writers.flatMap(({ failures }) => failures)).toEqual([]);
+    expect(status.term).toBe(term);
+    expect(await client.count({ prefix: '' })).toMatchObject({ count: written + 1 });
+  });
+});
