@@ -149,6 +149,20 @@ describe('statusScreen', () => {
   });
 });
 
+it('shows the age of the newest backup, and who has failed to save one', () => {
+  const backup = {
+    ...{ intervalMs: 3_600_000, lastSuccessMs: now - 7_200_000, lastSuccessNode: 'n2' },
+    ...{ failure: 'backup-command ended with exit code 1', failingNodes: ['n3'] },
+  };
+  const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
+  const lines = statusScreen({ status, leader: undefined }, now).split('\n');
+  expect(lines.filter((line) => line.startsWith('backup'))).toEqual([
+    'backup:      ! last backup 2h0m ago by n2, though one is due every 1h0m',
+    'backup:      ! backup-command ended with exit code 1',
+    "backup:      ! failed on n3: 'mokv check' tells why",
+  ]);
+});
+
 it('gives programs the same numbers', () => {
   const leader = leaderOf(healthy.servers ?? [], (id) => (id === 'n3' ? 5000 : 10));
   const status = mokv.v1.StatusResponse.create(healthy);

@@ -235,8 +235,8 @@ export class Backups {
       const durationMs = Math.round(performance.now() - startMs);
       const { keys, revision } = view;
       log.info({ file, keys, revision, bytes, durationMs }, 'backup saved');
-      const text = `${keys} keys of revision ${revision} were saved to ${file}`;
-      journal.record({ type: 'snapshot', text, fields: { file } });
+      const text = `revision ${revision} was saved to ${file}`;
+      journal.record({ type: 'snapshot', text, fields: { file, keys: `${keys}` } });
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
       this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
@@ -307,7 +307,7 @@ export class Backups {
 
   #directory(): BackupDirectory {
     const { settings, node } = this.#options;
-    return new BackupDirectory(settings.directory, node.view().cluster?.id ?? this.#record.series);
+    return new BackupDirectory(settings.directory, node.clusterId ?? this.#record.series);
   }
 
   #clock(): Clock {

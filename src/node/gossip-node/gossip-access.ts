@@ -138,8 +138,9 @@ export class GossipAccess implements GossipOperations {
     });
   }
 
+  /** Does nothing once the node leaves, because new tags would announce that it is alive. */
   setTag(name: string, value: string): void {
-    this.#pool.setTag(name, value);
+    if (this.#leaving === undefined) this.#pool.setTag(name, value);
   }
 
   sendEvent(name: string, payload: Uint8Array): void {
