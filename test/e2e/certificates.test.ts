@@ -1,6 +1,8 @@
-import { copyFile, cp, mkdtemp, readdir, rename, rm, symlink } from 'node:fs/promises';
+import { once } from 'node:events';
+import { copyFile, cp, mkdtemp, readdir, readFile, rename, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { kvService } from '../../src/api/services.ts';
 import { connect } from '../../src/client/connect.ts';
@@ -11,6 +13,7 @@ import { CommandProcess, NodeProcess } from '../support/processes/mokv-process.t
 import { untilReady, untilVoters } from '../support/processes/node-clusters.ts';
 import { SteadyWriter } from '../support/processes/steady-writer.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { closeOf } from '../support/transport/test-transport.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
 
@@ -74,7 +77,7 @@ describe('three nodes under steady writes', () => {
 
   async function mustRun(...words: string[]): Promise<string> {
     const result = await run(...words);
-    expect(result).toMatchObject({ exit: 0 });
+    expect(result.exit, result.stderr).toBe(0);
     return result.stdout;
   }
 
@@ -123,6 +126,25 @@ describe('three nodes under steady writes', () => {
     await watch.printed(mark);
   }
 
+  /** A client of HTTP/2 that does not leave when it is asked to. */
+  async function connectDeaf(certFile: string, keyFile: string): Promise<TLSSocket> {
+    const [ca, cert, key] = await Promise.all(
+      [file('ca.pem'), certFile, keyFile].map((one) => readFile(one)),
+    );
+    const socket = connectTls({
+      host: '127.0.0.1',
+      port: node(0).ports.rpc,
+      ca,
+      cert,
+      key,
+      ALPNProtocols: ['h2'],
+    });
+    socket.on('error', () => undefined);
+    socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0');
+    await once(socket, 'data');
+    return socket;
+  }
+
   async function metricsOf({ ports }: NodeProcess): Promise<string> {
     return (await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)).text();
   }
@@ -161,10 +183,6 @@ describe('three nodes under steady writes', () => {
     await mustRun('cert', 'rotate-ca', 'issue', '--timeout', '30s');
     startPlainClients();
     await deliver(...names);
-    await until('the nodes to leave their old connections', async () => {
-      const progress = await mustRun('cert', 'rotate-ca', '-j', '--timeout', '30s');
-      return /"old_connections":\[[^\]]*"n\d"/.test(progress) ? undefined : progress;
-    });
     await mustRun('cert', 'rotate-ca', 'drop', '--timeout', '30s');
     await expectNoLoss('issued');
     const old = {
@@ -174,6 +192,7 @@ describe('three nodes under steady writes', () => {
     };
     const outdated = new CommandProcess(['watch', 'mark'], { ...old, MOKV_ENDPOINTS: endpoints() });
     await outdated.printed('watching');
+    const deaf = await connectDeaf(old.MOKV_CERT, old.MOKV_KEY);
     await deliver(...names);
     await mustRun('cert', 'rotate-ca', '--timeout', '30s');
     expect(await outdated.end()).toMatchObject({
@@ -185,6 +204,10 @@ describe('three nodes under steady writes', () => {
         log.includes('comes from a CA named \\"mokv CA\\" that is not trusted here'),
       ),
     );
+    // By then the nodes would have cut their own old connections, too.
+    await closeOf(deaf);
+    await node(0).logged('is trusted no longer');
+    for (const { log } of nodes) expect(log).not.toMatch(/the CA of \\"n\d/);
     await expectNoLoss('dropped');
   });
 

@@ -100,7 +100,7 @@ export class Administration implements NodeAdministration {
   async facts(): Promise<NodeFacts> {
     const { configuration, certificates } = this.#options;
     if (certificates === undefined) return { configuration, certificates: [] };
-    const connected = [...certificates.server.connected, ...certificates.peer.connected];
+    const { connected } = certificates.server;
     return { configuration, certificates: certificateInfos(certificates), connected };
   }
 

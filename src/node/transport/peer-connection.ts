@@ -170,7 +170,9 @@ export class PeerConnection {
     });
     socket.on('end', () => socket.destroy());
     onRetired(socket, () => {
-      if (isCurrent()) this.#retired = socket;
+      if (!isCurrent()) return;
+      this.#retired = socket;
+      this.#leaveRetired();
     });
     socket.on('data', (chunk: Buffer) => {
       if (isCurrent()) this.#receive(parser, chunk);

@@ -169,9 +169,7 @@ async function showProgress(context: CommandContext, options: RotateOptions): Pr
 }
 
 function oldConnectionsText(nodes: readonly NodeProgress[]): string[] {
-  // A node leaves its old connections by itself.
   const names = new Set(nodes.flatMap(({ old_connections }) => old_connections));
-  for (const { id } of nodes) names.delete(id);
   if (names.size === 0) return [];
   return [
     `still connected with a certificate of the old CA: ${[...names].join(', ')}; who has no new one is shut out when a node drops it`,

@@ -22,7 +22,7 @@ export interface NodeProgress {
   readonly id: string;
   /** Why it has not taken the last step; null when it has. */
   readonly lacks: string | null;
-  /** Users and nodes that are connected to it with a certificate of the old CA. */
+  /** Users who are connected to it with a certificate of the old CA. */
   readonly old_connections: readonly string[];
 }
 
