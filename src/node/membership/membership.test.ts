@@ -56,6 +56,17 @@ describe('the leader of a cluster with an id', () => {
     }
   });
 
+  it('gives up the promotion of a server that is removed while it catches up', async () => {
+    const { replica } = harness;
+    replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
+    harness.settle();
+    const promoted = new Membership(replica, () => Promise.reject()).promote('n2');
+    replica.changeConfiguration({ type: 'removeServer', id: 'n2' });
+    harness.settle();
+    await expect(promoted).rejects.toMatchObject({ code: 'NOT_FOUND' });
+    expect(members()).toEqual(['n1']);
+  });
+
   const newMember = { id: 'n2', address: 'host:2', nonVoter: true };
 
   function membershipThatFinds(found: ProbedPeer): Membership {

@@ -94,7 +94,9 @@ export class Membership implements ClusterMembership {
     const { address, suffrage } = this.#server(id);
     if (suffrage === 'voter') return;
     await this.#caughtUp(id);
-    await this.#change({ type: 'addVoter', id, address }).catch((error: unknown) => {
+    // A server that was removed meanwhile may have stopped, and must not come back as a voter.
+    const isStillMember = (): void => void this.#server(id);
+    await this.#change({ type: 'addVoter', id, address }, isStillMember).catch((error: unknown) => {
       // An operator and the reconciler may promote the same server at the same time.
       if (this.#server(id).suffrage !== 'voter') throw error;
     });
@@ -195,6 +197,7 @@ export class Membership implements ClusterMembership {
     const peer = (): PeerStatus | undefined => this.#leading().peers.find((one) => one.id === id);
     const matchIndex = (): number => peer()?.matchIndex ?? 0;
     const done = await poll(limits.catchUpMs, () => {
+      this.#server(id);
       return (matchIndex() >= commitIndex && peer()?.acceptsHeartbeats === true) || undefined;
     });
     if (done) return;

@@ -53,6 +53,12 @@ describe('whether nodes may stop', () => {
       ['n2'],
       { ok: false, healthy: 1 },
     ],
+    [
+      'one while another has lost its disk',
+      [{}, { acceptsHeartbeats: false }],
+      ['n2'],
+      { ok: false, healthy: 1 },
+    ],
     ['one while another lags', [{}, { matchIndex: 3999 }], ['n2'], { ok: false, healthy: 1 }],
     [
       'the one that is down already',

@@ -32,7 +32,8 @@ export function okToStop(status: RaftStatus, stopping: readonly ServerId[]): Sto
 function isHealthy({ leader, peers, commitIndex }: RaftStatus, id: ServerId): boolean {
   if (id === leader?.id) return true;
   const peer = peers.find((one) => one.id === id);
-  if (peer === undefined || !isReachable(peer)) return false;
+  // A voter that has lost its disk or has moved answers, but does not count for a quorum yet.
+  if (peer === undefined || !isReachable(peer) || !peer.acceptsHeartbeats) return false;
   return commitIndex - peer.matchIndex <= limits.lagEntriesMax;
 }
 
