@@ -1,9 +1,11 @@
 import { rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { listenOn } from '../../shared/listen.ts';
 
 let home: string;
 let server: FakeServer;
@@ -83,6 +85,29 @@ it('--all asks every node, also one that is not there', async () => {
 it('does not take a refusal for bad health', async () => {
   server.behaviour = () => new MokvError('PERMISSION_DENIED', 'you may not');
   expect(await mokv('health')).toEqual({ exit: 5, stdout: '', stderr: 'mokv: you may not\n' });
+});
+
+it.each([
+  ['', 200, 0, 'ready\t-\t'],
+  ['', 503, 8, 'live\t-\tno leader is known'],
+  [' --live', 503, 0, 'live\t-\tno leader is known'],
+  ['', 404, 8, 'live\t-\tit answers 404 for /readyz'],
+])('asks the metrics port without a certificate%s: %i', async (flag, code, exit, state) => {
+  const probes = createServer(({ url }, response) => {
+    response.writeHead(url === '/livez' ? 200 : code).end('no leader is known\n');
+  });
+  const addr = `127.0.0.1:${await listenOn(probes, { host: '127.0.0.1', port: 0 })}`;
+  const ask = () => runCommand(`health --http ${addr}${flag}`.split(' '), {});
+  expect(await ask()).toMatchObject({ exit, stdout: `${addr}\t${addr}\t${state}\n` });
+  probes.close();
+  expect(await ask()).toMatchObject({ exit: 8, stdout: expect.stringContaining('down') });
+});
+
+it('refuses --http without a port', async () => {
+  expect(await mokv('health --http localhost')).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('--http: "localhost" is no address'),
+  });
 });
 
 function mokv(line: string): Promise<CommandResult> {

@@ -1,9 +1,12 @@
+import { get, type IncomingMessage } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { type Command, Option } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort } from '../../shared/host-port.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { formatHostPort, parseHostPort } from '../../shared/host-port.ts';
+import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -28,6 +31,7 @@ export function register(program: Command, context: CommandContext): void {
       'mokv health --all',
       'mokv -e 127.0.0.1:8400 health --live -q',
       'mokv health --all -o json',
+      'mokv health --http 127.0.0.1:4000',
     ],
     exitCodes: [0, 2, 5, 6, 8],
   });
@@ -35,6 +39,11 @@ export function register(program: Command, context: CommandContext): void {
   command.addOption(new Option('--live', 'it answers, ready or not').conflicts('ready'));
   command.addOption(
     new Option('--ready', 'it has caught up, knows a leader, is not drained (default)'),
+  );
+  command.addOption(
+    new Option('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts(
+      'all',
+    ),
   );
   addOutputOptions(command, listFormats);
   addConnectionOptions(command);
@@ -60,6 +69,7 @@ export const schemas: SchemasOf = ({ z }) => {
 interface HealthOptions extends ClientCommandOptions {
   readonly all?: boolean;
   readonly live?: boolean;
+  readonly http?: string;
 }
 
 interface NodeHealth {
@@ -79,9 +89,10 @@ interface NodeHealth {
  * the caller is an error, not an unhealthy node.
  */
 async function printHealth(context: CommandContext, options: HealthOptions): Promise<void> {
-  const healths = await withClient(context, options, (client, call) =>
-    healthOfEach(client, options, call),
-  );
+  const healths =
+    options.http === undefined
+      ? await withClient(context, options, (client, call) => healthOfEach(client, options, call))
+      : [await healthOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))];
   const isWell = ({ live, ready }: NodeHealth): boolean => (options.live ? live : ready);
   const unwell = healths.filter((health) => !isWell(health));
   if (!options.quiet) {
@@ -107,6 +118,32 @@ async function printHealth(context: CommandContext, options: HealthOptions): Pro
   throw new MokvError('UNHEALTHY', `${count(unwell.length, 'node')} ${what}: ${names}`, {
     hint: "'mokv doctor' tells what is wrong",
   });
+}
+
+/** Asks as the probes of Kubernetes do, for containers that have no curl. */
+async function healthOverHttp(addr: string, timeoutMs: number): Promise<NodeHealth> {
+  const at = parseHostPort(addr);
+  if (at === undefined) {
+    throw new MokvError('USAGE', `--http: ${quoted(addr)} is no address`, {
+      hint: "give host:port of the node's metrics-port, e.g. 127.0.0.1:4000",
+    });
+  }
+  const signal = AbortSignal.timeout(timeoutMs);
+  const problemAt = async (path: string): Promise<string | null> => {
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        get({ ...at, path, signal, agent: false }, resolve).on('error', reject);
+      });
+      const reason = (await text(response)).trim();
+      if (response.statusCode === 200) return null;
+      return response.statusCode === 503 ? reason : `it answers ${response.statusCode} for ${path}`;
+    } catch (error) {
+      return signal.aborted ? `no answer within ${timeoutMs} ms` : messageOf(error);
+    }
+  };
+  const problem = await problemAt('/readyz');
+  const live = problem === null || (await problemAt('/livez')) === null;
+  return { id: addr, addr, live, ready: problem === null, drained: null, role: null, problem };
 }
 
 async function healthOfEach(

@@ -1,0 +1,46 @@
+# The image of mokv: the executable and its libraries, and no shell. See docs/containers.md.
+#   npm run package && podman build --format docker -t mokv .
+#   npm run package && docker build -f Containerfile -t mokv .
+
+# Nothing runs in this image: it only gives its C and C++ libraries.
+ARG LIBRARIES=debian:12-slim
+FROM ${LIBRARIES} AS libraries
+
+FROM scratch
+COPY --from=libraries /lib64/ld-linux-x86-64.so.2 /lib64/
+COPY --from=libraries \
+  /lib/x86_64-linux-gnu/libc.so.6 \
+  /lib/x86_64-linux-gnu/libdl.so.2 \
+  /lib/x86_64-linux-gnu/libgcc_s.so.1 \
+  /lib/x86_64-linux-gnu/libm.so.6 \
+  /lib/x86_64-linux-gnu/libpthread.so.0 \
+  /usr/lib/x86_64-linux-gnu/libstdc++.so.6 \
+  /lib/x86_64-linux-gnu/
+COPY --from=libraries /usr/share/doc/libc6/copyright /usr/share/doc/libc6/
+COPY --from=libraries /usr/share/doc/gcc-*-base/copyright /usr/share/doc/gcc/
+COPY --from=libraries /usr/share/common-licenses/GPL-3 /usr/share/common-licenses/LGPL-2.1 /usr/share/common-licenses/
+# Without a shell, a directory is made by copying an empty one.
+COPY --from=libraries --chown=65532:65532 /srv /var/lib/mokv
+COPY release/mokv_*_linux_amd64/bin/mokv /usr/bin/
+COPY release/mokv_*_linux_amd64/lib/mokv/classic-level.node /usr/lib/mokv/
+COPY release/mokv_*_linux_amd64/share/doc/mokv/copyright \
+  release/mokv_*_linux_amd64/share/doc/mokv/THIRD-PARTY-LICENSES.txt \
+  release/mokv_*_linux_amd64/share/doc/mokv/sbom.cdx.json \
+  /usr/share/doc/mokv/
+
+LABEL org.opencontainers.image.title="mokv" \
+  org.opencontainers.image.description="A replicated key-value store" \
+  org.opencontainers.image.version="0.1.0" \
+  org.opencontainers.image.licenses="MIT"
+
+# The heap may take three quarters of the container's memory limit. The rest is for buffers and LevelDB.
+ENV HOME=/var/lib/mokv \
+  MOKV_BIND_ADDR=0.0.0.0:8401 \
+  MOKV_METRICS_ADDR=0.0.0.0 \
+  NODE_OPTIONS=--max-old-space-size-percentage=75
+USER 65532:65532
+VOLUME /var/lib/mokv
+EXPOSE 8400/tcp 8401/tcp 8401/udp 4000/tcp
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/usr/bin/mokv", "health", "--http", "127.0.0.1:4000"]
+ENTRYPOINT ["/usr/bin/mokv"]
+CMD ["serve"]

@@ -1,0 +1,161 @@
+import { execFile, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { hasProgram } from '../prerequisites.ts';
+import { packagedRelease, runsPackages } from '../processes/packaged-release.ts';
+
+const execute = promisify(execFile);
+const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+const limits = {
+  /** A container of a test that was killed ends by itself after this time. */
+  lifeSeconds: 1200,
+} as const;
+
+/** What the Containerfile takes from Debian's image. The tests pull nothing, and take it from this machine. */
+const libraries = [
+  ...['srv', 'lib64/ld-linux-x86-64.so.2', 'usr/lib/x86_64-linux-gnu/libstdc++.so.6'],
+  ...['c.so.6', 'dl.so.2', 'gcc_s.so.1', 'm.so.6', 'pthread.so.0'].map(
+    (name) => `lib/x86_64-linux-gnu/lib${name}`,
+  ),
+  ...['doc/libc6/copyright', 'common-licenses/GPL-3', 'common-licenses/LGPL-2.1'].map(
+    (name) => `usr/share/${name}`,
+  ),
+];
+
+/** Whether containers can be built and run here. Says so when not, because tests are skipped then. */
+export function runsContainers(what: string): boolean {
+  const programs = ['podman', 'runc', 'iptables', 'dpkg'];
+  if (!runsPackages(what) || !programs.every((name) => hasProgram(name, what, '--version')))
+    return false;
+  const isRoot = process.getuid?.() === 0;
+  if (!isRoot)
+    process.stderr.write(`${what} are skipped: only root reaches the addresses of containers\n`);
+  return isRoot;
+}
+
+/** podman with the image of the Containerfile in a temporary store, and a network that leads nowhere else. */
+export class Podman {
+  static readonly image = 'localhost/mokv';
+  /** For files that the containers mount. It is removed with them. */
+  readonly directory: string;
+  /** The address of this machine in the network. */
+  readonly gateway: string;
+  readonly #prefix = `10.213.${randomInt(256)}`;
+  readonly #network = `mokv-test-${this.#prefix}`;
+  #lastHost = 1;
+
+  private constructor(directory: string) {
+    this.directory = directory;
+    this.gateway = `${this.#prefix}.1`;
+  }
+
+  static async start(): Promise<Podman> {
+    await packagedRelease();
+    const podman = new Podman(await mkdtemp(join(tmpdir(), 'mokv-podman-')));
+    try {
+      await podman.#build();
+      const addresses = [`--subnet=${podman.#prefix}.0/24`, `--gateway=${podman.gateway}`];
+      await podman.call(
+        'network',
+        'create',
+        '--internal',
+        '--disable-dns',
+        ...addresses,
+        podman.#network,
+      );
+      return podman;
+    } catch (error) {
+      await podman.close();
+      throw error;
+    }
+  }
+
+  /** Resolves with the output, and rejects unless the exit code is 0. */
+  async call(...words: readonly string[]): Promise<string> {
+    return (await execute('podman', [...this.#flags(), ...words], { cwd: root })).stdout;
+  }
+
+  /** An address that no container has had. */
+  nextAddress(): string {
+    this.#lastHost += 1;
+    return `${this.#prefix}.${this.#lastHost}`;
+  }
+
+  /** `words` are those of `podman run`, with the image. */
+  run(words: readonly string[], address = this.nextAddress()): Container {
+    const name = `mokv-${address}`;
+    const child = spawn('podman', [
+      ...[...this.#flags(), 'run', '--rm', '--pull=never', `--timeout=${limits.lifeSeconds}`],
+      ...[`--name=${name}`, `--network=${this.#network}`, `--ip=${address}`],
+      // podman's own limits are above those that some machines allow.
+      ...['--ulimit=nofile=4096:4096', '--ulimit=nproc=1024:1024', '--read-only-tmpfs=false'],
+      ...words,
+    ]);
+    const container: Container = {
+      ...{ name, address, log: '', exitCode: undefined },
+      ended: new Promise((resolve) => {
+        child.once('close', (code) => {
+          container.exitCode = code ?? -1;
+          resolve(container.exitCode);
+        });
+      }),
+      signal: async (signal) => void (await this.call('kill', `--signal=${signal}`, name)),
+    };
+    for (const output of [child.stdout, child.stderr]) {
+      output.on('data', (chunk: Buffer) => {
+        container.log += chunk.toString();
+      });
+    }
+    return container;
+  }
+
+  async close(): Promise<void> {
+    await this.call('rm', '--all', '--force', '--time=0');
+    await this.call('network', 'rm', '--force', this.#network);
+    // The store stays mounted after the last container.
+    await execute('umount', [join(this.directory, 'store/overlay')]).catch(() => undefined);
+    await rm(this.directory, { recursive: true });
+  }
+
+  async #build(): Promise<void> {
+    const archive = join(this.directory, 'libraries.tar');
+    const gcc = (await readdir('/usr/share/doc')).filter((name) => /^gcc-\d+-base$/.test(name));
+    const files = [...libraries, `usr/share/doc/${gcc.at(-1)}/copyright`];
+    await execute('tar', ['-C', '/', '--no-recursion', '-chf', archive, ...files]);
+    await this.call('import', archive, 'localhost/libraries');
+    const offline = ['--pull=never', '--build-arg=LIBRARIES=localhost/libraries', '--layers=false'];
+    await this.call('build', '--format=docker', ...offline, `--tag=${Podman.image}`, '.');
+  }
+
+  #flags(): string[] {
+    const [store, state] = [join(this.directory, 'store'), join(this.directory, 'state')];
+    return ['--runtime=runc', `--root=${store}`, `--runroot=${state}`];
+  }
+}
+
+export interface Container {
+  readonly name: string;
+  readonly address: string;
+  /** What it has written to stdout and stderr. */
+  log: string;
+  /** Undefined while it runs. */
+  exitCode: number | undefined;
+  readonly ended: Promise<number>;
+  signal(signal: NodeJS.Signals): Promise<void>;
+}
+
+/** Whether a GET is answered with success. */
+export async function answers(url: string, timeoutMs = 2000): Promise<boolean> {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
+    await response.text();
+    return response.ok;
+  } catch {
+    return false;
+  }
+}
