@@ -7,10 +7,17 @@ import type { Logger } from '../../shared/logger.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/output.ts';
-import { foundersTag, isBootstrapPending, startBootstrap } from '../membership/bootstrap.ts';
+import {
+  bootstrapWith,
+  foundersTag,
+  isBootstrapPending,
+  startBootstrap,
+} from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
 import type { Membership } from '../membership/membership.ts';
 import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
+import { Pod } from '../membership/stateful-set/pod.ts';
+import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
 import type { Journal, JournalType } from '../observability/journal.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -46,9 +53,13 @@ export interface StartGossipOptions {
 
 /**
  * Joins the gossip pool and starts what depends on it: the membership that the leader derives from the pool, the search
- * for a duplicate of this node, and the bootstrap of a new cluster.
+ * for a duplicate of this node, and the bootstrap of a new cluster. Resolves with the pod if the node is one of a
+ * StatefulSet.
  */
-export async function startGossip(shutdown: Shutdown, options: StartGossipOptions): Promise<void> {
+export async function startGossip(
+  shutdown: Shutdown,
+  options: StartGossipOptions,
+): Promise<Pod | undefined> {
   const { config, log, journal, audit, version, replica, membership, access, onFailure } = options;
   const id = config.nodeName;
   logAdvertised(config, log);
@@ -64,6 +75,7 @@ export async function startGossip(shutdown: Shutdown, options: StartGossipOption
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
   };
+  let pod: Pod | undefined;
   const pool = await startGossipNode({
     bindAddress: config.bindAddress,
     advertisedAddress: config.advertised.gossip,
@@ -75,6 +87,7 @@ export async function startGossip(shutdown: Shutdown, options: StartGossipOption
     log,
     onEvent: (event) => {
       access.onEvent(event);
+      pod?.onEvent(event);
       stopOnLostName(event, id, onFailure);
     },
     onFailure,
@@ -94,6 +107,30 @@ export async function startGossip(shutdown: Shutdown, options: StartGossipOption
   if (config.leaveOnTerminate) shutdown.add(() => access.leave());
   shutdown.add(watchForDuplicate({ ...options, id, address: rpcAddress }));
   shutdown.add(startBootstrap({ ...options, members: () => pool.members() }));
+  pod = await startPod(shutdown, pool, options);
+  return pod;
+}
+
+async function startPod(
+  shutdown: Shutdown,
+  pool: GossipNode,
+  options: StartGossipOptions,
+): Promise<Pod | undefined> {
+  const { config, log, audit, replica, membership, access, onFailure } = options;
+  const { nodeName: id, statefulSet } = config;
+  if (statefulSet === undefined) return undefined;
+  // Other nodes need no HTTPS client.
+  const { inClusterApi } = await import('../../shared/kubernetes-api.ts');
+  const pod = new Pod({
+    ...{ id, statefulSet, pool, membership, log, audit },
+    readScale: scaleReader(inClusterApi(), statefulSet, log),
+    raft: () => replica.status(),
+    found: () => bootstrapWith([id], { ...options, members: () => pool.members() }),
+    leave: () => access.withdraw(),
+  });
+  pod.run().catch(onFailure);
+  shutdown.add(() => pod.close());
+  return pod;
 }
 
 /** Checks the gossip key before a cluster is bootstrapped: without it an encrypted node could not gossip. */

@@ -91,7 +91,7 @@ function isTime({ config, members }: BootstrapOptions): boolean {
   return present.length >= majorityOf(founders.length);
 }
 
-function bootstrapWith(founders: readonly string[], options: BootstrapOptions): void {
+export function bootstrapWith(founders: readonly string[], options: BootstrapOptions): void {
   const { config, replica, log } = options;
   if (replica.status().term > 0) {
     log.info({}, 'a cluster counts on this node: it founds none');

@@ -14,9 +14,9 @@ import { checkGossipKey, startGossip } from '../gossip-node/start-gossip.ts';
 import { Membership } from '../membership/membership.ts';
 import { retire } from '../membership/retire.ts';
 import type { NodeLogger } from '../observability/logger.ts';
-import { createMetrics } from '../observability/metrics.ts';
+import { createMetrics, type Metrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
-import { logCatchUp, Readiness } from '../observability/readiness.ts';
+import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
 import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
@@ -60,6 +60,8 @@ export interface StartNodeOptions {
 export interface RunningNode {
   /** Whether the node knows a leader and has caught up, so that it answers reads and writes. */
   isReady(): boolean;
+  /** Whether the node is ready, and if not, why. */
+  readiness(): ReadinessState;
   /** Reads certificates and access control files again. Errors are logged, and the old content stays in force. */
   reload(): Promise<void>;
   /** The metrics of the node in the text format of Prometheus, without those of the process. */
@@ -154,12 +156,22 @@ async function startParts(
     acceptPeer: (socket) => transport.accept(socket),
   });
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
-  await startGossip(shutdown, { ...options, ...joining });
+  const pod = await startGossip(shutdown, { ...options, ...joining });
   await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
-  // This is added last, so that it runs first, while everything else still works.
+  // These are added last, so that they run first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
+  shutdown.add(() => pod?.awaitTurnToStop());
+  return controlsOf(readiness, administration, metrics);
+}
+
+function controlsOf(
+  readiness: Readiness,
+  administration: Administration,
+  metrics: Metrics,
+): Omit<RunningNode, 'stop'> {
   return {
     isReady: () => readiness.state().type === 'ready',
+    readiness: () => readiness.state(),
     reload: () => administration.reload(),
     metrics: () => metrics.registry.metrics(),
   };

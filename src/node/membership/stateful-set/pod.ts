@@ -1,0 +1,229 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '../../../shared/errors.ts';
+import type { Logger } from '../../../shared/logger.ts';
+import type { AuditLog } from '../../audit/audit-log.ts';
+import type { GossipEvent } from '../../gossip/output.ts';
+import type { GossipNode } from '../../gossip-node/gossip-node.ts';
+import { isVoter, serverOf, votersOf } from '../../raft/membership/configuration.ts';
+import type { RaftStatus } from '../../raft/status.ts';
+import type { Membership } from '../membership.ts';
+import { missingFounders, type ScalingStep, scalingSteps } from './scaling-steps.ts';
+import { isSurplus, ordinalOf, type ReadScale, type Scale } from './stateful-set.ts';
+import { StopPermits } from './stop-permits.ts';
+
+const limits = {
+  pollMs: 250,
+  /** The leader reads the StatefulSet this often while there is nothing to do. */
+  readMs: 2000,
+  /** The pause after a step that failed. */
+  retryMs: 2000,
+  /** A stopping node asks this often. */
+  askMs: 500,
+  /** After this time without a leader the cluster has no quorum that a stopping node could keep. */
+  leaderlessMs: 10_000,
+  /** Fewer voters can never spare one. */
+  votersMin: 3,
+} as const;
+
+/** The gossip query with which a node asks the leader. The response is `granted`, or the reason why not. */
+const stopQuery = { name: 'mokv-may-stop', granted: 'yes' } as const;
+
+export interface PodOptions {
+  readonly id: string;
+  readonly statefulSet: string;
+  readonly readScale: ReadScale;
+  readonly raft: () => RaftStatus;
+  readonly pool: Pick<GossipNode, 'members' | 'forceLeave' | 'query' | 'respond'>;
+  readonly membership: Pick<Membership, 'add' | 'remove' | 'transferLeadership'>;
+  /** Bootstraps a cluster of this node. */
+  found(): void;
+  /** Leaves the gossip pool. */
+  leave(): Promise<void>;
+  readonly log: Logger;
+  readonly audit: Pick<AuditLog, 'did'>;
+}
+
+/**
+ * What a node does as a pod of a StatefulSet, in the place of an operator: the first pod founds the cluster, the
+ * leader keeps the members equal to the replicas, and a pod stops only when the cluster can spare it.
+ */
+export class Pod {
+  readonly #options: PodOptions;
+  readonly #permits = new StopPermits();
+  /** The members for which a step is under way, or has just failed. */
+  readonly #busy = new Set<string>();
+  /** The queries of this node that may still be answered. */
+  readonly #asked = new Set<number>();
+  #answer: string | undefined;
+  #scale: Scale | undefined;
+  #readAt = Number.NEGATIVE_INFINITY;
+  #loggedWait: string | undefined;
+  #isClosed = false;
+
+  constructor(options: PodOptions) {
+    this.#options = options;
+  }
+
+  /** Resolves after `close`. */
+  async run(): Promise<void> {
+    const { id, statefulSet, raft } = this.#options;
+    while (!this.#isClosed) {
+      const status = raft();
+      this.#permits.observe(status, performance.now());
+      if (status.role === 'leader') await this.#followScale();
+      else if (status.term === 0 && ordinalOf(id, statefulSet) === 0) await this.#foundInTime();
+      await delay(limits.pollMs, undefined, { ref: false });
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** To be called with every event of the gossip pool. */
+  onEvent(event: GossipEvent): void {
+    const { raft, pool } = this.#options;
+    if (event.type === 'queryFinished') this.#asked.delete(event.id);
+    else if (event.type === 'queryResponse' && this.#asked.has(event.id)) {
+      if (this.#answer !== stopQuery.granted) this.#answer = Buffer.from(event.payload).toString();
+    } else if (event.type === 'query' && event.name === stopQuery.name) {
+      if (raft().role !== 'leader' || event.sourceNode === this.#options.id) return;
+      pool.respond(event.queryId, Buffer.from(this.#answerTo(event.sourceNode)));
+    }
+  }
+
+  /**
+   * Resolves when this node may stop. Until then it serves as before. There is no time limit here, because the kubelet
+   * has one: the grace period of the pod.
+   */
+  async awaitTurnToStop(): Promise<void> {
+    const { id, readScale, raft, leave } = this.#options;
+    let ledAt = performance.now();
+    for (;;) {
+      const scale = await readScale();
+      if (scale?.replicas === 0) return;
+      const status = raft();
+      if (status.leader !== undefined) ledAt = performance.now();
+      const isLeaderless = performance.now() - ledAt > limits.leaderlessMs;
+      const isScaledAway = scale !== undefined && isSurplus(id, scale);
+      if (isScaledAway && this.#mayLeave(status)) return leave();
+      if (!isScaledAway && (isLeaderless || this.#mayStop(status))) return;
+      await delay(limits.askMs);
+    }
+  }
+
+  #mayLeave(status: RaftStatus): boolean {
+    if (!isCountedOn(this.#options.id, status)) return true;
+    this.#logWait({}, 'scaled away: waits to be removed from the cluster');
+    return false;
+  }
+
+  #mayStop({ role, configuration }: RaftStatus): boolean {
+    const { id, pool } = this.#options;
+    if (!isVoter(configuration, id) || votersOf(configuration).length < limits.votersMin)
+      return true;
+    const answer = role === 'leader' ? this.#answerTo(id) : this.#answer;
+    this.#answer = undefined;
+    if (answer === stopQuery.granted) return true;
+    if (answer !== undefined) this.#logWait({ reason: answer }, 'waits for its turn to stop');
+    if (role !== 'leader') {
+      this.#asked.add(pool.query({ name: stopQuery.name, payload: new Uint8Array() }));
+    }
+    return false;
+  }
+
+  #answerTo(id: string): string {
+    const { ok, reason } = this.#permits.request(id, this.#options.raft(), performance.now());
+    return ok ? stopQuery.granted : reason;
+  }
+
+  async #foundInTime(): Promise<void> {
+    const { id, pool, found } = this.#options;
+    const missing = await this.#decide(
+      (scale) => missingFounders({ self: id, members: pool.members() }, scale),
+      (pods) => pods?.length === 0,
+    );
+    if (missing?.length === 0) found();
+    else if (missing !== undefined)
+      this.#logWait({ missing }, 'waits for all pods to found the cluster');
+  }
+
+  async #followScale(): Promise<void> {
+    const { id: self, raft, pool } = this.#options;
+    const step = await this.#decide(
+      (scale) => {
+        const status = raft();
+        const stopping = this.#permits.stopping(status, performance.now());
+        if (stopping === undefined) return undefined;
+        const steps = scalingSteps({ self, status, members: pool.members(), stopping }, scale);
+        return steps.find(({ id }) => !this.#busy.has(id));
+      },
+      (due) => due !== undefined,
+    );
+    if (step !== undefined) void this.#take(step);
+  }
+
+  /** Decides by the last scale that was read. A decision to act is made again with the scale of this moment. */
+  async #decide<Decision>(
+    decide: (scale: Scale) => Decision,
+    isAction: (decision: Decision) => boolean,
+  ): Promise<Decision | undefined> {
+    const isOld = performance.now() - this.#readAt > limits.readMs;
+    if (isOld || (this.#scale !== undefined && isAction(decide(this.#scale)))) {
+      this.#scale = await this.#options.readScale();
+      this.#readAt = performance.now();
+    }
+    return this.#scale === undefined || this.#isClosed ? undefined : decide(this.#scale);
+  }
+
+  async #take(step: ScalingStep): Promise<void> {
+    const { log } = this.#options;
+    const facts = { member: step.id, step: step.type };
+    this.#busy.add(step.id);
+    try {
+      await this.#carryOut(step);
+      log.info(facts, 'membership follows the StatefulSet');
+    } catch (error) {
+      log.warn(
+        { ...facts, reason: messageOf(error) },
+        'membership does not follow the StatefulSet yet',
+      );
+      await delay(limits.retryMs, undefined, { ref: false });
+    }
+    this.#busy.delete(step.id);
+  }
+
+  async #carryOut(step: ScalingStep): Promise<void> {
+    const { membership, pool, audit } = this.#options;
+    switch (step.type) {
+      case 'add':
+        await membership.add({ id: step.id, address: step.address, nonVoter: false });
+        return audit.did('AddMember', { member: step.id, reason: 'scaled up' });
+      case 'remove':
+        await membership.remove(step.id);
+        return audit.did('RemoveMember', { member: step.id, reason: 'scaled down' });
+      case 'handOver':
+        return void (await membership.transferLeadership(undefined));
+      case 'forget':
+        return pool.forceLeave(step.id, true);
+    }
+  }
+
+  /** Logs only when the reason to wait has changed. */
+  #logWait(facts: object, message: string): void {
+    const wait = JSON.stringify([facts, message]);
+    if (wait !== this.#loggedWait) this.#options.log.info(facts, message);
+    this.#loggedWait = wait;
+  }
+}
+
+/**
+ * Whether a quorum may need this node, now or after a promotion that is under way. A node that was down at its removal
+ * hears of it when it campaigns, which only a voter with data does.
+ */
+function isCountedOn(id: string, status: RaftStatus): boolean {
+  const { configuration, configurationIndex, commitIndex, leader, isBlank, isRemoved } = status;
+  if (isRemoved) return false;
+  if (leader === undefined) return !isBlank && isVoter(configuration, id);
+  return serverOf(configuration, id) !== undefined || configurationIndex > commitIndex;
+}

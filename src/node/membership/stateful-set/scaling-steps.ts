@@ -1,0 +1,79 @@
+import { majorityOf } from '../../../shared/majority.ts';
+import type { Member } from '../../gossip/output.ts';
+import { isVoter, type ServerId, votersOf } from '../../raft/membership/configuration.ts';
+import type { RaftStatus } from '../../raft/status.ts';
+import { gossipTags, joinTokenOf, knowsCluster } from '../reconcile-steps.ts';
+import { okToStop } from '../voter-health.ts';
+import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
+
+/** What this node knows of the cluster. */
+export interface View {
+  readonly self: ServerId;
+  readonly status: RaftStatus;
+  readonly members: readonly Member[];
+  /** The voters that the leader has allowed to stop. They may still answer, but nothing must count on them. */
+  readonly stopping: readonly ServerId[];
+}
+
+/** A difference between the StatefulSet and the cluster that the leader corrects. */
+export type ScalingStep =
+  | { readonly type: 'remove'; readonly id: ServerId }
+  /** The leader was scaled away itself. Its successor removes it. */
+  | { readonly type: 'handOver'; readonly id: ServerId }
+  /** A pod that was scaled away while it was down would stay in the gossip pool as failed. */
+  | { readonly type: 'forget'; readonly id: ServerId }
+  /** A pod has come back with its old volume. An empty one asks to join, and the reconciler adds it. */
+  | { readonly type: 'add'; readonly id: ServerId; readonly address: string };
+
+/** The steps that are possible now. Each of them can make the others unsafe, so only one is taken. */
+export function scalingSteps(view: View, scale: Scale): readonly ScalingStep[] {
+  const { role, configurationIndex, commitIndex } = view.status;
+  if (role !== 'leader' || configurationIndex > commitIndex) return [];
+  return [
+    ...removals(view, scale),
+    ...view.members.flatMap((member) => stepFor(member, view.status, scale) ?? []),
+  ];
+}
+
+/** The leader goes last, so that its successor is one that stays. */
+function removals(view: View, scale: Scale): ScalingStep[] {
+  const { self, status } = view;
+  const surplus = status.configuration.servers.filter(({ id }) => isSurplus(id, scale));
+  return surplus
+    .filter(({ id }) => (id !== self || surplus.length === 1) && keepsQuorumWithout(id, view))
+    .map(({ id }) => ({ type: id === self ? 'handOver' : 'remove', id }));
+}
+
+function keepsQuorumWithout(id: ServerId, { status, stopping }: View): boolean {
+  if (!isVoter(status.configuration, id)) return true;
+  const { healthy } = okToStop(status, [id, ...stopping]);
+  return healthy >= majorityOf(votersOf(status.configuration).length - 1);
+}
+
+function stepFor(member: Member, status: RaftStatus, scale: Scale): ScalingStep | undefined {
+  const { name: id, tags } = member;
+  const { configuration, cluster, expelled } = status;
+  if (isVoter(configuration, id)) return undefined;
+  if (member.status === 'failed' && isSurplus(id, scale)) return { type: 'forget', id };
+  const address = tags.get(gossipTags.rpcAddress);
+  const hasOurData =
+    joinTokenOf(member) === undefined && tags.get(gossipTags.cluster) === cluster?.id;
+  const isBack = member.status === 'alive' && hasOurData && isWanted(id, scale);
+  if (!isBack || address === undefined || expelled?.has(id) === true) return undefined;
+  return { type: 'add', id, address };
+}
+
+/**
+ * The pods for which the first pod waits before it founds a cluster; undefined if it must found none. A majority of
+ * empty pods would not do: after scaling from 1 to 3 there is one, and the only pod with the data may be down.
+ */
+export function missingFounders(
+  { self, members }: Pick<View, 'self' | 'members'>,
+  { name, replicas, pods }: Scale,
+): readonly string[] | undefined {
+  const others = members.filter((member) => member.name !== self);
+  if (replicas === 0 || others.some(knowsCluster)) return undefined;
+  const present = others.filter(({ status }) => status === 'alive').map((member) => member.name);
+  const all = Array.from({ length: Math.max(replicas, pods) }, (_, index) => `${name}-${index}`);
+  return all.filter((id) => id !== self && !present.includes(id));
+}

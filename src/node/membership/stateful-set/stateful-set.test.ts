@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { CapturedLog } from '../../../../test/support/captured-log.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { scaleReader } from './stateful-set.ts';
+
+const set = { metadata: {}, spec: { replicas: 3 }, status: { replicas: 5 } };
+const gone = { name: 'kv', replicas: 0, pods: 0 };
+
+it.each([
+  ['a set that shrinks', set, { name: 'kv', replicas: 3, pods: 5 }, 0],
+  ['one that is being deleted', { ...set, metadata: { deletionTimestamp: 'now' } }, gone, 0],
+  ['none', undefined, gone, 1],
+  ['a refusal', new MokvError('PERMISSION_DENIED', 'no'), gone, 1],
+  ['no answer', new MokvError('UNAVAILABLE', 'down'), undefined, 1],
+])('reads %s, and warns of it once at most', async (_, answer, scale, warnings) => {
+  const log = new CapturedLog();
+  const get = async <Found>() => {
+    if (answer instanceof Error) throw answer;
+    return answer as Found;
+  };
+  const read = scaleReader({ get }, 'kv', log);
+  expect([await read(), await read()]).toEqual([scale, scale]);
+  expect(log.lines).toHaveLength(warnings);
+});

@@ -1,0 +1,52 @@
+import type { ServerId } from '../../raft/membership/configuration.ts';
+import type { RaftStatus } from '../../raft/status.ts';
+import { okToStop } from '../voter-health.ts';
+
+const limits = {
+  /**
+   * A node that may stop counts as unhealthy after this time at the latest: it hands leadership over (1 s), ends its
+   * calls (3 s), and is missed (2 s).
+   */
+  permitMs: 7000,
+} as const;
+
+export interface Verdict {
+  readonly ok: boolean;
+  readonly reason: string;
+}
+
+/**
+ * The leader's record of the nodes that it has allowed to stop. Without it two nodes that ask at the same time would
+ * each count on the other.
+ */
+export class StopPermits {
+  readonly #grantedAt = new Map<ServerId, number>();
+  #leadership: { readonly term: number; readonly since: number } | undefined;
+
+  /** To be called regularly, so that the age of a leadership is known when somebody asks. */
+  observe({ role, term }: RaftStatus, now: number): void {
+    if (role !== 'leader') this.#leadership = undefined;
+    else if (this.#leadership?.term !== term) this.#leadership = { term, since: now };
+  }
+
+  /**
+   * The nodes that may be stopping now. Undefined on a follower, and on a new leader, which does not know whom its
+   * predecessor has allowed to stop.
+   */
+  stopping(status: RaftStatus, now: number): readonly ServerId[] | undefined {
+    this.observe(status, now);
+    if (now - (this.#leadership?.since ?? now) < limits.permitMs) return undefined;
+    return [...this.#grantedAt].filter(([, at]) => now - at < limits.permitMs).map(([id]) => id);
+  }
+
+  request(id: ServerId, status: RaftStatus, now: number): Verdict {
+    const stopping = this.stopping(status, now);
+    if (stopping === undefined) return { ok: false, reason: 'the leader is new' };
+    if (status.configurationIndex > status.commitIndex) {
+      return { ok: false, reason: 'the members are changing' };
+    }
+    const { ok, reason } = okToStop(status, [...new Set([id, ...stopping])]);
+    if (ok) this.#grantedAt.set(id, now);
+    return { ok, reason };
+  }
+}

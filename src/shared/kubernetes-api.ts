@@ -1,0 +1,109 @@
+import { readFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { MokvError, messageOf } from './errors.ts';
+
+const limits = { callMs: 5000 } as const;
+
+/** Where Kubernetes puts the credentials of a pod's service account. */
+const accountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** An object in the namespace of this pod. */
+export interface ObjectName {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly name: string;
+}
+
+/** Calls reject with PERMISSION_DENIED when the service account is refused, and otherwise with UNAVAILABLE. */
+export interface KubernetesApi {
+  /** Resolves with undefined if there is no such object. */
+  get<Found>(object: ObjectName): Promise<Found | undefined>;
+  /** Server-side apply. Without `force` it rejects if another manager has given a field another value. */
+  apply(object: ObjectName, fields: object, writer: FieldManager): Promise<void>;
+}
+
+export interface FieldManager {
+  readonly fieldManager: string;
+  readonly force: boolean;
+}
+
+/** The API server of the pod in which this process runs. @throws CONFIG outside of a pod. */
+export function inClusterApi(): KubernetesApi {
+  // biome-ignore lint/style/noProcessEnv: the kubelet sets these variables; they are no configuration of mokv.
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env;
+  if (!host || !port) {
+    throw new MokvError('CONFIG', 'this is no Kubernetes pod: KUBERNETES_SERVICE_HOST is not set', {
+      hint: 'the Helm chart in deploy/helm/mokv runs this inside the cluster',
+    });
+  }
+  const server = { host, port };
+  return {
+    get: async (object) => {
+      const answer = await call(server, object, { method: 'GET', query: '' });
+      return answer.status === 404 ? undefined : JSON.parse(bodyOf(answer, object));
+    },
+    apply: async (object, fields, { fieldManager, force }) => {
+      const { apiVersion, kind, name } = object;
+      const query = `?${new URLSearchParams({ fieldManager, force: String(force) })}`;
+      const body = JSON.stringify({ apiVersion, kind, metadata: { name }, ...fields });
+      bodyOf(await call(server, object, { method: 'PATCH', query, body }), object);
+    },
+  };
+}
+
+interface Server {
+  readonly host: string;
+  readonly port: string;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly body: string;
+}
+
+/** Reads the credentials for each call, because the kubelet replaces the token. */
+async function call(
+  { host, port }: Server,
+  { apiVersion, kind, name }: ObjectName,
+  { method, query, body }: { method: string; query: string; body?: string },
+): Promise<Answer> {
+  try {
+    const [ca, token, namespace] = await Promise.all(
+      ['ca.crt', 'token', 'namespace'].map((file) =>
+        readFile(join(accountDirectory, file), 'utf8'),
+      ),
+    );
+    const group = apiVersion.includes('/') ? 'apis' : 'api';
+    const path = `/${group}/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s/${encodeURIComponent(name)}${query}`;
+    const headers = {
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/apply-patch+yaml',
+    };
+    const signal = AbortSignal.timeout(limits.callMs);
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request({ host, port, ca, method, path, headers, signal }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+    return { status: response.statusCode ?? 0, body: await text(response) };
+  } catch (error) {
+    throw unanswered(host, error);
+  }
+}
+
+function unanswered(host: string, cause: unknown): MokvError {
+  return new MokvError('UNAVAILABLE', `Kubernetes cannot be asked: ${messageOf(cause)}`, {
+    hint: `the pod needs the token of its service account, and a way to the API server at ${host}`,
+    cause,
+  });
+}
+
+function bodyOf({ status, body }: Answer, { kind, name }: ObjectName): string {
+  if (status < 300) return body;
+  const reason = /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(body)?.[1]?.replaceAll('\\"', '"');
+  const code = status === 401 || status === 403 ? 'PERMISSION_DENIED' : 'UNAVAILABLE';
+  throw new MokvError(code, `Kubernetes answers ${status} for ${kind} ${name}: ${reason ?? '-'}`);
+}

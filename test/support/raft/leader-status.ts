@@ -1,0 +1,39 @@
+import type { Member } from '../../../src/node/gossip/output.ts';
+import type { PeerStatus, RaftStatus } from '../../../src/node/raft/status.ts';
+
+export const clusterId = '0123456789abcdef';
+
+/** What a leader knows of its voters. All are healthy unless `peers` says otherwise. */
+export function leaderStatus(
+  leader: string,
+  voters: readonly string[],
+  peers: Readonly<Record<string, Partial<PeerStatus>>> = {},
+): RaftStatus {
+  const indexes = { commitIndex: 9, lastIndex: 9, durableIndex: 9, snapshotIndex: 0 };
+  return {
+    ...{ role: 'leader', term: 2, leader: { id: leader, address: `${leader}:1` }, ...indexes },
+    ...{ leaderContactMs: 0, isBlank: false, isRemoved: false, logBytes: 0 },
+    cluster: { id: clusterId, version: 2 },
+    configuration: { servers: voters.map((id) => ({ id, address: `${id}:1`, suffrage: 'voter' })) },
+    configurationIndex: 1,
+    peers: voters
+      .filter((id) => id !== leader)
+      .map((id) => ({
+        ...{ id, state: 'pipeline', matchIndex: 9, nextIndex: 10, inflight: 0 },
+        ...{ lastContactMs: 10, acceptsHeartbeats: true, ...peers[id] },
+      })),
+  };
+}
+
+/** A member of the gossip pool with these tags beside its address. */
+export function poolMember(
+  name: string,
+  tags: Readonly<Record<string, string>>,
+  status: Member['status'] = 'alive',
+): Member {
+  return {
+    ...{ name, status, address: new Uint8Array(4), port: 1, vsn: new Uint8Array(6) },
+    ...{ statusLTime: 0, incarnation: 1 },
+    tags: new Map(Object.entries({ rpc_addr: `${name}:1`, ...tags })),
+  };
+}
