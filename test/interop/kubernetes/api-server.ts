@@ -12,6 +12,8 @@ const limits = { startMs: 180_000 } as const;
 
 /** A kube-apiserver that keeps its objects in a cluster with TLS, and its administrator's client. */
 export class ApiServer extends ProgramProcess {
+  /** The file with which kubectl, helm and the controllers are the administrator. */
+  readonly kubeconfig: string;
   readonly #port: number;
   readonly #token: string;
   readonly #agent: Agent;
@@ -43,6 +45,15 @@ export class ApiServer extends ProgramProcess {
       'service-account-signing-key-file': pem('accounts'),
     };
     super({ command, args: Object.entries(flags).map(([name, value]) => `--${name}=${value}`) });
+    this.kubeconfig = join(home, 'kubeconfig');
+    const cluster = { server: `https://127.0.0.1:${port}`, 'certificate-authority': pem('ca') };
+    const config = {
+      clusters: [{ name: 'test', cluster }],
+      users: [{ name: 'admin', user: { token } }],
+      contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin' } }],
+      'current-context': 'test',
+    };
+    writeFileSync(this.kubeconfig, JSON.stringify(config), { mode: 0o600 });
     this.#port = port;
     this.#token = token;
     this.#agent = new Agent({ keepAlive: true, ca: readFileSync(pem('ca')) });
@@ -75,12 +86,17 @@ export class ApiServer extends ProgramProcess {
   }
 
   open(method: string, path: string, body?: object): Promise<IncomingMessage> {
-    const headers = { authorization: `Bearer ${this.#token}`, 'content-type': 'application/json' };
+    const json = JSON.stringify(body) ?? '';
+    const headers = {
+      authorization: `Bearer ${this.#token}`,
+      'content-type': 'application/json',
+      'content-length': Buffer.byteLength(json),
+    };
     const target = { host: '127.0.0.1', port: this.#port, agent: this.#agent };
     return new Promise((resolve, reject) => {
       request({ ...target, method, path, headers }, resolve)
         .on('error', reject)
-        .end(JSON.stringify(body));
+        .end(json);
     });
   }
 }

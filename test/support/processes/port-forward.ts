@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { listenOn } from '../../../src/shared/listen.ts';
 
-/** Forwards connections from a port of 127.0.0.1 to another address, as a router or a container host does. */
+/** Forwards connections from a port of this machine to another address, as a router or a container host does. */
 export class PortForward {
   readonly endpoint: string;
   /** Where the next connections go. */
@@ -13,15 +13,15 @@ export class PortForward {
   private constructor(server: Server, target: PortForward['target']) {
     const address = server.address();
     if (address === null || typeof address === 'string') throw new Error('no port');
-    this.endpoint = `127.0.0.1:${address.port}`;
+    this.endpoint = `${address.address}:${address.port}`;
     this.target = target;
     this.#server = server;
     server.on('connection', (socket) => this.#pass(socket));
   }
 
-  static async to(target: PortForward['target']): Promise<PortForward> {
+  static async to(target: PortForward['target'], host = '127.0.0.1'): Promise<PortForward> {
     const server = createServer();
-    await listenOn(server, { host: '127.0.0.1', port: 0 });
+    await listenOn(server, { host, port: 0 });
     return new PortForward(server, target);
   }
 

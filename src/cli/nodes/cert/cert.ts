@@ -30,6 +30,7 @@ import {
 } from './directory.ts';
 import { expirySchemas, registerExpiry } from './expiry.ts';
 import { inspectSchemas, registerInspect } from './inspect.ts';
+import { registerKubernetes } from './kubernetes.ts';
 import { registerNode } from './node.ts';
 import { registerRenew, renewSchemas } from './renew.ts';
 import { registerRevoke, revokeSchemas } from './revoke.ts';
@@ -52,6 +53,7 @@ export function register(program: Command, context: CommandContext): void {
   });
   registerInit(cert, context);
   registerNode(cert, context);
+  registerKubernetes(cert, context);
   registerAuthority(cert, context);
   registerServer(cert, context);
   registerPeer(cert, context);
@@ -71,6 +73,7 @@ export const schemas: SchemasOf = (parts) => {
   return {
     'cert init': { json: files },
     'cert node': { json: files },
+    'cert kubernetes': { json: files },
     'cert ca': { json: files },
     'cert server': { json: files },
     'cert peer': { json: files },

@@ -1,0 +1,123 @@
+{{/* 40 characters leave room for the suffixes. */}}
+{{- define "mokv.name" -}}
+{{- $name := ternary .Release.Name (print .Release.Name "-mokv") (contains "mokv" .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | trunc 40 | trimSuffix "-" -}}
+{{- end }}
+
+{{/* Certificates exist for the largest cluster, so that scaling changes no pod that stays. */}}
+{{- define "mokv.podsMax" -}}7{{- end }}
+
+{{- define "mokv.instanceLabels" -}}
+app.kubernetes.io/name: mokv
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "mokv.nodeLabels" -}}
+{{ include "mokv.instanceLabels" . }}
+app.kubernetes.io/component: node
+{{- end }}
+
+{{- define "mokv.labels" -}}
+{{ include "mokv.instanceLabels" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}
+{{- end }}
+
+{{/* Takes the root context and the suffix of the name. */}}
+{{- define "mokv.metadata" -}}
+{{- $root := first . -}}
+name: {{ include "mokv.name" $root }}{{ last . }}
+namespace: {{ $root.Release.Namespace | quote }}
+labels:
+  {{- include "mokv.labels" $root | nindent 2 }}
+{{- end }}
+
+{{/* The names at which clients call the servers, separated by commas. */}}
+{{- define "mokv.hosts" -}}
+{{- $name := include "mokv.name" . -}}
+{{- $service := printf "%s.%s.svc" $name .Release.Namespace -}}
+{{- $pods := printf "*.%s-nodes.%s.svc" $name .Release.Namespace -}}
+{{- $domain := .Values.clusterDomain -}}
+{{- $own := list $name (printf "%s.%s" $name .Release.Namespace) $service (printf "%s.%s" $service $domain) $pods (printf "%s.%s" $pods $domain) -}}
+{{- concat $own .Values.certificates.hosts | join "," -}}
+{{- end }}
+
+{{- define "mokv.users" -}}
+{{- prepend .Values.certificates.users "root" | uniq | join "," -}}
+{{- end }}
+
+{{- define "mokv.config" -}}
+{{- $mebibytes := mul (regexFind "^[0-9]+" .Values.memory) (ternary 1024 1 (hasSuffix "Gi" .Values.memory)) -}}
+{{- if lt $mebibytes 256 }}{{ fail "memory: a node needs at least 256Mi" }}{{ end -}}
+{{- $name := include "mokv.name" . -}}
+{{- $config := dict "store-bytes-max" (div (mul $mebibytes 1048576) 5) "audit-file" "stdout" -}}
+{{- if .Values.backup.enabled -}}
+  {{- $_ := set $config "backup-dir" (ternary "/var/lib/mokv/backups" "/var/backups/mokv" (empty .Values.backup.volume)) -}}
+  {{- $_ := set $config "backup-every" .Values.backup.every -}}
+  {{- $_ := set $config "backup-keep" .Values.backup.keep -}}
+{{- end -}}
+{{- $fixed := dict
+  "statefulset" $name
+  "start-join-addrs" (list (printf "%s-nodes.%s.svc.%s:8401" $name .Release.Namespace .Values.clusterDomain))
+  "data-dir" "/var/lib/mokv/data"
+  "cert-dir" "/etc/mokv/secrets"
+  "acl-model-file" "/etc/mokv/config/model.conf"
+  "acl-policy-file" "/etc/mokv/config/policy.csv"
+-}}
+{{- $taken := concat (keys $fixed) (list "node-name" "bind-addr" "rpc-port" "advertise-addr" "metrics-addr" "metrics-port" "bootstrap" "founders" "leave-on-terminate" "non-voter" "insecure") -}}
+{{- range $key, $value := .Values.config -}}
+  {{- if has $key $taken }}{{ fail (printf "config.%s: the chart decides this key; leave it out" $key) }}{{ end -}}
+  {{- $_ := set $config $key $value -}}
+{{- end -}}
+{{- merge $config $fixed | toYaml -}}
+{{- end }}
+
+{{/* What all pods have in common. They meet the Pod Security Standard "restricted". */}}
+{{- define "mokv.podSpec" -}}
+{{- /* The Service "mokv" would set variables such as MOKV_PORT. */ -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  {{- with .Values.runAsUser }}
+  runAsUser: {{ int . }}
+  runAsGroup: {{ int . }}
+  fsGroup: {{ int . }}
+  {{- end }}
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . | quote }}
+  {{- end }}
+{{- end }}
+nodeSelector: {{ merge (dict "kubernetes.io/arch" "amd64") .Values.nodeSelector | toJson }}
+{{- with .Values.tolerations }}
+tolerations: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "mokv.container" -}}
+name: mokv
+image: "{{ required "image.repository: name the image, for example --set image.repository=registry.example.com/mokv" .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "mokv.commandResources" -}}
+resources:
+  requests: {cpu: 50m, memory: 128Mi}
+  limits: {memory: 128Mi}
+{{- end }}
+
+{{/* Commands in a pod call the cluster as root. Takes the directory of that user's Secret. */}}
+{{- define "mokv.rootVariables" -}}
+- {name: MOKV_CACERT, value: {{ . }}/ca.crt}
+- {name: MOKV_CERT, value: {{ . }}/tls.crt}
+- {name: MOKV_KEY, value: {{ . }}/tls.key}
+{{- end }}

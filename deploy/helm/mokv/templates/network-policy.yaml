@@ -1,0 +1,29 @@
+{{- if .Values.networkPolicy.enabled -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  {{- include "mokv.metadata" (list . "") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "mokv.nodeLabels" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    # The other nodes, and the pod of `helm test`.
+    - from:
+        - podSelector:
+            matchLabels:
+              {{- include "mokv.instanceLabels" . | nindent 14 }}
+      ports:
+        - {port: 8400, protocol: TCP}
+        - {port: 8401, protocol: TCP}
+        - {port: 8401, protocol: UDP}
+    - ports: [{port: 8400, protocol: TCP}]
+      {{- with .Values.networkPolicy.clients }}
+      from: {{ toJson . }}
+      {{- end }}
+    - ports: [{port: 4000, protocol: TCP}]
+      {{- with .Values.networkPolicy.metrics }}
+      from: {{ toJson . }}
+      {{- end }}
+{{- end }}

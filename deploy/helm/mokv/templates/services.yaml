@@ -1,0 +1,29 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "mokv.metadata" (list . "") | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector:
+    {{- include "mokv.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: client, port: 8400, targetPort: client}
+---
+# The nodes find each other by this name, before any of them is ready.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "mokv.metadata" (list . "-nodes") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "mokv.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: client, port: 8400, targetPort: client}
+    - {name: gossip-tcp, port: 8401, targetPort: gossip-tcp}
+    - {name: gossip-udp, port: 8401, targetPort: gossip-udp, protocol: UDP}
+    - {name: metrics, port: 4000, targetPort: metrics}

@@ -1,0 +1,131 @@
+{{- $name := include "mokv.name" . -}}
+{{- $hasBackupVolume := and .Values.backup.enabled .Values.backup.volume -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "mokv.metadata" (list . "") | nindent 2 }}
+spec:
+  # The nodes read this number themselves. Nothing in the template depends on it, so scaling restarts no pod.
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-nodes
+  # No pod is ready before a majority runs.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      {{- include "mokv.nodeLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "mokv.nodeLabels" . | nindent 8 }}
+        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      annotations:
+        checksum/config: {{ include "mokv.config" . | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+    spec:
+      {{- include "mokv.podSpec" . | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
+      {{- $nodes := dict "matchLabels" (include "mokv.nodeLabels" . | fromYaml) }}
+      {{- $machine := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $nodes }}
+      affinity:
+        podAntiAffinity:
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution: [{{ toJson $machine }}]
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ toJson $machine }}}]
+          {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {{ toJson $nodes }}
+      containers:
+        - {{- include "mokv.container" . | nindent 10 }}
+          args:
+            - serve
+            - --config-file=/etc/mokv/config/mokv.yaml
+            - --node-name=$(POD_NAME)
+            - --advertise-addr=$(POD_IP)
+            - --peer-tls-cert-file=/etc/mokv/secrets/$(POD_NAME).pem
+            - --peer-tls-key-file=/etc/mokv/secrets/$(POD_NAME)-key.pem
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            {{- include "mokv.rootVariables" "/etc/mokv/root" | nindent 12 }}
+          ports:
+            - {name: client, containerPort: 8400}
+            - {name: gossip-tcp, containerPort: 8401}
+            - {name: gossip-udp, containerPort: 8401, protocol: UDP}
+            - {name: metrics, containerPort: 4000}
+          # The port opens when the store is loaded, which may take minutes.
+          startupProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 2
+            failureThreshold: 450
+            terminationGracePeriodSeconds: 30
+          # A node without a quorum is live: a restart would not help it.
+          livenessProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+            terminationGracePeriodSeconds: 30
+          # An election is over before the third failure.
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          resources:
+            requests: {cpu: {{ .Values.cpu | quote }}, memory: {{ .Values.memory }}}
+            limits: {memory: {{ .Values.memory }}}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/mokv}
+            - {name: config, mountPath: /etc/mokv/config, readOnly: true}
+            - {name: secrets, mountPath: /etc/mokv/secrets, readOnly: true}
+            - {name: root, mountPath: /etc/mokv/root, readOnly: true}
+            {{- if $hasBackupVolume }}
+            - {name: backups, mountPath: /var/backups/mokv}
+            {{- end }}
+      volumes:
+        - name: config
+          configMap: {name: {{ $name }}}
+        - name: root
+          secret: {secretName: {{ $name }}-user-root, defaultMode: 288} # 0440
+        - name: secrets
+          projected:
+            defaultMode: 288
+            sources:
+              - secret: {name: {{ $name }}-gossip}
+              - secret:
+                  name: {{ $name }}-server
+                  items:
+                    - {key: ca.crt, path: ca.pem}
+                    - {key: tls.crt, path: server.pem}
+                    - {key: tls.key, path: server-key.pem}
+              {{- range until (include "mokv.podsMax" . | int) }}
+              - secret:
+                  name: {{ $name }}-peer-{{ . }}
+                  items:
+                    - {key: tls.crt, path: {{ $name }}-{{ . }}.pem}
+                    - {key: tls.key, path: {{ $name }}-{{ . }}-key.pem}
+              {{- end }}
+        {{- if $hasBackupVolume }}
+        - name: backups
+          {{- toYaml .Values.backup.volume | nindent 10 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size | quote }}}

@@ -1,0 +1,179 @@
+import { randomBytes, randomUUID, X509Certificate } from 'node:crypto';
+import { MokvError } from '../shared/errors.ts';
+import type { FieldManager, KubernetesApi } from '../shared/kubernetes-api.ts';
+import {
+  createAuthority,
+  type Identity,
+  issueIdentity,
+  type KeyedCertificate,
+  loadAuthority,
+} from './authority.ts';
+import type { MadeFiles } from './identity-set.ts';
+import { builtInProfiles } from './profiles.ts';
+
+const limits = {
+  /** A certificate is renewed when this part of its life is left. */
+  renewalShare: 1 / 3,
+} as const;
+
+export interface SecretSet {
+  /** The name of the StatefulSet. The names of the Secrets begin with it. */
+  readonly name: string;
+  /** Undefined if somebody else issues the certificates, so that only the gossip key is made. */
+  readonly certificates: CertificateSet | undefined;
+  readonly now: Date;
+}
+
+export interface CertificateSet {
+  /** How many pods get a peer certificate. */
+  readonly pods: number;
+  /** The names at which clients call the servers. */
+  readonly hosts: readonly string[];
+  readonly users: readonly string[];
+  readonly validityMs: number;
+}
+
+/** The content of a Secret, as text. */
+type Data = Readonly<Record<string, string>>;
+
+/**
+ * Makes the Secrets of a cluster that are missing, and renews certificates that are due. They have the keys that
+ * cert-manager writes: tls.crt, tls.key and ca.crt. The gossip key and the CA are never replaced.
+ */
+export async function makeSecrets(api: KubernetesApi, set: SecretSet): Promise<MadeFiles> {
+  const secrets = new Secrets(api, set.name);
+  const gossip = `${set.name}-gossip`;
+  if ((await secrets.read(gossip)) === undefined) {
+    await secrets.create(gossip, { 'gossip.key': `${randomBytes(32).toString('base64')}\n` });
+  }
+  if (set.certificates !== undefined) await makeCertificates(secrets, set, set.certificates);
+  return secrets.outcome();
+}
+
+async function makeCertificates(
+  secrets: Secrets,
+  { name, now }: SecretSet,
+  certificates: CertificateSet,
+): Promise<void> {
+  const leaves = await Promise.all(
+    identitiesOf(name, certificates).map(async ([secret, identity]) => ({
+      ...{ secret, identity },
+      present: await secrets.read(secret),
+    })),
+  );
+  const issued = leaves.find(({ present }) => present !== undefined)?.secret;
+  const ca = await authorityIn(secrets, `${name}-ca`, { issued, now });
+  const authority = await loadAuthority(ca);
+  for (const { secret, identity, present } of leaves) {
+    const profile = { ...builtInProfiles[identity.type], validityMs: certificates.validityMs };
+    const next = await issueIdentity(authority, identity, { profile, now });
+    const pair = present === undefined || isDue(present, next, now) ? dataOf(next) : present;
+    if (pair === present && present['ca.crt'] === ca.certificatePem) continue;
+    await secrets.replace(secret, { ...pair, 'ca.crt': ca.certificatePem });
+  }
+}
+
+function identitiesOf(name: string, { pods, hosts, users }: CertificateSet): [string, Identity][] {
+  return [
+    [`${name}-server`, { type: 'server', hosts }],
+    ...Array.from({ length: pods }, (_, ordinal): [string, Identity] => [
+      `${name}-peer-${ordinal}`,
+      { type: 'peer', nodeId: `${name}-${ordinal}`, hosts: [] },
+    ]),
+    ...users.map((user): [string, Identity] => [`${name}-user-${user}`, { type: 'client', user }]),
+  ];
+}
+
+/** A new CA beside certificates of a lost one would lock out all clients, and split the nodes for a while. */
+async function authorityIn(
+  secrets: Secrets,
+  secret: string,
+  { issued, now }: { readonly issued: string | undefined; readonly now: Date },
+): Promise<KeyedCertificate> {
+  const data = await secrets.read(secret);
+  if (data !== undefined) {
+    return { certificatePem: data['tls.crt'] ?? '', keyPem: data['tls.key'] ?? '' };
+  }
+  if (issued !== undefined) {
+    throw new MokvError('CONFIG', `the Secret ${secret} is missing, and ${issued} comes from it`, {
+      hint: 'put it back; or delete the Secrets of all certificates, to have them made under a new CA',
+    });
+  }
+  const created = await createAuthority(builtInProfiles.ca, now);
+  await secrets.create(secret, dataOf(created));
+  return created;
+}
+
+/** Whether the certificate in a Secret is old or damaged, or has other names or another CA than a new one. */
+function isDue(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
+  let old: X509Certificate;
+  try {
+    old = new X509Certificate(present['tls.crt'] ?? '');
+  } catch {
+    return true;
+  }
+  const next = new X509Certificate(certificatePem);
+  const [from, to] = [old.validFromDate.getTime(), old.validToDate.getTime()];
+  const isOld = to - now.getTime() < (to - from) * limits.renewalShare;
+  return isOld || old.subjectAltName !== next.subjectAltName || !sameIssuer(old, next, present);
+}
+
+/** Two CAs may have one name, so the signatures decide. */
+function sameIssuer(old: X509Certificate, next: X509Certificate, present: Data): boolean {
+  const trusted =
+    present['ca.crt']?.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
+  const keys = trusted.map((pem) => new X509Certificate(pem).publicKey);
+  return keys.some((key) => old.verify(key) && next.verify(key));
+}
+
+function dataOf({ certificatePem, keyPem }: KeyedCertificate): Data {
+  return { 'tls.crt': certificatePem, 'tls.key': keyPem };
+}
+
+/** The Secrets of this namespace, and which of them this run has seen and written. */
+class Secrets {
+  readonly #api: KubernetesApi;
+  readonly #labels: Data;
+  readonly #seen = new Set<string>();
+  readonly #written = new Set<string>();
+
+  constructor(api: KubernetesApi, cluster: string) {
+    this.#api = api;
+    this.#labels = { 'mokv/secret-of': cluster };
+  }
+
+  async read(name: string): Promise<Data | undefined> {
+    this.#seen.add(name);
+    const found = await this.#api.get<{ data?: Data }>({ apiVersion: 'v1', kind: 'Secret', name });
+    return found && recoded(found.data ?? {}, 'base64', 'utf8');
+  }
+
+  /** Rejects if another run has made it meanwhile: that is a conflict between two field managers. */
+  create(name: string, data: Data): Promise<void> {
+    return this.#write(name, data, { fieldManager: `mokv-${randomUUID()}`, force: false });
+  }
+
+  replace(name: string, data: Data): Promise<void> {
+    return this.#write(name, data, { fieldManager: 'mokv', force: true });
+  }
+
+  outcome(): MadeFiles {
+    const kept = [...this.#seen].filter((name) => !this.#written.has(name));
+    return { made: [...this.#written], kept };
+  }
+
+  async #write(name: string, data: Data, manager: FieldManager): Promise<void> {
+    const type = 'tls.crt' in data ? 'kubernetes.io/tls' : 'Opaque';
+    const metadata = { name, labels: this.#labels };
+    const fields = { metadata, type, data: recoded(data, 'utf8', 'base64') };
+    await this.#api.apply({ apiVersion: 'v1', kind: 'Secret', name }, fields, manager);
+    this.#written.add(name);
+  }
+}
+
+function recoded(data: Data, from: BufferEncoding, to: BufferEncoding): Data {
+  const entries = Object.entries(data);
+  return Object.fromEntries(
+    entries.map(([key, text]) => [key, Buffer.from(text, from).toString(to)]),
+  );
+}

@@ -1,0 +1,289 @@
+import { spawnSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { version } from '../../src/cli/version.ts';
+import { connect, type KvClient } from '../../src/client/index.ts';
+import { modelText, policyText } from '../../src/pki/default-acl.ts';
+import { Podman, runsContainers } from '../support/containers/podman.ts';
+import { until } from '../support/poll.ts';
+import { hasProgram } from '../support/prerequisites.ts';
+import { PortForward } from '../support/processes/port-forward.ts';
+import { SteadyWriter } from '../support/processes/steady-writer.ts';
+import { startTestCluster, type TestCluster } from './kubernetes/test-cluster.ts';
+
+const what = 'the tests of the Helm chart';
+const hasHelm = hasProgram('helm', what);
+const isPossible =
+  hasHelm &&
+  runsContainers(what) &&
+  ['kubectl', 'kube-apiserver', 'kube-controller-manager'].every((name) =>
+    hasProgram(name, what, '--help'),
+  );
+
+const chart = fileURLToPath(new URL('../../deploy/helm/mokv', import.meta.url));
+const image = `--set=image.repository=${Podman.image}`;
+const patienceMs = 100_000;
+
+describe.skipIf(!hasHelm)('the chart', () => {
+  const helm = (words: string) => spawnSync('helm', words.split(' '), { encoding: 'utf8' });
+  const everything = [
+    ...[
+      'certificates.issuedBy=cert-manager',
+      'certificates.issuerRef.name=ca',
+      'antiAffinity=required',
+    ],
+    ...[
+      'monitoring.podMonitor=true',
+      'monitoring.rules=true',
+      'backup.enabled=true',
+      'backup.volume.nfs.server=nas',
+    ],
+  ];
+
+  it('passes the linter with all that can be turned on, and has the version and the model of mokv', () => {
+    expect(helm(`lint --strict ${chart} ${image} --set=${everything}`)).toMatchObject({
+      status: 0,
+    });
+    const { stdout } = helm(`template kv ${chart} ${image} --set=${everything}`);
+    const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+    const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted);
+    expect(stdout).toContain(`image: "${Podman.image}:${version}"`);
+    expect(ofKind('ConfigMap')[0].data).toMatchObject({
+      'model.conf': modelText,
+      'policy.csv': policyText,
+    });
+    expect(ofKind('PrometheusRule')[0].spec.groups).not.toEqual([]);
+    const issued = ofKind('Certificate').map(({ spec }) => spec.secretName);
+    const mounted = new Set(stdout.match(/kv-mokv-(server|peer-\d|user-root)$/gm));
+    expect(issued.toSorted()).toEqual([...mounted].toSorted());
+  });
+
+  it.each([
+    ['image.repository=', 'image.repository: name the image'],
+    ['replica=3', "'replica' not allowed"],
+    ['replicas=8', 'maximum: got 8, want 7'],
+    ['memory=128Mi', 'a node needs at least 256Mi'],
+    ['config.bootstrap=true', 'config.bootstrap: the chart decides this key'],
+    ['certificates.issuedBy=cert-manager', 'certificates.issuerRef.name: name the issuer'],
+  ])('refuses %s', (value, reason) => {
+    expect(helm(`template kv ${chart} ${image} --set=${value}`)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining(reason),
+    });
+  });
+});
+
+// The tests are the life of one release, so that none of them can be repeated alone.
+describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
+  const ending: (() => unknown)[] = [];
+  let cluster: TestCluster;
+  let client: KvClient;
+  let writer: SteadyWriter;
+  let clusterId: string;
+
+  beforeAll(async () => {
+    cluster = await startTestCluster(ending);
+    await cluster.podman.call('tag', Podman.image, `${Podman.image}:${version}`);
+  });
+
+  afterEach(({ task }) => {
+    if (task.result?.state !== 'fail') return;
+    for (const { pod, container } of cluster.kubelet.pods.values()) {
+      const lines = container?.log.split('\n').filter((line) => !line.includes('gossip member'));
+      process.stderr.write(`--- ${pod.metadata.name}\n${lines?.slice(-20).join('\n')}\n`);
+    }
+  });
+
+  afterAll(async () => {
+    for (const end of ending.toReversed()) await end();
+  });
+
+  it('is installed with the name of its image alone, and passes its test', async () => {
+    const notes = await cluster.helm(`install mokv ${chart} ${image}`);
+    expect(notes).toContain('kubectl -n store exec mokv-0 -- mokv set greeting hello');
+    await cluster.kubectl('rollout status statefulset/mokv --timeout=100s');
+    expect(await execute('mokv-0', 'set greeting hello')).toMatch(/^OK/);
+    await startWriter();
+    await hasVoters(3);
+    await cluster.helm('test mokv');
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it('grows to five without a restart', async () => {
+    await cluster.kubectl('scale statefulset/mokv --replicas=5');
+    await hasVoters(5);
+    expect(startsOfNodes()).toBe(5);
+  });
+
+  it('shrinks to three, although one of the two that go is down', async () => {
+    await cluster.kubelet.fail('mokv-4');
+    await cluster.kubectl('scale statefulset/mokv --replicas=3');
+    await hasVoters(3);
+    await writer.goOn(10);
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it('renews certificates without a restart, and keeps the CA and the gossip key', async () => {
+    const before = await Promise.all(['ca', 'gossip', 'server'].map(secret));
+    await cluster.helm(`upgrade mokv ${chart} ${image} --set=certificates.hosts={kv.example.com}`);
+    const hasReloaded = () =>
+      cluster.kubelet
+        .nodes()
+        .every(({ container }) => container?.log.includes('server certificate reloaded'));
+    await until(
+      'the nodes to take the new certificate',
+      () => hasReloaded() || undefined,
+      patienceMs,
+    );
+    const [ca, gossip, server] = await Promise.all(['ca', 'gossip', 'server'].map(secret));
+    expect([ca, gossip]).toEqual(before.slice(0, 2));
+    expect(
+      new X509Certificate(server?.['tls.crt'] ?? '').checkHost('kv.example.com'),
+    ).toBeDefined();
+    expect(startsOfNodes()).toBe(5);
+  });
+
+  it('holds an upgrade while a member is down, and then restarts one pod after the other', async () => {
+    await cluster.kubelet.fail('mokv-0');
+    const running = new Set<number>();
+    const counting = setInterval(() => running.add(cluster.kubelet.nodes().length), 20).unref();
+    await until('the budget to allow no eviction', async () => {
+      const allowed = await cluster.kubectl(
+        'get pdb/mokv -o=jsonpath={.status.disruptionsAllowed}',
+      );
+      return allowed === '0' || undefined;
+    });
+    await cluster.helm(
+      `upgrade mokv ${chart} --reuse-values --set=memory=512Mi,backup.enabled=true`,
+    );
+    await until(
+      'mokv-2 to wait',
+      () => logOf('mokv-2').includes('1 of 3 voters would be up') || undefined,
+      patienceMs,
+    );
+    await writer.goOn(10);
+    cluster.kubelet.mend('mokv-0');
+    // As if an operator were impatient: now two pods want to stop.
+    await cluster.kubectl('delete pod/mokv-1 --wait=false');
+    await cluster.kubectl('rollout status statefulset/mokv --timeout=100s');
+    clearInterval(counting);
+    expect(Math.min(...running)).toBe(2);
+    await hasVoters(3);
+    expect(
+      cluster.kubelet.nodes().map(({ pod }) => pod.spec.containers[0].resources.limits.memory),
+    ).toEqual(['512Mi', '512Mi', '512Mi']);
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it('shrinks to one, and founds no second cluster while that one is down', async () => {
+    await cluster.kubectl('scale statefulset/mokv --replicas=1');
+    await hasVoters(1);
+    await writer.goOn(10);
+    await writer.end();
+    expect(writer.failures).toEqual([]);
+
+    await cluster.kubectl('delete pvc data-mokv-1 data-mokv-2');
+    await cluster.kubelet.fail('mokv-0');
+    await cluster.kubectl('scale statefulset/mokv --replicas=5');
+    await until(
+      'the empty pods to meet',
+      () => /"member":"mokv-2".*gossip member joined/.test(logOf('mokv-1')) || undefined,
+      patienceMs,
+    );
+    cluster.kubelet.mend('mokv-0');
+    // Two come with empty volumes, one knows that it was removed, and one was down then.
+    await hasVoters(5);
+    const logs = [...cluster.kubelet.pods.values()].map(({ container }) => container?.log ?? '');
+    expect(logs.filter((log) => log.includes('cluster founded')).length).toBeLessThan(2);
+  });
+
+  it('has lost no acknowledged write, on any node', async () => {
+    const kept = new Set<string>();
+    for await (const { key } of client.list()) kept.add(key);
+    expect(writer.acknowledged.filter((key) => !kept.has(key))).toEqual([]);
+    await execute('mokv-4', 'hash --all --timeout=20s');
+  });
+
+  it('stops at once when it is uninstalled', async () => {
+    await cluster.helm('uninstall mokv');
+    await until(
+      'all pods to end',
+      () => cluster.kubelet.nodes().length === 0 || undefined,
+      patienceMs,
+    );
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  /** Connects as a program in the cluster would: through the Service, with the Secret of a user. */
+  async function startWriter(): Promise<void> {
+    const target = () => ({
+      host: cluster.kubelet.endpointsOf('mokv')[0] ?? cluster.podman.gateway,
+      port: 8400,
+    });
+    const service = await PortForward.to(target());
+    Object.defineProperty(service, 'target', { get: target });
+    const user = await secret('user-root');
+    const pem = (key: string) => Buffer.from(user[key] ?? '');
+    client = await connect(service.endpoint, {
+      ca: pem('ca.crt'),
+      cert: pem('tls.crt'),
+      key: pem('tls.key'),
+    });
+    clusterId = (await client.cluster.leaderStatus({})).clusterId;
+    writer = new SteadyWriter('w', async (name) => {
+      await client.set(name, Buffer.from(name), { timeoutMs: 20_000 });
+      await delay(20);
+    });
+    ending.push(
+      () => service.close(),
+      () => writer.end(),
+      () => client.close(),
+    );
+  }
+
+  /** Waits until the first pods run, are the only members, vote and are ready. */
+  async function hasVoters(count: number): Promise<void> {
+    const wanted = Array.from({ length: count }, (_, ordinal) => `mokv-${ordinal}`).join();
+    const look = async () => {
+      await delay(200);
+      const nodes = cluster.kubelet.nodes();
+      if (nodes.length !== count || !nodes.every(({ isReady }) => isReady)) return undefined;
+      const status = await client.cluster.leaderStatus({ timeoutMs: 2000 }).catch(() => undefined);
+      const voters = status?.servers.map(({ id, voter }) => (voter ? id : 'non-voter'));
+      return voters?.toSorted().join() === wanted ? status : undefined;
+    };
+    expect((await until(`the voters ${wanted}`, look, patienceMs)).clusterId).toBe(clusterId);
+  }
+
+  async function secret(suffix: string): Promise<Record<string, string>> {
+    const { data } = JSON.parse(await cluster.kubectl(`get secret mokv-${suffix} -o=json`));
+    return Object.fromEntries(Object.entries<string>(data).map(([key, text]) => [key, atob(text)]));
+  }
+
+  function containerOf(name: string) {
+    return cluster.kubelet.nodes().find(({ pod }) => pod.metadata.name === name)?.container;
+  }
+
+  function logOf(name: string): string {
+    return containerOf(name)?.log ?? '';
+  }
+
+  /** `kubectl exec`. */
+  function execute(name: string, words: string): Promise<string> {
+    return cluster.podman.call(
+      'exec',
+      containerOf(name)?.name ?? name,
+      'mokv',
+      ...words.split(' '),
+    );
+  }
+
+  function startsOfNodes(): number {
+    return [...cluster.kubelet.pods.values()].filter(
+      ({ pod }) => pod.spec.restartPolicy === 'Always',
+    ).length;
+  }
+});

@@ -1,0 +1,287 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { anyServerName } from '../../../src/shared/names.ts';
+import { answers, type Container, type Podman } from '../../support/containers/podman.ts';
+import type { ApiServer } from './api-server.ts';
+import type { ContainerSpec, DataObject, Metadata, Pod, Probe, Service } from './objects.ts';
+import { type Contents, prepareClaim, project } from './pod-volumes.ts';
+
+const limits = { syncMs: 300 } as const;
+
+export interface KubeletOptions {
+  readonly api: ApiServer;
+  /** The port at which containers reach the API server, on the gateway of their network. */
+  readonly apiPort: number;
+  readonly podman: Podman;
+  readonly namespace: string;
+}
+
+/** A pod as this machine runs it. */
+export interface RunningPod {
+  readonly pod: Pod;
+  readonly token: string;
+  container?: Container;
+  isReady: boolean;
+  isStopping: boolean;
+}
+
+/**
+ * Stands in for the scheduler, the kubelet and the DNS of one namespace: it runs each pod as a container, with the
+ * arguments, variables, mounts, limits and probes of its specification. Each pod gets a new address. It starts no
+ * container twice and kills none: what would need that is recorded as a problem.
+ */
+export class Kubelet {
+  readonly problems: string[] = [];
+  /** All pods that there were, by their uid. */
+  readonly pods = new Map<string, RunningPod>();
+  /** Pods of these names are not started, as if their machine were down. */
+  readonly #down = new Set<string>();
+  readonly #options: KubeletOptions;
+  readonly #path: string;
+  readonly #done: Promise<void>;
+  #services: readonly Service[] = [];
+  #hosts = '';
+  #isClosed = false;
+
+  constructor(options: KubeletOptions) {
+    this.#options = options;
+    this.#path = `/api/v1/namespaces/${options.namespace}`;
+    this.#done = this.#run();
+  }
+
+  /** The pods of the StatefulSet whose containers run. */
+  nodes(): RunningPod[] {
+    return [...this.pods.values()].filter(
+      ({ pod, container }) => pod.spec.restartPolicy === 'Always' && isRunning(container),
+    );
+  }
+
+  /** The addresses behind a Service. */
+  endpointsOf(service: string): string[] {
+    const spec = this.#services.find(({ metadata }) => metadata.name === service)?.spec;
+    if (spec === undefined) return [];
+    return [...this.pods.values()].flatMap(({ pod, container, isReady, isStopping }) => {
+      const selects = Object.entries(spec.selector).every(
+        ([key, value]) => pod.metadata.labels?.[key] === value,
+      );
+      const isListed = spec.publishNotReadyAddresses === true || (isReady && !isStopping);
+      return selects && isListed && isRunning(container) ? [container.address] : [];
+    });
+  }
+
+  /** Kills the container of a pod, and starts no pod of this name until `mend`. */
+  async fail(name: string): Promise<void> {
+    this.#down.add(name);
+    const { container } = this.nodes().find(({ pod }) => pod.metadata.name === name) ?? {};
+    await container?.signal('SIGKILL');
+    await container?.ended;
+  }
+
+  mend(name: string): void {
+    this.#down.delete(name);
+    for (const running of this.pods.values()) {
+      if (running.pod.metadata.name === name && !running.isStopping) delete running.container;
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#done;
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      await this.#sync().catch((error: unknown) => this.problems.push(String(error)));
+      await delay(limits.syncMs);
+    }
+  }
+
+  async #sync(): Promise<void> {
+    const [pods, services, claims, secrets, configMaps] = await Promise.all([
+      this.#list<Pod>('pods'),
+      this.#list<Service>('services'),
+      this.#list<{ readonly metadata: Metadata }>('persistentvolumeclaims'),
+      this.#list<DataObject>('secrets?fieldSelector=type!=helm.sh/release.v1'),
+      this.#list<DataObject>('configmaps'),
+    ]);
+    this.#services = services;
+    const claimed = claims.map(({ metadata }) => metadata);
+    for (const pod of pods) {
+      const running = this.pods.get(pod.metadata.uid) ?? (await this.#admit(pod));
+      if (running === undefined) continue;
+      const mounts = this.#mount(pod, claimed, { secrets, configMaps, token: running.token });
+      const mayStart = running.container === undefined && !this.#down.has(pod.metadata.name);
+      if (pod.metadata.deletionTimestamp !== undefined) await this.#stop(running, pod);
+      else if (mayStart && mounts !== undefined) this.#start(running, mounts);
+      else await this.#report(running, pod);
+    }
+    this.#writeHosts();
+  }
+
+  async #list<Item>(resource: string): Promise<readonly Item[]> {
+    return (await this.#options.api.json<{ items: Item[] }>('GET', `${this.#path}/${resource}`))
+      .items;
+  }
+
+  /** Undefined if the pod is gone again. */
+  async #admit(pod: Pod): Promise<RunningPod | undefined> {
+    const { api } = this.#options;
+    const { name, uid } = pod.metadata;
+    const binding = { metadata: { name }, target: { name: 'machine' } };
+    if ((await api.call('POST', `${this.#path}/pods/${name}/binding`, binding)).status >= 300)
+      return undefined;
+    const { status } = await api.json<{ status: { token: string } }>(
+      'POST',
+      `${this.#path}/serviceaccounts/${pod.spec.serviceAccountName}/token`,
+      { spec: { boundObjectRef: { apiVersion: 'v1', kind: 'Pod', name, uid } } },
+    );
+    const running = { pod, token: status.token, isReady: false, isStopping: false };
+    this.pods.set(uid, running);
+    return running;
+  }
+
+  /** Returns the flags for podman; undefined while a volume cannot be mounted. */
+  #mount(pod: Pod, claims: readonly Metadata[], contents: Contents): string[] | undefined {
+    const { directory } = this.#options.podman;
+    const flags = pod.spec.containers[0].volumeMounts.map(({ name, mountPath, readOnly }) => {
+      const volume = pod.spec.volumes.find((one) => one.name === name) ?? { name };
+      const claim = claims.find((one) => one.name === volume.persistentVolumeClaim?.claimName);
+      const source = join(directory, claim?.uid ?? `${pod.metadata.uid}-${name}`);
+      if (claim !== undefined) prepareClaim(source, pod);
+      else if (volume.persistentVolumeClaim || !project(source, volume, pod, contents))
+        return undefined;
+      return `--volume=${source}:${mountPath}:${readOnly ? 'ro' : 'rw'}`;
+    });
+    return flags.every((flag) => flag !== undefined) ? flags : undefined;
+  }
+
+  #start(running: RunningPod, mounts: readonly string[]): void {
+    const { podman, apiPort } = this.#options;
+    const { metadata, spec } = running.pod;
+    const [{ image, args, env = [], resources, securityContext }] = spec.containers;
+    const address = podman.nextAddress();
+    const fields: Record<string, string> = {
+      'metadata.name': metadata.name,
+      'status.podIP': address,
+    };
+    const variables = new Map([
+      // With this the C library gives all addresses that the file of hosts has for a name, as DNS does.
+      ['RESOLV_MULTI', 'on'],
+      ['KUBERNETES_SERVICE_HOST', anyServerName],
+      ['KUBERNETES_SERVICE_PORT', String(apiPort)],
+      ...env.map(
+        ({ name, value, valueFrom }) =>
+          [name, value ?? fields[valueFrom?.fieldRef.fieldPath ?? '']] as const,
+      ),
+    ]);
+    this.#writeHosts();
+    const words = [
+      ...[`--hostname=${metadata.name}`, `--volume=${this.#hostsFile}:/etc/hosts:ro`, ...mounts],
+      `--user=${spec.securityContext.runAsUser}:${spec.securityContext.runAsGroup}`,
+      `--memory=${resources.limits.memory.replace('i', '')}`,
+      `--read-only=${securityContext.readOnlyRootFilesystem}`,
+      `--cap-drop=${securityContext.capabilities.drop}`,
+      // Kubernetes ignores these parts of an image.
+      ...['--no-healthcheck', '--image-volume=ignore'],
+      ...[...variables].map(([name, value]) => `--env=${name}=${value}`),
+      image,
+      ...args.map((arg) => arg.replace(/\$\((\w+)\)/g, (all, name) => variables.get(name) ?? all)),
+    ];
+    running.container = podman.run(words, address);
+    void this.#follow(running, running.container);
+  }
+
+  async #follow(running: RunningPod, container: Container): Promise<void> {
+    const { metadata, spec } = running.pod;
+    const [{ startupProbe, livenessProbe, readinessProbe }] = spec.containers;
+    const results = (probe: Probe | undefined) =>
+      probeResults(probe, spec.containers[0], container);
+    const watchLiveness = async (): Promise<void> => {
+      for await (const isLive of results(livenessProbe)) {
+        if (!isLive) this.problems.push(`${metadata.name} is not live`);
+      }
+    };
+    for await (const hasStarted of results(startupProbe)) if (hasStarted) break;
+    void watchLiveness();
+    for await (const isReady of results(readinessProbe)) running.isReady = isReady;
+    running.isReady = false;
+    const code = await container.ended;
+    const wasToEnd = running.isStopping || spec.restartPolicy === 'Never';
+    if ((code !== 0 || !wasToEnd) && !this.#down.has(metadata.name) && !this.#isClosed) {
+      this.problems.push(`${metadata.name} ended with ${code}: ${container.log.slice(-2000)}`);
+    }
+  }
+
+  async #stop(running: RunningPod, { metadata: { name, uid } }: Pod): Promise<void> {
+    if (!isRunning(running.container)) {
+      const now = { gracePeriodSeconds: 0, preconditions: { uid } };
+      await this.#options.api.call('DELETE', `${this.#path}/pods/${name}`, now);
+      running.isStopping = true;
+    } else if (!running.isStopping) {
+      running.isStopping = true;
+      // A container that podman is still creating takes no signal.
+      running.container.signal('SIGTERM').catch(() => {
+        running.isStopping = false;
+      });
+    }
+  }
+
+  /** A write that conflicts is made again by the next pass. */
+  async #report({ container, isReady }: RunningPod, pod: Pod): Promise<void> {
+    if (container === undefined) return;
+    const hasEnded = pod.spec.restartPolicy === 'Never' && container.exitCode !== undefined;
+    const ending = container.exitCode === 0 ? 'Succeeded' : 'Failed';
+    const phase = hasEnded ? ending : 'Running';
+    const ready = isReady ? 'True' : 'False';
+    const reported = pod.status.conditions?.find(({ type }) => type === 'Ready')?.status;
+    if (pod.status.phase === phase && reported === ready) return;
+    const conditions = [{ type: 'Ready', status: ready, lastTransitionTime: new Date() }];
+    const status = { phase, podIP: container.address, conditions };
+    await this.#options.api.call('PUT', `${this.#path}/pods/${pod.metadata.name}/status`, {
+      ...pod,
+      status,
+    });
+  }
+
+  get #hostsFile(): string {
+    return join(this.#options.podman.directory, 'hosts');
+  }
+
+  /** The API server has a certificate of mokv, and so the name of all of mokv's servers. */
+  #writeHosts(): void {
+    const lines = this.#services.flatMap(({ metadata: { name, namespace } }) =>
+      this.endpointsOf(name).map(
+        (address) => `${address} ${name}.${namespace}.svc.cluster.local\n`,
+      ),
+    );
+    const hosts = `${this.#options.podman.gateway} ${anyServerName}\n${lines.join('')}`;
+    // The file is mounted, so it cannot be replaced. It is not cut either, because a pod may be reading it.
+    const flag = this.#hosts === '' ? 'w' : 'r+';
+    if (hosts !== this.#hosts) writeFileSync(this.#hostsFile, hosts.padEnd(4096, '\n'), { flag });
+    this.#hosts = hosts;
+  }
+}
+
+function isRunning(container: Container | undefined): container is Container {
+  return container !== undefined && container.exitCode === undefined;
+}
+
+/** Yields true for each success and false for each failure from the threshold on, while the container runs. */
+async function* probeResults(
+  probe: Probe | undefined,
+  { ports }: ContainerSpec,
+  container: Container,
+): AsyncGenerator<boolean> {
+  if (probe === undefined) return;
+  const port = ports?.find(({ name }) => name === probe.httpGet.port)?.containerPort;
+  const url = `http://${container.address}:${port}${probe.httpGet.path}`;
+  for (let failures = 0; container.exitCode === undefined; ) {
+    failures = (await answers(url, probe.timeoutSeconds * 1000)) ? 0 : failures + 1;
+    if (failures === 0 || failures >= probe.failureThreshold) yield failures === 0;
+    await Promise.race([
+      delay(probe.periodSeconds * 1000, undefined, { ref: false }),
+      container.ended,
+    ]);
+  }
+}

@@ -1,0 +1,70 @@
+import { execFile } from 'node:child_process';
+import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { Podman } from '../../support/containers/podman.ts';
+import { freePorts } from '../../support/free-port.ts';
+import { until } from '../../support/poll.ts';
+import { PortForward } from '../../support/processes/port-forward.ts';
+import { ProgramProcess } from '../../support/processes/program-process.ts';
+import { startMokvCluster } from '../etcd/clusters.ts';
+import { ApiServer } from './api-server.ts';
+import { Kubelet } from './kubelet.ts';
+
+const namespace = 'store';
+
+const controllers = [
+  ...['statefulset', 'job', 'disruption', 'garbage-collector', 'serviceaccount'],
+  ...['persistentvolumeclaim-protection', 'root-ca-certificate-publisher'],
+].map((name) => `${name}-controller`);
+
+/** Kubernetes' own API server and controllers, with podman in the place of machines. */
+export interface TestCluster {
+  readonly podman: Podman;
+  readonly kubelet: Kubelet;
+  /** Both work in a namespace that admits only restricted pods. They resolve with the output, and reject on failure. */
+  helm(words: string): Promise<string>;
+  kubectl(words: string): Promise<string>;
+}
+
+/** `ending` gets what must be ended, also when the start fails. */
+export async function startTestCluster(ending: (() => unknown)[]): Promise<TestCluster> {
+  const store = await startMokvCluster({ nodes: 1, security: 'TLS' });
+  ending.push(() => store.end());
+  const [port = 0] = await freePorts(1);
+  const api = new ApiServer('kube-apiserver', store, port);
+  ending.push(() => api.kill());
+  api.spawn([]);
+  const podman = await Podman.start();
+  ending.push(() => podman.close());
+  // The network has its gateway only while a container runs. This one waits for its input.
+  podman.run(['--interactive', Podman.image, 'set', 'key', '-']);
+  const addresses = () => Object.values(networkInterfaces()).flat();
+  await until('the gateway', () => addresses().find((one) => one?.address === podman.gateway));
+  await api.ready();
+
+  const manager = new ProgramProcess({ command: 'kube-controller-manager', args: [] });
+  ending.push(() => manager.kill());
+  manager.spawn([
+    ...[`--kubeconfig=${api.kubeconfig}`, `--root-ca-file=${store.tls?.ca}`],
+    ...['--secure-port=0', '--leader-elect=false', `--controllers=${controllers}`],
+  ]);
+  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  await api.json('POST', '/api/v1/namespaces', { metadata: { name: namespace, labels } });
+  const forward = await PortForward.to({ host: '127.0.0.1', port }, podman.gateway);
+  ending.push(() => forward.close());
+  const apiPort = parseEndpoint(forward.endpoint).port;
+  const kubelet = new Kubelet({ api, apiPort, podman, namespace });
+  ending.push(() => kubelet.close());
+
+  const env = {
+    PATH: process.env.PATH,
+    HOME: join(store.home, 'user'),
+    KUBECONFIG: api.kubeconfig,
+  };
+  const tool = (name: string) => async (words: string) =>
+    (await promisify(execFile)(name, [`--namespace=${namespace}`, ...words.split(' ')], { env }))
+      .stdout;
+  return { podman, kubelet, helm: tool('helm'), kubectl: tool('kubectl') };
+}
