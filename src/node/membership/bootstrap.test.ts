@@ -85,6 +85,18 @@ describe('startBootstrap', () => {
     expect(log.lines.filter(({ facts }) => facts.member === 'n2')).toHaveLength(1);
   });
 
+  it('says for whom it waits, whenever that changes', async () => {
+    const five = [...founders, 'n4', 'n5'];
+    start({ founders: five });
+    await vi.advanceTimersByTimeAsync(1000);
+    members = [memberNamed('n4', { founding: foundersTag(five) })];
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(log.lines.map(({ facts }) => facts)).toEqual([
+      { needed: 2, missing: ['n2', 'n3', 'n4', 'n5'] },
+      { needed: 1, missing: ['n2', 'n3', 'n5'] },
+    ]);
+  });
+
   it('is left to the founders', async () => {
     members = [memberNamed('n2', { founding }), memberNamed('n3', { founding })];
     start({ founders: ['n2', 'n3'] });

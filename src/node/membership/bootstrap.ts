@@ -45,11 +45,14 @@ export function startBootstrap(options: BootstrapOptions): () => void {
     return () => clearTimeout(timer);
   }
   if (!founders.includes(nodeName)) return () => undefined;
-  options.log.info({ founders }, 'waits for a majority of the founders');
+  let awaited = logMissing(options, '');
   const warnedOf = new Set<string>();
   const timer = setInterval(() => {
     warnOfOtherFounders(options, warnedOf);
-    if (!isTime(options)) return;
+    if (!isTime(options)) {
+      awaited = logMissing(options, awaited);
+      return;
+    }
     clearInterval(timer);
     bootstrapWith(founders, options);
   }, limits.pollMs);
@@ -78,17 +81,31 @@ function warnOfOtherFounders(
 }
 
 /** Whether a majority of the founders is in the pool and no node there has ever known a cluster. */
-function isTime({ config, members }: BootstrapOptions): boolean {
-  const { nodeName, founders } = config;
+function isTime(options: BootstrapOptions): boolean {
+  const { founders } = options.config;
+  const present = founders.length - missingFounders(options).length;
+  return !isClusterKnown(options) && present >= majorityOf(founders.length);
+}
+
+function isClusterKnown({ config, members }: BootstrapOptions): boolean {
+  return members().some((member) => member.name !== config.nodeName && knowsCluster(member));
+}
+
+function missingFounders({ config: { nodeName, founders }, members }: BootstrapOptions): string[] {
   const own = foundersTag(founders);
-  const others = members().filter(({ name }) => name !== nodeName);
-  if (others.some(knowsCluster)) return false;
-  const present = founders.filter(
-    (founder) =>
-      founder === nodeName ||
-      others.some((one) => one.name === founder && foundersTagOf(one) === own),
-  );
-  return present.length >= majorityOf(founders.length);
+  const isPresent = (founder: string) =>
+    members().some((one) => one.name === founder && foundersTagOf(one) === own);
+  return founders.filter((founder) => founder !== nodeName && !isPresent(founder));
+}
+
+/** Logs for whom the node waits, unless that is still `logged`. Returns their names. */
+function logMissing(options: BootstrapOptions, logged: string): string {
+  const { founders } = options.config;
+  const missing = missingFounders(options);
+  if (missing.join() === logged || isClusterKnown(options)) return logged;
+  const needed = majorityOf(founders.length) - (founders.length - missing.length);
+  options.log.info({ needed, missing }, 'waits for a majority of the founders');
+  return missing.join();
 }
 
 export function bootstrapWith(founders: readonly string[], options: BootstrapOptions): void {
