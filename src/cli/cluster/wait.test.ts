@@ -1,4 +1,5 @@
-import { rm } from 'node:fs/promises';
+import { copyFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
@@ -39,6 +40,21 @@ it('--ready ends when each endpoint is ready, also one that was not there at fir
   expect({ exit, ...JSON.parse(stdout) }).toEqual({ exit: 0, waited_ms: expect.any(Number) });
 });
 
+it('--ready waits for certificates that are missing or half written, and names them', async () => {
+  const file = join(home, 'late.pem');
+  const line = `wait --ready --cacert ${file}`;
+  const waiting = mokv(line);
+  const gaveUp = 'mokv: gave up after 0.3s of waiting for --ready:';
+  expect(await mokv(`${line} --timeout 300ms`)).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining(`${gaveUp} cannot read ${file}`),
+  });
+  await writeFile(file, '-----BEGIN CERT');
+  expect((await mokv(`${line} --timeout 300ms`)).stderr).toContain(`${gaveUp} ${file} holds no`);
+  await copyFile(join(home, '.mokv', 'ca.pem'), file);
+  expect(await waiting).toMatchObject({ exit: 0 });
+});
+
 it('--nodes ends when so many voters are in contact and alive in gossip', async () => {
   const servers = ['n1', 'n2', 'n3'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
   const peers = ['n2', 'n3'].map((id) => ({ id, state: 'pipeline', lastContactMs: 5 }));
@@ -51,7 +67,7 @@ it('--nodes ends when so many voters are in contact and alive in gossip', async 
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: gave up after 0.3s: 2 of 3 voters are alive: n1, n2\n' +
+      'mokv: gave up after 0.3s of waiting for --nodes 3: 2 of 3 voters are alive: n1, n2\n' +
       "hint: 'mokv member list' shows the others\n",
   });
   const waiting = mokv('wait --nodes 3');
@@ -63,7 +79,7 @@ it('--nodes ends when so many voters are in contact and alive in gossip', async 
 it('--applied ends when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(
-    'mokv: gave up after 0.3s: n1 is at revision 4 of 5\n' +
+    'mokv: gave up after 0.3s of waiting for --applied 5: n1 is at revision 4 of 5\n' +
       "hint: 'mokv status' shows how far it is\n",
   );
   const waiting = mokv('wait --applied 5');
@@ -83,14 +99,14 @@ it('ends with exit code 8 and the reason when the time is over', async () => {
     exit: 8,
     stdout: '',
     stderr:
-      'mokv: gave up after 0.3s: n1 knows no leader in term 1\n' +
+      'mokv: gave up after 0.3s of waiting for --leader: n1 knows no leader in term 1\n' +
       "hint: try again in a second; if it stays, a quorum is missing: 'mokv status' on each server, and 'mokv data recover' when it is lost for good\n",
   });
   server.isReady = false;
   const { exit, stderr } = await mokv('wait --ready --timeout 300ms');
   expect({ exit, line: stderr.split('\n')[0] }).toEqual({
     exit: 8,
-    line: `mokv: gave up after 0.3s: ${server.endpoint} is not ready`,
+    line: `mokv: gave up after 0.3s of waiting for --ready: ${server.endpoint} is not ready`,
   });
 });
 

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { isSilent, memberRecords } from '../../client/administration/member-records.ts';
+import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
@@ -83,14 +84,24 @@ function conflictingOption({ name, argument, text, parse }: Condition): Option {
 }
 
 async function wait(context: CommandContext, options: WaitOptions): Promise<void> {
-  if (conditions.every(({ name }) => options[name] === undefined)) {
+  const condition = conditions.find(({ name }) => options[name] !== undefined);
+  if (condition === undefined) {
     const names = conditions.map(({ name }) => `--${name}`).join(', ');
     throw new MokvError('USAGE', `wait needs one of ${names}`, { hint: "run 'mokv wait --help'" });
   }
   const probe = probeOf(options);
   const startedAt = Date.now();
-  await withClient(context, options, (client, call) =>
-    repeat((attempt) => probe(client, attempt), call, options.timeout),
+  const given = condition.argument === undefined ? '' : ` ${options[condition.name]}`;
+  const waiting: Waiting = {
+    ...{ deadline: startedAt + options.timeout, signal: context.signal },
+    text: `${options.timeout / 1000}s of waiting for --${condition.name}${given}`,
+  };
+  // A wrong context is refused at once. Certificates are waited for, because a first start makes them.
+  await resolveConnection(context.environment, options);
+  await repeat(waiting, ['CONFIG'], () =>
+    withClient(context, options, (client) =>
+      repeat(waiting, transient, (call) => probe(client, call)),
+    ),
   );
   const waitedMs = Date.now() - startedAt;
   await printResult(context, options, { text: 'OK', record: { waited_ms: waitedMs } });
@@ -148,18 +159,23 @@ async function checkNodes(
   });
 }
 
+interface Waiting extends CallLimits {
+  /** How long and for what, for the message at the deadline. */
+  readonly text: string;
+}
+
 /** Probes until a call succeeds. Throws UNHEALTHY with the last failure when the time is over. */
 async function repeat(
+  { deadline, signal, text }: Waiting,
+  passing: readonly ErrorCode[],
   probe: (call: CallLimits) => Promise<unknown>,
-  { deadline, signal }: CallLimits,
-  timeoutMs: number,
 ): Promise<void> {
   for (;;) {
     const attempt = { deadline: Math.min(deadline, Date.now() + limits.attemptMs), signal };
-    const failure = await failureOf(probe(attempt));
+    const failure = await failureOf(probe(attempt), passing);
     if (failure === undefined) return;
     if (Date.now() + limits.pollMs >= deadline) {
-      throw new MokvError('UNHEALTHY', `gave up after ${timeoutMs / 1000}s: ${failure.message}`, {
+      throw new MokvError('UNHEALTHY', `gave up after ${text}: ${failure.message}`, {
         hint: failure.hint,
         cause: failure,
       });
@@ -173,7 +189,7 @@ const transient: readonly ErrorCode[] = ['UNAVAILABLE', 'NO_LEADER', 'DEADLINE_E
 /** Returns a failure that may pass; any other error ends the waiting. */
 async function failureOf(
   probing: Promise<unknown>,
-  passing: readonly ErrorCode[] = transient,
+  passing: readonly ErrorCode[],
 ): Promise<MokvError | undefined> {
   try {
     await probing;
