@@ -6278,6 +6278,9 @@ export namespace mokv {
 
             /** GetPolicyResponse file */
             file?: (string|null);
+
+            /** GetPolicyResponse refusal */
+            refusal?: (string|null);
         }
 
         /** Represents a GetPolicyResponse. */
@@ -6300,6 +6303,9 @@ export namespace mokv {
 
             /** GetPolicyResponse file. */
             public file: string;
+
+            /** GetPolicyResponse refusal. */
+            public refusal: string;
 
             /**
              * Creates a new GetPolicyResponse instance using the specified properties.

@@ -16663,6 +16663,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [model] GetPolicyResponse model
              * @property {string|null} [digest] GetPolicyResponse digest
              * @property {string|null} [file] GetPolicyResponse file
+             * @property {string|null} [refusal] GetPolicyResponse refusal
              */
 
             /**
@@ -16713,6 +16714,14 @@ export const mokv = $root.mokv = (() => {
             GetPolicyResponse.prototype.file = "";
 
             /**
+             * GetPolicyResponse refusal.
+             * @member {string} refusal
+             * @memberof mokv.v1.GetPolicyResponse
+             * @instance
+             */
+            GetPolicyResponse.prototype.refusal = "";
+
+            /**
              * Creates a new GetPolicyResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.GetPolicyResponse
@@ -16748,6 +16757,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.digest);
                 if (message.file != null && Object.hasOwnProperty.call(message, "file"))
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.file);
+                if (message.refusal != null && Object.hasOwnProperty.call(message, "refusal"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.refusal);
                 return writer;
             };
 
@@ -16799,6 +16810,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.file = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.refusal = reader.string();
                             break;
                         }
                     default:

@@ -1,13 +1,9 @@
-import { type FileHandle, open } from 'node:fs/promises';
+import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
 import { Keyring } from '../transport/gossip/keyring.ts';
 import { replaceFile } from './replace-file.ts';
 
 const limits = { fileBytesMax: 64 * 1024 } as const;
-
-/** The permissions of everybody but the owner. */
-const othersMode = 0o077;
 
 /**
  * Reads the keys of the pool: one key in base64, as `mokv cert` writes it, or a JSON array of keys with the primary
@@ -15,7 +11,8 @@ const othersMode = 0o077;
  * FILE_PERMISSION when it cannot be read.
  */
 export async function readKeyFile(path: string): Promise<Keyring> {
-  const [first, ...others] = keyTexts(await privateText(path), path).map((text) => {
+  const bytes = await readSecretFile(path, limits.fileBytesMax);
+  const [first, ...others] = keyTexts(bytes.toString(), path).map((text) => {
     const key = keyOf(text);
     if (key === undefined) throw malformedFile(path, 'a key is not base64');
     return key;
@@ -38,29 +35,6 @@ export async function writeKeyFile(path: string, keyring: Keyring): Promise<void
 function keyOf(text: string): Buffer | undefined {
   const key = Buffer.from(text, 'base64');
   return key.toString('base64') === text ? key : undefined;
-}
-
-async function privateText(path: string): Promise<string> {
-  let file: FileHandle;
-  try {
-    file = await open(path, 'r');
-  } catch (cause) {
-    throw fileErrorOf(cause, 'read', path);
-  }
-  try {
-    const { mode, size } = await file.stat();
-    if ((mode & othersMode) !== 0) {
-      throw new MokvError('CONFIG', `${path} holds gossip keys and others may read it`, {
-        hint: `chmod 600 ${path}`,
-      });
-    }
-    if (size > limits.fileBytesMax) throw malformedFile(path, 'it is too long for a key file');
-    return await file.readFile('utf8');
-  } catch (cause) {
-    throw cause instanceof MokvError ? cause : fileErrorOf(cause, 'read', path);
-  } finally {
-    await file.close();
-  }
 }
 
 function keyTexts(text: string, path: string): readonly string[] {

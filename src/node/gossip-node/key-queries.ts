@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import type { KeyResponse } from '../gossip/messages.ts';
 import type { GossipEvent, KeyQuery } from '../gossip/output.ts';
-import type { Keyring } from '../transport/gossip/keyring.ts';
+import { Keyring } from '../transport/gossip/keyring.ts';
 import { writeKeyFile } from './key-file.ts';
 
 /** The keys of an encrypted pool and the file that keeps them. */
@@ -33,12 +33,15 @@ export class KeyService {
     const { keyring, path } = this.#stored;
     try {
       if (query.operation === 'list') return listOf(keyring);
+      // The file comes first: a key that is only in memory would be lost at the next start.
+      const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
+      changes[query.operation](next, query.key);
+      if (textOf(next) !== textOf(keyring)) await writeKeyFile(path, next);
       changes[query.operation](keyring, query.key);
-      await writeKeyFile(path, keyring);
       return { type: 'keyResponse', result: true, message: '', keys: [], primaryKey: '' };
     } catch (error) {
-      if (error instanceof MokvError) return refusal(error.message);
-      throw error;
+      if (!(error instanceof MokvError)) throw error;
+      return refusal(error.code === 'FILE_PERMISSION' ? readOnly(path) : error.message);
     }
   }
 }
@@ -48,6 +51,14 @@ const changes = {
   use: (keyring: Keyring, key: Uint8Array) => keyring.use(key),
   remove: (keyring: Keyring, key: Uint8Array) => keyring.remove(key),
 } as const;
+
+function readOnly(path: string): string {
+  return `${path} is read-only for the node: change it where it comes from, such as a Secret, and restart the nodes one by one; it takes a list, ["PRIMARY", "OTHER"]`;
+}
+
+function textOf({ keys }: Keyring): string {
+  return keys.map(base64).join();
+}
 
 function listOf({ keys, primary }: Keyring): KeyResponse {
   return {

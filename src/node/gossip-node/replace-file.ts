@@ -24,9 +24,8 @@ export async function replaceFile(path: string, text: string): Promise<void> {
     await rename(temporary, path);
     await syncDirectory(dirname(path));
   } catch (cause) {
+    await rm(temporary).catch(() => undefined);
     throw fileErrorOf(cause, 'write', path);
-  } finally {
-    await rm(temporary, { force: true });
   }
 }
 

@@ -72,6 +72,10 @@ export async function prepareDirectory(path: string): Promise<void> {
     },
   );
   if (firstMade !== undefined) return syncParents(path, firstMade);
+  await refuseForeignLink(path);
+}
+
+export async function refuseForeignLink(path: string): Promise<void> {
   const link = await lstat(path);
   if (link.isSymbolicLink() && (await stat(path)).uid !== process.getuid?.()) {
     throw new MokvError('CONFIG', `${path} is a symbolic link to a directory of another user`, {
@@ -86,11 +90,14 @@ async function syncParents(last: string, first: string): Promise<void> {
   }
 }
 
-/** Creates a private directory, or makes an existing one private. */
+/**
+ * Creates a private directory, or makes an existing one private. One of another user stays as it
+ * is: a pod that comes back as another user reaches its files through their group.
+ */
 export async function makePrivateDirectory(path: string): Promise<void> {
   const made = await mkdir(path, { recursive: true, mode: directoryMode });
-  if (made === undefined) await chmod(path, directoryMode);
-  else await syncDirectory(dirname(path));
+  if (made !== undefined) await syncDirectory(dirname(path));
+  else if ((await stat(path)).uid === process.getuid?.()) await chmod(path, directoryMode);
 }
 
 /** Writes all bytes. A single write may take only a part of them. */

@@ -35,6 +35,8 @@ export interface PolicyChange {
     /** Undefined: the node keeps its model. */
     readonly model?: string | undefined;
   };
+  /** Undefined if the policy is only to be checked, and will not be written. */
+  readonly has?: NodePolicy['has'] | undefined;
 }
 
 /**
@@ -106,7 +108,7 @@ export async function setOnEach(
  */
 async function setAt(
   access: AccessClient,
-  { target: { at }, has: { digest }, wanted }: PolicyChange & NodePolicy,
+  { target: { at }, has: { digest, refusal }, wanted }: PolicyChange & NodePolicy,
   call: CallLimits,
 ): Promise<Change> {
   const set = (expectedDigest: string) =>
@@ -114,7 +116,7 @@ async function setAt(
   const next = sha256Of(wanted.policy);
   try {
     const { warnings } = await set(digest);
-    return { changed: digest !== next, digest: next, warnings };
+    return { changed: digest !== next || refusal !== '', digest: next, warnings };
   } catch (error) {
     if (!(error instanceof MokvError) || error.code !== 'CONDITION_FAILED') throw error;
     const now = await access.getPolicy({ ...call, at });
@@ -124,18 +126,26 @@ async function setAt(
   }
 }
 
-/** Asks each node to check its new policy, without a change. */
+/** Asks each node to check its new policy, and that it could write it, without a change. */
 export function validateOnEach(
   { access }: KvClient,
   changes: readonly PolicyChange[],
   call: CallLimits,
 ): Promise<NodeOutcome<mokv.v1.SetPolicyResponse>[]> {
-  const outcomes = changes.map(({ target, wanted }) =>
+  const outcomes = changes.map(({ target, wanted, has }) =>
     outcomeOf(target, ({ at }) =>
-      access.setPolicy({ ...wanted, validateOnly: true }, { ...call, at }),
+      access.setPolicy(
+        { ...wanted, expectedDigest: has?.digest ?? '', validateOnly: true },
+        { ...call, at },
+      ),
     ),
   );
   return Promise.all(outcomes);
+}
+
+/** A node whose files are unusable differs, even if the rules that it keeps in force do not: it could not start. */
+export function refusalLines({ refusal }: NodePolicy['has']): string[] {
+  return refusal === '' ? [] : [`! ${refusal}`];
 }
 
 /** Prints equal differences only once, with the names of all nodes that have them. */

@@ -16,6 +16,7 @@ import {
   refuseUnknownSubcommand,
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { escapeLine } from '../../output/escape-control.ts';
 import { lineDifferences } from '../../output/line-differences.ts';
 import { isJson, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
@@ -23,6 +24,7 @@ import { answersOf, callEach, printOutcomes, throwFailure } from '../call-nodes.
 import {
   differenceText,
   readPolicies,
+  refusalLines,
   type SilenceOptions,
   setOnEach,
   validateOnEach,
@@ -85,7 +87,7 @@ export const policySchemas: SchemasOf = ({ z, nodesSchemas }) => {
 
 function registerPolicyGet(policy: Command, context: CommandContext): void {
   const command = addSubcommand(policy, 'get', {
-    sentence: 'Print the policy of a node as its file has it.',
+    sentence: 'Print the policy of a node as its file has it, or that in force if the file is bad.',
     examples: ['mokv acl policy get > policy.csv', 'mokv acl policy get --node n2 -j'],
     exitCodes: [0, 2, 3, 5, 6],
   });
@@ -170,9 +172,12 @@ async function printPolicy(context: CommandContext, options: GetPolicyOptions): 
     const at = node === undefined ? undefined : (await nodeNamed(cluster, node, call)).at;
     return access.getPolicy({ ...call, at });
   });
-  const { policy, model, digest, file } = found;
+  const { policy, model, digest, file, refusal } = found;
   const json = `${JSON.stringify({ policy, model, digest, file })}\n`;
   await write(context.stdout, isJson(options.output) ? json : policy);
+  if (refusal === '' || options.quiet) return;
+  const note = `this is the policy in force; when the node last read its files: ${refusal}`;
+  await write(context.stderr, `${escapeLine(note)}\n`);
 }
 
 async function validatePolicy(
@@ -229,7 +234,7 @@ async function diffPolicy(
   );
   const differences = answersOf(outcomes).map(({ id, answer }) => ({
     id,
-    lines: lineDifferences(answer.policy, wanted),
+    lines: [...refusalLines(answer), ...lineDifferences(answer.policy, wanted)],
   }));
   if (isJson(options.output)) {
     const records = differences.map(({ id, lines }) => ({ id, differs: lines.length > 0, lines }));

@@ -19,6 +19,7 @@ import {
   type NodePolicy,
   type PolicyChange,
   readPolicies,
+  refusalLines,
   type SilenceOptions,
   setOnEach,
   validateOnEach,
@@ -62,7 +63,7 @@ export async function syncPolicy(
 }
 
 /** What the command does on one node. */
-interface Step extends PolicyChange, NodePolicy {
+interface Step extends Pick<PolicyChange, 'wanted'>, NodePolicy {
   readonly id: string;
   /** The lines that the node loses and gets. Empty: its rules already mean the same. */
   readonly lines: readonly string[];
@@ -83,7 +84,11 @@ async function planOf(
   const nodes = await readPolicies(context, client, options, call);
   const source = await sourceOf(context, nodes, options.from);
   const steps = nodes.map((node) => stepOf(node, source));
-  const outcomes = await validateOnEach(client, steps, call);
+  const outcomes = await validateOnEach(
+    client,
+    steps.map((step) => (differs(step) ? step : { ...step, has: undefined })),
+    call,
+  );
   throwFailure(outcomes);
   const old = answersOf(outcomes).find(
     ({ answer }, index) => steps[index]?.wanted.model !== undefined && !answer.modelTaken,
@@ -135,8 +140,12 @@ function stepOf(node: NodePolicy, source: NodePolicy): Step {
   return {
     ...node,
     id: node.target.id,
-    wanted: { policy: wanted.policy, model: isOtherModel ? wanted.model : undefined },
+    wanted: {
+      policy: wanted.policy,
+      model: isOtherModel || has.refusal ? wanted.model : undefined,
+    },
     lines: [
+      ...refusalLines(has),
       ...(isOtherPolicy ? lineDifferences(has.policy, wanted.policy) : []),
       ...(isOtherModel ? lineDifferences(has.model, wanted.model) : []),
     ],

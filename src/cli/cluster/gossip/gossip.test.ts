@@ -150,10 +150,21 @@ describe('gossip keys', () => {
     };
     expect(await mokv(`gossip keys ${operation} ${key}`)).toEqual(result);
     expect(await mokv(`gossip keys ${operation} -`, { stdin: `${key}\n` })).toEqual(result);
-    expect(server.changes).toMatchObject([
-      ['keys', { operation, key: Buffer.alloc(16, 7) }],
-      ['keys', { operation, key: Buffer.alloc(16, 7) }],
-    ]);
+    const looks = operation === 'install' ? [] : [['keys', { operation: 'list' }]];
+    const calls = [...looks, ['keys', { operation, key: Buffer.alloc(16, 7) }]];
+    expect(server.changes).toMatchObject([...calls, ...calls]);
+  });
+
+  it.each([
+    [`use ${other}`, 'not installed on n2'],
+    [`remove ${key}`, 'still in use on n2'],
+  ])('refuses to %s if that would split the pool', async (words, reason) => {
+    server.keyAnswers = [answered('n1', other, key), answered('n2', key)];
+    expect(await mokv(`gossip keys ${words}`)).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining(reason),
+    });
+    expect(server.changes).toMatchObject([['keys', { operation: 'list' }]]);
   });
 
   it.each(['short', 'AAAA', `${key}!`])('refuses %s before it is sent', async (text) => {

@@ -115,12 +115,32 @@ async function changeKey(
   const key = await readKey(context, change.key);
   const answers = await withClient(context, options, async ({ cluster, gossip }, call) => {
     if (change.operation === 'install') await warnOfNonMembers(context, { cluster, gossip }, call);
+    else refuseSplit(change.operation, key, await gossip.keys('list', new Uint8Array(), call));
     return gossip.keys(change.operation, key, call);
   });
   const lines = answers.map(({ name, ok, message }) =>
     escapeLine(`${name}: ${ok ? 'OK' : message || 'failed'}`),
   );
   await report(context, options, { answers, text: lines.join('\n') });
+}
+
+/**
+ * Refuses a change that only some members could follow, because the others would not understand them any more. A member
+ * whose key file is read-only has refused the step before.
+ */
+function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answers): void {
+  const text = Buffer.from(key).toString('base64');
+  const known = answers.filter(({ ok }) => ok);
+  const behind = known.filter(({ keys, primaryKey }) =>
+    operation === 'use' ? !keys?.includes(text) : primaryKey === text,
+  );
+  if (behind.length === 0 || behind.length === known.length) return;
+  const names = behind.map(({ name }) => name).join(', ');
+  const [state, first] =
+    operation === 'use' ? ['not installed', 'install it'] : ['still in use', 'use another key'];
+  throw new MokvError('UNHEALTHY', `the key is ${state} on ${names}; nothing was changed`, {
+    hint: `${first} there first: 'mokv gossip keys list' shows who has which`,
+  });
 }
 
 /** A removed node still has the old key, and could receive the new one with it. */

@@ -93,8 +93,8 @@ function checked(request: {
 }
 
 async function policyText(authorization: Authorization): Promise<mokv.v1.IGetPolicyResponse> {
-  const { policy, model, policyFile } = await authorization.files();
-  return { policy, model, digest: sha256Of(policy), file: policyFile };
+  const { policy, model, policyFile, refusal = '' } = await authorization.files();
+  return { policy, model, digest: sha256Of(policy), file: policyFile, refusal };
 }
 
 /**
@@ -111,10 +111,12 @@ async function setPolicy(
   if (Buffer.byteLength(text) + Buffer.byteLength(model ?? '') > limits.policyBytesMax) {
     throw invalid(`a policy has at most ${limits.policyBytesMax} bytes`);
   }
-  const rules = { policy: text, model };
+  // Whoever names the policy that it replaces is about to do so, and should learn now that the files are read-only.
+  const rules = { policy: text, model, isToBeWritten: !validateOnly || expectedDigest !== '' };
   const compiled = await authorization.compile(rules).catch((error: unknown) => {
     if (!(error instanceof MokvError)) throw error;
-    throw new MokvError('INVALID_ARGUMENT', error.message, { hint: error.hint, cause: error });
+    const code = error.code === 'FILE_PERMISSION' ? 'CONDITION_FAILED' : 'INVALID_ARGUMENT';
+    throw new MokvError(code, error.message, { hint: error.hint, cause: error });
   });
   if (!compiled.mayCluster(user, 'admin')) {
     throw new MokvError('CONDITION_FAILED', `under this policy "${user}" could not set another`, {

@@ -51,6 +51,8 @@ describe('openAuthorization', () => {
 
   it.each([
     ['an unknown action', 'p, alice, a, write', 'CONFIG'],
+    ['nothing', '', 'CONFIG'],
+    ['only a comment', '# p, alice, a, consume\n', 'CONFIG'],
     ['an invalid character', Buffer.from([0x70, 0xff]), 'CONFIG'],
   ])('does not start with %s in the policy', async (_, policy, code) => {
     await promises.writeFile(files.policyFile, policy);
@@ -121,6 +123,39 @@ describe('openAuthorization', () => {
     expect(opened.inForce.refusal).toBeUndefined();
   });
 
+  it.each(['policyFile', 'modelFile'] as const)(
+    'keeps and shows its rules wherever the %s is cut off in a line',
+    async (name) => {
+      const policy = 'p, ops, a, consume, allow\ng, alice, ops\n';
+      await promises.writeFile(files.modelFile, modelWithAll);
+      await promises.writeFile(files.policyFile, policy);
+      const opened = await open();
+      const whole = await promises.readFile(files[name], 'utf8');
+      const lengths = Array.from(whole.trimEnd(), (_, length) => length);
+      const isInLine = (length: number) => whole[length] !== '\n' && whole[length - 1] !== '\n';
+      for (const length of lengths.filter(isInLine)) {
+        await promises.writeFile(files[name], whole.slice(0, length));
+        await expect(opened.reload()).rejects.toMatchObject({ code: 'CONFIG' });
+      }
+      await promises.rm(files[name]);
+      expect(await opened.files()).toMatchObject({
+        ...{ policy, model: modelWithAll },
+        refusal: `cannot read ${files[name]}: no such file or directory`,
+      });
+      await opened.replace({ policy, model: modelWithAll }, 'root');
+      expect(await promises.readFile(files[name], 'utf8')).toBe(whole);
+      expect(opened.inForce.refusal).toBeUndefined();
+    },
+  );
+
+  it('takes a policy that has lost its last line, because that is how a right is revoked', async () => {
+    await promises.writeFile(files.policyFile, 'p, bob, a, consume\np, alice, a, consume\n');
+    const opened = await open();
+    await promises.writeFile(files.policyFile, 'p, bob, a, consume');
+    await opened.reload();
+    expect(mayConsume(opened)).toBe(false);
+  });
+
   it('follows a policy that is replaced by rename', async () => {
     const opened = await open();
     expect(mayConsume(opened)).toBe(true);
@@ -151,7 +186,7 @@ describe('openAuthorization', () => {
     await expect(opened.reload()).rejects.toMatchObject({ code: 'CONFIG' });
     expect(mayConsume(opened)).toBe(true);
     await promises.writeFile(files.modelFile, modelText);
-    await promises.writeFile(files.policyFile, '');
+    await promises.writeFile(files.policyFile, 'p, bob, a, consume\n');
     await opened.reload();
     expect(mayConsume(opened)).toBe(false);
   });
@@ -177,10 +212,10 @@ describe('openAuthorization', () => {
     await opened.reload();
     await opened.replace({ policy: 'p, bob, a, consume\n' }, 'bob');
     expect(changes).toEqual([]);
-    await promises.writeFile(files.policyFile, '');
+    await promises.writeFile(files.policyFile, 'p, eve, a, consume\n');
     await opened.reload();
     await opened.reload();
-    expect(changes).toEqual(['']);
+    expect(changes).toEqual(['p, eve, a, consume\n']);
   });
 
   async function open(): Promise<Authorization> {

@@ -1,30 +1,32 @@
-import { isUtf8 } from 'node:buffer';
-import { promises } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { serialQueue } from '../../../shared/serial-queue.ts';
 import { watchFiles } from './file-watcher.ts';
-import { compilePolicy, type Policy } from './policy.ts';
+import type { Policy, PolicyText } from './policy.ts';
 import { hasAdmin } from './policy-explanation.ts';
 import { type Action, clusterObject } from './policy-file.ts';
+import {
+  compileRules,
+  plannedChanges,
+  type RuleFiles,
+  type Rules,
+  readRuleFiles,
+  readRules,
+  readText,
+  writeChanges,
+} from './rule-files.ts';
 
-const limits = { fileBytesMax: 16 * 1024 * 1024 } as const;
-
-export interface AclText {
-  readonly policyFile: string;
-  readonly model: string;
-  readonly policy: string;
-}
-
-interface AclFiles {
-  readonly modelFile: string;
-  readonly policyFile: string;
+export interface AclText extends Omit<PolicyText, 'modelFile'> {
+  /** Why the files cannot be used, if so. The texts are then those in force. */
+  readonly refusal?: string;
 }
 
 export interface AuthorizationOptions {
-  readonly files: AclFiles;
+  readonly files: RuleFiles;
+  /** A file that gets a copy of each policy in force. */
+  readonly copyFile?: string;
   readonly log: Logger;
   /** Called when a changed file could not be used. The earlier policy stays in force. */
   onReloadFailed(): void;
@@ -37,6 +39,8 @@ export interface NewRules {
   readonly policy: string;
   /** Undefined if the model file stays as it is. */
   readonly model?: string | undefined;
+  /** Makes `compile` refuse the rules if the files could not take them. */
+  readonly isToBeWritten?: boolean;
 }
 
 /** The access rules in force, as the node reports them. */
@@ -55,13 +59,16 @@ export interface Authorization {
   readonly inForce: RulesInForce;
   /** Reads the files again. Rejects with CONFIG or FILE_PERMISSION; the earlier policy then stays in force. */
   reload(): Promise<void>;
-  /** The current content of the files, whether it is in force or not. */
+  /**
+   * The current content of the files, or the rules in force if the node refuses that content. So the shell, which empties
+   * the file for `mokv acl policy get > policy.csv`, gets the policy back into it.
+   */
   files(): Promise<AclText>;
-  /** Compiles rules without putting them in force. Rejects with CONFIG. */
+  /** Compiles rules without putting them in force. Rejects with CONFIG or FILE_PERMISSION. */
   compile(rules: NewRules): Promise<Policy>;
   /**
    * Writes the rules to the files, each of them whole or not at all, and puts them in force. The caller has checked
-   * that `author` may still administer the cluster under them. Rejects with CONFIG.
+   * that `author` may still administer the cluster under them. Rejects with CONFIG or FILE_PERMISSION.
    */
   replace(rules: NewRules, author: string): Promise<void>;
   close(): void;
@@ -76,74 +83,89 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
   const watcher = watchFiles([files.modelFile, files.policyFile], () => void followChange());
   /** Names that are certainly users, even when a role has the same name. */
   const users = new Set(['root']);
-  let policy: Policy;
-  let refusal: string | undefined;
-  let known: AclText;
-  try {
-    known = await readFiles(files);
-    policy = await loadPolicy(options, known);
-  } catch (error) {
+  let rules = await readRules(files).catch((error: unknown) => {
     watcher.close();
     throw error;
-  }
-  let isAdministered = hasAdmin(policy, users);
+  });
+  await record(options, rules);
+  let refusal: string | undefined;
+  let isAdministered = hasAdmin(rules.policy, users);
   if (!isAdministered) {
     log.warn(files, 'nobody may admin the cluster: its members and rules cannot be changed by RPC');
   }
-  const readAgain = async () => {
-    try {
-      const text = await readFiles(files);
-      const next = await loadPolicy(options, text);
-      const keepsAdmin = hasAdmin(next, users, policy);
-      if (isAdministered && !keepsAdmin) throw withoutAdmin(files.policyFile);
-      policy = next;
-      isAdministered = keepsAdmin;
-      refusal = undefined;
-      const isChanged = text.policy !== known.policy || text.model !== known.model;
-      if (isChanged) options.onFilesChanged(text, known);
-      known = text;
-    } catch (error) {
+  const readSuccessor = async (): Promise<Rules> => {
+    const text = await readRuleFiles(files);
+    if (isDeepStrictEqual(text, rules.text)) return rules;
+    const next = await compileRules(text, rules.text.policy);
+    if (!isAdministered || hasAdmin(next.policy, users, rules.policy)) return next;
+    throw withoutAdmin(files.policyFile);
+  };
+  /** `written` is what this node has just put into the files. */
+  const readAgain = async (written?: PolicyText) => {
+    const before = rules;
+    rules = await readSuccessor().catch((error: unknown) => {
       refusal = messageOf(error);
       throw error;
-    }
+    });
+    refusal = undefined;
+    isAdministered ||= hasAdmin(rules.policy, users, before.policy);
+    await record(options, rules);
+    const known = written ?? before.text;
+    if (!isDeepStrictEqual(rules.text, known)) options.onFilesChanged(rules.text, known);
     log.info(files, 'access control reloaded');
   };
   const turn = serialQueue();
-  const reload = () => turn(readAgain);
-  const followChange = async () => {
-    try {
-      await reload();
-    } catch (error) {
+  const reload = () => turn(() => readAgain());
+  const followChange = () =>
+    reload().catch((error: unknown) => {
       options.onReloadFailed();
       const hint = error instanceof MokvError ? error.hint : undefined;
       log.error(
         { ...files, reason: messageOf(error), hint },
         'access control not reloaded, the old policy stays',
       );
-    }
+    });
+  const compile = async ({ policy, model, isToBeWritten }: NewRules): Promise<Rules> => {
+    const text = { ...files, policy, model: model ?? (await readText(files.modelFile)) };
+    const next = await compileRules(text, rules.text.policy);
+    if (isToBeWritten) await plannedChanges(text);
+    return next;
   };
-  const compile = async ({ model, ...text }: NewRules) =>
-    compilePolicy({ ...files, ...text, model: model ?? (await readText(files.modelFile)) });
   return {
     get policy() {
-      return policy;
+      return rules.policy;
     },
     get inForce() {
-      return { digest: policy.digest, refusal, hasAdmin: isAdministered };
+      return { digest: rules.policy.digest, refusal, hasAdmin: isAdministered };
     },
     reload,
-    files: () => readFiles(files),
-    compile,
-    replace: async (rules, author) => {
-      await compile(rules);
-      users.add(author);
-      if (rules.model !== undefined) await replaceFile(files.modelFile, rules.model);
-      await replaceFile(files.policyFile, rules.policy);
-      known = { ...known, policy: rules.policy, model: rules.model ?? known.model };
-      await reload();
-    },
+    files: () =>
+      readSuccessor().then(
+        ({ text }) => text,
+        (error: unknown) => ({ ...rules.text, refusal: messageOf(error) }),
+      ),
+    compile: async (wanted) => (await compile(wanted)).policy,
+    replace: (wanted, author) =>
+      turn(async () => {
+        const { text } = await compile(wanted);
+        await writeChanges(await plannedChanges(text));
+        users.add(author);
+        await readAgain(text);
+      }),
     close: () => watcher.close(),
   };
+}
+
+/** Logs what is odd about rules that have taken effect, and keeps the copy. It never rejects. */
+async function record(
+  { log, copyFile }: AuthorizationOptions,
+  { policy, text }: Rules,
+): Promise<void> {
+  for (const warning of policy.file.warnings) log.warn({ warning }, 'access control policy');
+  if (copyFile === undefined || (await readText(copyFile).catch(() => '')) === text.policy) return;
+  await writeChanges([{ file: copyFile, content: text.policy }]).catch((error: unknown) =>
+    log.warn({ reason: messageOf(error) }, 'no copy of the policy is kept'),
+  );
 }
 
 /** A policy without an admin is nearly always a mistake, and could only be corrected by hand on each node. */
@@ -172,39 +194,4 @@ export function noKeyAllowed(user: string, action: Action): MokvError {
 export function policyLine(user: string, action: Action, object: string): string {
   const plain = /^[^\s",*\p{C}]{1,128}$/u.test(object);
   return `p, ${user}, ${plain ? object : '<key or prefix*>'}, ${action}`;
-}
-
-async function loadPolicy({ files, log }: AuthorizationOptions, text: AclText): Promise<Policy> {
-  const policy = await compilePolicy({ ...files, ...text });
-  for (const warning of policy.file.warnings) log.warn({ warning }, 'access control policy');
-  return policy;
-}
-
-async function readFiles({ modelFile, policyFile }: AclFiles): Promise<AclText> {
-  const [model, policy] = await Promise.all([readText(modelFile), readText(policyFile)]);
-  return { policyFile, model, policy };
-}
-
-/** Replaces the file by a rename, so that no reader sees a part of it. The file mode stays. */
-async function replaceFile(file: string, text: string): Promise<void> {
-  const temporary = `${file}.new`;
-  try {
-    const { mode } = await promises.stat(file);
-    await promises.writeFile(temporary, text, { mode: mode & 0o777, flush: true });
-    await promises.rename(temporary, file);
-  } catch (error) {
-    await promises.rm(temporary, { force: true });
-    throw fileErrorOf(error, 'write', file);
-  }
-}
-
-async function readText(file: string): Promise<string> {
-  const bytes = await promises.readFile(file).catch((error: unknown) => {
-    throw fileErrorOf(error, 'read', file);
-  });
-  if (bytes.length > limits.fileBytesMax) {
-    throw new MokvError('CONFIG', `${file} is larger than ${limits.fileBytesMax} bytes`);
-  }
-  if (!isUtf8(bytes)) throw new MokvError('CONFIG', `${file} is not valid UTF-8`);
-  return bytes.toString('utf8').replace(/^\ufeff/, '');
 }
