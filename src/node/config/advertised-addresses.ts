@@ -5,6 +5,9 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import type { Place } from './value-rules.ts';
 
+/** Debian's /etc/hosts gives the name of the machine this address, which no other machine reaches. */
+export const debianOwnAddress = '127.0.1.1';
+
 /** The addresses that the node sends to other nodes and to clients. */
 export interface AdvertisedValues {
   readonly 'advertise-addr': HostPort;
@@ -67,7 +70,7 @@ interface Routes {
  * Chooses the address at which other machines most likely reach this one. `bound` is 0.0.0.0 or ::. Only reads local
  * tables, and sends nothing. Undefined if the machine has no address.
  */
-function ownAddress(bound: string): string | undefined {
+export function ownAddress(bound: string): string | undefined {
   const routes = { ipv4: textOf('/proc/net/route'), ipv6: textOf('/proc/net/ipv6_route') };
   return chooseAddress(networkInterfaces(), routes, bound);
 }

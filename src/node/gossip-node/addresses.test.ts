@@ -18,10 +18,11 @@ async function toldBy(bound: string, advertised: string, failures = 0): Promise<
     },
     {
       patienceMs: 60_000,
-      resolve: async () => {
+      ownAddress: () => '10.0.0.9',
+      resolve: async (host) => {
         left -= 1;
         if (left >= 0) throw new Error('ENOTFOUND');
-        return both;
+        return host === 'debian' ? [{ address: '127.0.1.1', family: 4 }] : both;
       },
     },
   );
@@ -40,6 +41,11 @@ it('returns an address of a name, of the family that the node listens to', async
   expect(await toldBy('fd00::1', 'n1')).toBe('[fd00::7]:9000');
 });
 
+it("returns an address that others reach for the machine's own name on Debian", async () => {
+  expect(await toldBy('0.0.0.0', 'debian')).toBe('10.0.0.9:9000');
+  expect(await toldBy('10.0.0.8', 'debian')).toBe('10.0.0.8:9000');
+});
+
 it('waits for a name that has no address yet', async () => {
   expect(await toldBy('0.0.0.0', 'n1', 2)).toBe('10.0.0.7:9000');
 });
@@ -51,7 +57,11 @@ it('gives up on a name that gets none', async () => {
       advertisedAddress: { host: 'n1', port: 8401 },
       log: new CapturedLog(),
     },
-    { patienceMs: 0, resolve: () => Promise.reject(new Error('ENOTFOUND')) },
+    {
+      patienceMs: 0,
+      ownAddress: () => undefined,
+      resolve: () => Promise.reject(new Error('ENOTFOUND')),
+    },
   );
   await expect(told).rejects.toMatchObject({
     code: 'UNAVAILABLE',

@@ -6,6 +6,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { debianOwnAddress, ownAddress } from '../config/advertised-addresses.ts';
 import type { Endpoint } from '../gossip/messages.ts';
 import { bytesOfIp } from '../transport/gossip/ip-address.ts';
 
@@ -23,11 +24,14 @@ interface Advertised {
 
 interface Resolver {
   resolve(host: string): Promise<readonly LookupAddress[]>;
+  /** The address at which other machines most likely reach one that listens at 0.0.0.0 or ::. */
+  ownAddress(bound: string): string | undefined;
   readonly patienceMs: number;
 }
 
 const system: Resolver = {
   resolve: (host) => lookup(host, { all: true }),
+  ownAddress,
   patienceMs: limits.patienceMs,
 };
 
@@ -50,9 +54,13 @@ export async function advertisedEndpoint(
   const [first] = found.toSorted(
     (a, b) => Number(b.family === family) - Number(a.family === family),
   );
-  const endpoint = endpointOf({ host: first?.address ?? '', port });
-  log.info({ host, address: first?.address }, 'the address that gossip tells the others');
-  return endpoint;
+  const listening = isEveryAddress(bindAddress.host)
+    ? resolver.ownAddress(bindAddress.host)
+    : bindAddress.host;
+  const isOwnName = first?.address === debianOwnAddress && isIP(listening ?? '') !== 0;
+  const address = (isOwnName ? listening : first?.address) ?? '';
+  log.info({ host, address }, 'the address that gossip tells the others');
+  return endpointOf({ host: address, port });
 }
 
 async function addressesOf(

@@ -1,7 +1,6 @@
-import { isIP } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import type { HostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { limits as clockLimits } from '../gossip/clock.ts';
 import { encodeMessage } from '../gossip/codec/memberlist-codec.ts';
@@ -34,11 +33,10 @@ import {
   SentKeyQueries,
   type StoredKeyring,
 } from './key-queries.ts';
+import { followSeed } from './seeds.ts';
 import { type OpenedSnapshot, openSerfSnapshot } from './serf-snapshot.ts';
 
 const limits = {
-  /** Between two look-ups of the host names of the seeds. */
-  resolveAgainMs: 5000,
   /** All steps of a leave take less (serf-wire §5). */
   leaveMs: 15_000,
 } as const;
@@ -116,11 +114,11 @@ export class GossipNode {
   readonly #keyService: KeyService;
   readonly #sentKeyQueries = new SentKeyQueries();
   readonly #ticking: NodeJS.Timeout;
+  readonly #endsOfSeeds: readonly (() => void)[];
   readonly #left = Promise.withResolvers<void>();
   readonly #isEncrypted: boolean;
   readonly #singleTags = new Map<string, string>();
   #tags: ReadonlyMap<string, string>;
-  #resolving: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor(options: GossipNodeOptions, { stored, opened, sockets, endpoint }: GossipNodeParts) {
@@ -161,7 +159,9 @@ export class GossipNode {
       () => this.#react((now) => this.#gossip.tick(now)),
       clockLimits.tickIntervalMs,
     );
-    void this.#joinAll(options.seeds);
+    // The core has output already: this node's own join, and the first member of the snapshot to try.
+    queueMicrotask(() => this.#react(() => undefined));
+    this.#endsOfSeeds = options.seeds.map((seed) => this.#follow(seed));
   }
 
   /** All members, this node included. */
@@ -251,7 +251,7 @@ export class GossipNode {
     this.#input((now) => this.#gossip.stopping(now));
     this.#isStopped = true;
     clearInterval(this.#ticking);
-    clearTimeout(this.#resolving);
+    for (const end of this.#endsOfSeeds) end();
     this.#sentKeyQueries.close();
     // The last packets leave only after this turn of the event loop.
     await setImmediate();
@@ -259,35 +259,13 @@ export class GossipNode {
     await this.#opened?.snapshot.close();
   }
 
-  /**
-   * Host names are looked up again while they are unknown or this node is alone, because their addresses may change.
-   */
-  async #joinAll(seeds: readonly HostPort[]): Promise<void> {
-    const found = await Promise.allSettled(
-      seeds.map((seed) => endpointsOf(seed, this.address.host)),
-    );
-    if (this.#isStopped) return;
-    const endpoints = found.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
-    this.#react((now) => this.#gossip.join(endpoints, now));
-    const unknown = seeds.filter((_, index) => found[index]?.status === 'rejected');
-    if (unknown.length > 0) {
-      const facts = { seeds: unknown.map(formatHostPort) };
-      this.#options.log.warn(facts, 'host names of the gossip pool are unknown');
-    }
-    this.#lookUpLater(unknown);
-  }
-
-  #lookUpLater(unknown: readonly HostPort[]): void {
-    const names = this.#options.seeds.filter(({ host }) => isIP(host) === 0);
-    if (names.length === 0) return;
-    this.#resolving = setTimeout(() => {
-      const isAlone = !this.members().some(
-        ({ name, status }) => name !== this.#options.name && status === 'alive',
-      );
-      const due = isAlone ? names : unknown;
-      if (due.length === 0) this.#lookUpLater([]);
-      else void this.#joinAll(due);
-    }, limits.resolveAgainMs);
+  #follow(seed: HostPort): () => void {
+    return followSeed(seed, {
+      ...{ bound: this.address, log: this.#options.log },
+      resolve: (name) => endpointsOf(name, this.address.host),
+      isAlone: () => this.#gossip.status().members.alive <= 1,
+      join: (endpoints) => this.#react((now) => this.#gossip.join(endpoints, now)),
+    });
   }
 
   #messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void {
