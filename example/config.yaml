@@ -1,4 +1,4 @@
-# The keys are mökv's; `mokv serve --check-config --config-file example/config.yaml` shows what they give.
+# The keys are mökv's; `mokv serve --check-config --config-file example/config.yaml` shows and checks them.
 # Certificates: `mokv cert init`, then `mokv cert peer node1`. example/start_nodes.sh makes them and runs three nodes.
 data-dir: /tmp/mokv-data
 node-name: node1

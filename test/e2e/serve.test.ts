@@ -38,12 +38,19 @@ describe('a first start', () => {
     const dir = join(home, '.mokv');
     const key = await readFile(join(dir, 'ca-key.pem'));
     await node.logged('first start');
+    await node.logged('ready for the first time');
+    const next = /"next":"mokv ([^"]*)"/.exec(node.log)?.[1] ?? '';
+    expect(await mokv(next.split(' '), { env: { HOME: '/nonexistent' } })).toMatchObject({
+      code: 0,
+    });
     expect(await readdir(dir)).toEqual(
       expect.arrayContaining(['ca.pem', 'server.pem', 'peer.pem', 'root-client.pem', 'gossip.key']),
     );
     await node.end('SIGTERM');
     await node.start();
     expect(await readFile(join(dir, 'ca-key.pem'))).toEqual(key);
+    await node.end('SIGTERM');
+    expect(node.log.match(/ready for the first time/g)).toHaveLength(1);
   });
 });
 
@@ -165,11 +172,17 @@ describe('a start that cannot be', () => {
 describe('mokv serve --check-config', () => {
   it('shows each value and where it came from, and starts nothing', async () => {
     const file = join(home, 'mokv.yaml');
-    await writeFile(file, 'rpc-port: 9000\nlog-level: warn\nnode-name: from-file\n');
+    await writeFile(
+      file,
+      'rpc-port: 9000\nlog-level: warn\nnode-name: from-file\ninsecure: true\n',
+    );
     const result = await mokv(['serve', '--check-config', '--config-file', file, '-o', 'json'], {
       env: { HOME: home, MOKV_LOG_LEVEL: 'debug' },
     });
-    expect(result).toMatchObject({ code: 0, stderr: '' });
+    expect(result).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/^warning: insecure.*\n$/),
+    });
     expect(JSON.parse(result.stdout)).toMatchObject({
       'rpc-port': { value: 9000, source: expect.stringContaining('mokv.yaml:1') },
       'log-level': { value: 'debug', source: expect.stringContaining('MOKV_LOG_LEVEL') },

@@ -15,6 +15,7 @@ import { configVariables } from '../environment.ts';
 import { addHelp } from '../help/command-help.ts';
 import { type OutputOptions, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
+import { shellWord } from '../output/shell-word.ts';
 import { configFileOf, type DevNode, portsPerNode, prepareDevCluster } from './dev-cluster.ts';
 import { DevProcess } from './dev-process.ts';
 
@@ -280,6 +281,3 @@ function credentialFiles(directory: string): {
 }
 
 /** Quotes a word for a POSIX shell. */
-function shellWord(text: string): string {
-  return /^[\w./:,@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-}

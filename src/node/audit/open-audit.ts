@@ -64,7 +64,7 @@ export async function openAudit(
   return { audit, journal };
 }
 
-function refuseWrongFile(file: string, cause: unknown): void {
+export function refuseWrongFile(file: string, cause: unknown): void {
   const { code, message } = fileErrorOf(cause, 'write', file);
   // A full disk must not keep the node from starting. The writer reports it and tries again.
   if (code === 'DISK') return;

@@ -1,4 +1,7 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { builtInProfiles } from '../../pki/profiles.ts';
+import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
 import { isEveryAddress } from '../../shared/host-port.ts';
 import type { LoadedConfig } from './load-config.ts';
 
@@ -22,4 +25,26 @@ export async function provision(loaded: LoadedConfig, now: Date): Promise<readon
     now,
   });
   return made;
+}
+
+/** The paths that `provision` would create now. Rejects like it, and changes nothing. */
+export async function filesToProvision(loaded: LoadedConfig): Promise<readonly string[]> {
+  const { provisionDirectory: directory } = loaded;
+  if (directory === undefined) return [];
+  const present = await readdir(directory).catch((error: unknown) => {
+    if (errnoCodeOf(error) === 'ENOENT' || errnoCodeOf(error) === 'ENOTDIR') return [];
+    throw fileErrorOf(error, 'read', directory);
+  });
+  const [{ planIdentitySet }, { authorityBase, certificatePaths, readAuthority }] =
+    await Promise.all([
+      import('../../pki/identity-set.ts'),
+      import('../../pki/certificate-files.ts'),
+    ]);
+  const { authority, leaves, files } = planIdentitySet(new Set(present));
+  if (authority === 'load') await readAuthority(directory);
+  const bases = authority === 'create' ? [authorityBase, ...leaves] : leaves;
+  return [
+    ...bases.flatMap((base) => Object.values(certificatePaths({ directory, base }))),
+    ...files.map((name) => join(directory, name)),
+  ];
 }

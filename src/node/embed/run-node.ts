@@ -6,14 +6,12 @@ import { certificatePaths } from '../../pki/certificate-files.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
 import { poll } from '../../shared/poll.ts';
-import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { configurationTexts } from '../config/effective-config.ts';
 import { type LoadedConfig, loadConfig } from '../config/load-config.ts';
-import { provision } from '../config/provision.ts';
 import { createLogger } from '../observability/logger.ts';
+import { prepareStart } from '../start/prepare-start.ts';
 import type { Shutdown } from '../start/shutdown.ts';
 import { startNode } from '../start/start-node.ts';
-import { refuseForeignData } from '../storage/node-file.ts';
 import { receiverFor } from './log-target.ts';
 import type { EmbeddedConfig, EmbeddedNodeOptions } from './options.ts';
 
@@ -60,11 +58,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const file = { fileDescriptor, isTerminal: false, isUnbuffered: true };
   const logger = createLogger(config, target === undefined ? file : receiverFor(target));
   shutdown.add(() => logger.close());
-  await refuseForeignData(config.dataDir, config.nodeName);
-  const made = await provision(loaded, new Date());
-  for (const warning of await checkTlsFiles(config, new Date())) {
-    logger.log.warn({ warning }, 'TLS');
-  }
+  const made = await prepareStart(loaded, logger.log);
   const clients = new EmbeddedClients(loaded);
   shutdown.add(() => clients.close());
   const failures: unknown[] = [];

@@ -27,11 +27,11 @@ export async function openLogDatabase(
  * The package classic-level is the only one that is not in the bundle, because clients do not need
  * it.
  */
-async function loadLevelDb(): Promise<typeof import('./level-database.ts')> {
+export async function loadLevelDb(): Promise<typeof import('./level-database.ts')> {
   try {
     return await import('./level-database.ts');
   } catch (error) {
-    throw missingLevelDb(error);
+    throw error instanceof MokvError ? error : missingLevelDb(error);
   }
 }
 

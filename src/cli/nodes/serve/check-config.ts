@@ -1,0 +1,30 @@
+import { dirname } from 'node:path';
+import { effectiveConfig, renderEffective } from '../../../node/config/effective-config.ts';
+import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { checkStart } from '../../../node/start/prepare-start.ts';
+import type { Logger } from '../../../shared/logger.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { escapeLine } from '../../output/escape-control.ts';
+import { isJson, type OutputOptions, write } from '../../output/output.ts';
+
+/** `mokv serve --check-config`. The values come first, because they often explain a refusal. */
+export async function checkConfig(
+  { stdout, stderr }: CommandContext,
+  loaded: LoadedConfig,
+  { output, quiet }: OutputOptions,
+): Promise<void> {
+  if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
+  else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
+  const ignore = (): void => undefined;
+  const log: Logger = {
+    ...{ isLevelEnabled: () => false, debug: ignore, info: ignore, error: ignore },
+    warn: (facts, message) => {
+      const text = 'warning' in facts ? facts.warning : `${message} ${JSON.stringify(facts)}`;
+      stderr.write(`${escapeLine(`warning: ${text}`)}\n`);
+    },
+  };
+  const [missing] = await checkStart(loaded, log);
+  if (quiet || !stderr.isTTY) return;
+  const making = missing === undefined ? '' : `, and makes its files in ${dirname(missing)}`;
+  await write(stderr, `${escapeLine(`OK: the node can start${making}`)}\n`);
+}

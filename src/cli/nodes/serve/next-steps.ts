@@ -1,0 +1,85 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { variableNames } from '../../../client/contexts/connection-environment.ts';
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import type { RunningNode } from '../../../node/start/start-node.ts';
+import { formatHostPort } from '../../../shared/host-port.ts';
+import type { Logger } from '../../../shared/logger.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { configVariables, type Environment } from '../../environment.ts';
+import { shellWord } from '../../output/shell-word.ts';
+
+const limits = {
+  pollMs: 100,
+  /** The last log lines of a start come within this time, and should stand above the advice. */
+  settleMs: 600,
+} as const;
+
+interface FirstStart {
+  readonly loaded: LoadedConfig;
+  readonly node: Pick<RunningNode, 'isReady'>;
+  readonly log: Logger;
+}
+
+/** Says what to type next, as soon as a node on a new data directory is ready. It gives up when `signal` aborts. */
+export async function tellNextSteps(
+  { stderr, environment }: CommandContext,
+  { loaded, node, log }: FirstStart,
+  signal: AbortSignal,
+): Promise<void> {
+  const pause = (ms: number) => delay(ms, true, { signal }).catch(() => false);
+  while (!node.isReady()) if (!(await pause(limits.pollMs))) return;
+  if (!stderr.isTTY || loaded.config.logFormat === 'json') {
+    log.info({ next: statusCommand(loaded) }, 'ready for the first time');
+  } else if (await pause(limits.settleMs)) stderr.write(await stepsText(loaded, environment));
+}
+
+type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'key', value: string];
+
+/** How root reaches the node. It has no certificate if that is not in cert-dir, as on the nodes of a cluster. */
+function settingsOf({ config: { advertised, security }, values }: LoadedConfig): Setting[] {
+  const endpoints = ['endpoints', formatHostPort(advertised.clients)] as const;
+  if (security === undefined) return [endpoints, ['insecure', 'true']];
+  const cert = join(values['cert-dir'], 'root-client.pem');
+  if (!existsSync(cert)) return [endpoints];
+  const key = join(values['cert-dir'], 'root-client-key.pem');
+  return [endpoints, ['cacert', security.serverTls.caFile], ['cert', cert], ['key', key]];
+}
+
+/** Names everything, because the reader of a log may be another user. */
+function statusCommand(loaded: LoadedConfig): string {
+  const flags = settingsOf(loaded).map(([name, value]) =>
+    name === 'insecure' ? '--insecure' : `--${name} ${shellWord(value)}`,
+  );
+  return `mokv status ${flags.join(' ')}`;
+}
+
+async function stepsText(loaded: LoadedConfig, environment: Environment): Promise<string> {
+  const settings = settingsOf(loaded);
+  const inUse = await settingsInUse(environment);
+  const exports = settings
+    .filter(([name, value]) => inUse[name] !== value)
+    .map(([name, value]) => `export ${variableNames[name]}=${shellWord(value)}`);
+  const mokv = configVariables().npm_command === 'exec' ? 'npx mokv' : 'mokv';
+  const commands = ['set greeting hello', 'get greeting', 'status'].map(
+    (rest) => `${mokv} ${rest}`,
+  );
+  const where = settings.length > 1 ? 'In another terminal' : 'Where the certificate of root is';
+  const lines = [...exports, ...commands].map((line) => `  ${line}\n`);
+  return `\n${loaded.config.nodeName} is ready. ${where}:\n\n${lines.join('')}\n`;
+}
+
+/** What a command without flags would use. A saved context may send it to another cluster. */
+async function settingsInUse(
+  environment: Environment,
+): Promise<Partial<Record<Setting[0], string>>> {
+  const found = await resolveConnection(environment, {}).catch(() => undefined);
+  if (found === undefined || found.context.value !== undefined) return {};
+  const { security } = found;
+  const endpoints = found.endpoints.value.join();
+  if (security.type === 'insecure') return { endpoints, insecure: 'true' };
+  const { cacert, cert, key } = security;
+  return { endpoints, cacert: cacert.value, cert: cert.value, key: key.value };
+}

@@ -1,0 +1,153 @@
+import { openSync } from 'node:fs';
+import { close, url } from 'node:inspector';
+import { basename, dirname, join } from 'node:path';
+import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
+import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
+import {
+  createLogger,
+  type LogDestination,
+  type NodeLogger,
+} from '../../../node/observability/logger.ts';
+import { prepareStart } from '../../../node/start/prepare-start.ts';
+import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
+import { ownerOfData } from '../../../node/storage/node-file.ts';
+import { makePrivateDirectory } from '../../../pki/private-file.ts';
+import { fileErrorOf } from '../../../shared/file-error.ts';
+import { formatHostPort } from '../../../shared/host-port.ts';
+import type { Logger } from '../../../shared/logger.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { configVariables } from '../../environment.ts';
+import { version } from '../../version.ts';
+import { keepHeapSteady } from '../steady-heap.ts';
+import { tellNextSteps } from './next-steps.ts';
+import { SystemdNotifier } from './systemd.ts';
+
+/** LevelDB creates its files with the permissions that the umask leaves. */
+const privateFiles = 0o077;
+
+const stderr = 2;
+
+/** Runs beside the node; the one that ends first ends the other. Resolves with the exit code. */
+export type Foreground = (signal: AbortSignal) => Promise<number>;
+
+interface NodeRunOptions {
+  readonly foreground?: Foreground;
+  readonly onStarted?: (node: RunningNode, logger: NodeLogger) => void;
+}
+
+/**
+ * Resolves after a clean stop: after a signal, when the node has left the cluster, or when the
+ * foreground has ended. Rejects with the reason why the node could not start or failed; then it is
+ * not drained, because a failed node must not answer anybody.
+ */
+export async function runNode(
+  context: CommandContext,
+  loaded: LoadedConfig,
+  { foreground, onStarted }: NodeRunOptions,
+): Promise<number> {
+  const { signal } = context;
+  const isAlone = foreground === undefined;
+  const config = isAlone ? loaded.config : withoutStreams(loaded.config);
+  const logger = createLogger(
+    config,
+    isAlone
+      ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
+      : await logFileOf(config),
+  );
+  const { log } = logger;
+  const failure = Promise.withResolvers<never>();
+  const departure = Promise.withResolvers<string>();
+  const onLeft = () => departure.resolve('left the cluster');
+  process.once('uncaughtException', failure.reject);
+  process.umask(privateFiles);
+  keepHeapSteady();
+  const systemd = SystemdNotifier.open(log);
+  const ending = new AbortController();
+  let beside: Promise<number> | undefined;
+  try {
+    const made = await prepareStart({ ...loaded, config }, log);
+    logMade(log, made);
+    const isFirst = (await ownerOfData(config.dataDir)) === undefined;
+    log.info({ version, nodejs: process.version, config: effectiveConfig(loaded) }, 'starting');
+    const start = startNode({
+      ...{ config, logger, version, onLeft, onFailure: failure.reject },
+      isUnknown: made.length > 0,
+      configuration: configurationTexts(loaded),
+    });
+    const interrupted = signalled(signal).then(() => undefined);
+    const node = await Promise.race([start, failure.promise, interrupted]);
+    if (node === undefined) {
+      // The node may still wait for a name, or load its data for minutes. Its disk tolerates an end
+      // at any moment.
+      log.info({ reason: signal.reason }, 'stopped before it had started');
+      return 0;
+    }
+    closeStrayDebugger();
+    onStarted?.(node, logger);
+    systemd?.started(() => statusOf(node, config));
+    if (isFirst && isAlone) void tellNextSteps(context, { loaded, node, log }, ending.signal);
+    beside = foreground?.(AbortSignal.any([signal, ending.signal]));
+    const ends = [signalled(signal), departure.promise, failure.promise];
+    const over = beside?.then(() => 'the shell has ended');
+    const reason = await Promise.race(over === undefined ? ends : [...ends, over]);
+    log.info({ reason }, 'stopping');
+    systemd?.stopping();
+    await node.stop();
+    log.info({}, 'stopped');
+  } finally {
+    ending.abort('SIGTERM');
+    await beside?.catch(() => undefined);
+    await systemd?.close();
+    logger.close();
+  }
+  return (await beside) ?? 0;
+}
+
+function logMade(log: Logger, paths: readonly string[]): void {
+  if (paths[0] === undefined) return;
+  const facts = { directory: dirname(paths[0]), made: paths.map((path) => basename(path)) };
+  log.info(facts, 'first start: certificates, ACL files and gossip key made');
+}
+
+/** One line for `systemctl status`. */
+function statusOf(node: RunningNode, { advertised }: NodeConfig): string {
+  if (!node.isReady()) return 'not ready';
+  return `ready at ${formatHostPort(advertised.clients)}`;
+}
+
+/** The shell owns the terminal, so audit records for stdout or stderr go to the default file. */
+function withoutStreams(config: NodeConfig): NodeConfig {
+  const { audit, dataDir } = config;
+  if (audit.file !== 'stdout' && audit.file !== 'stderr') return config;
+  return { ...config, audit: { ...audit, file: auditFileIn(dataDir) } };
+}
+
+/** The shell owns the terminal, so the log goes to a file. */
+async function logFileOf({ dataDir }: NodeConfig): Promise<LogDestination> {
+  const path = join(dataDir, 'mokv.log');
+  await makePrivateDirectory(dataDir);
+  try {
+    return { fileDescriptor: openSync(path, 'a', 0o600), isTerminal: false };
+  } catch (error) {
+    throw fileErrorOf(error, 'write', path);
+  }
+}
+
+/** Resolves with the name of the signal that ends the process. */
+function signalled(signal: AbortSignal): Promise<unknown> {
+  if (signal.aborted) return Promise.resolve(signal.reason);
+  return new Promise((resolve) => {
+    signal.addEventListener('abort', () => resolve(signal.reason), { once: true });
+  });
+}
+
+/**
+ * Closes the debugger that Node opens when SIGUSR1 arrives during its start, before mokv can handle
+ * the signal. Keeps it when a flag of Node asks for it. It must be closed late, because Node may
+ * open it again during the start.
+ */
+function closeStrayDebugger(): void {
+  const flags = [...process.execArgv, configVariables().NODE_OPTIONS ?? ''];
+  if (url() !== undefined && !flags.some((flag) => flag.includes('--inspect'))) close();
+}

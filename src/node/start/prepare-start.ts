@@ -1,0 +1,151 @@
+import { dirname } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
+import type { Logger } from '../../shared/logger.ts';
+import { refuseWrongFile } from '../audit/open-audit.ts';
+import { blame } from '../config/blame.ts';
+import { checkAddresses } from '../config/check-addresses.ts';
+import { checkTlsFiles } from '../config/check-tls-files.ts';
+import type { ConfigKeyName } from '../config/config-keys.ts';
+import type { LoadedConfig } from '../config/load-config.ts';
+import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
+import { filesToProvision, provision } from '../config/provision.ts';
+import { advertisedEndpoint } from '../gossip-node/addresses.ts';
+import { checkGossipKey } from '../gossip-node/start-gossip.ts';
+import { policyCopyIn, readRules } from '../server/access/rule-files.ts';
+import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
+import { exists } from '../storage/directory.ts';
+import { refuseForeignData } from '../storage/node-file.ts';
+import { Revocations } from './revocations.ts';
+
+/**
+ * Refuses what a node cannot start with, and makes the files of a first start. Resolves with the paths of these. The
+ * message of a refusal begins with the line of the configuration file that is at fault.
+ */
+export async function prepareStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
+  await checkPlaces(loaded, log);
+  const made = await provision(loaded, new Date());
+  await checkFiles(loaded, log, []);
+  return made;
+}
+
+/**
+ * Refuses the same as `prepareStart`, but changes nothing. Resolves with the paths that a start would make. A port or
+ * a data directory that is in use passes, because the node itself may be running.
+ */
+export async function checkStart(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
+  const missing = await checkPlaces(loaded, log);
+  await checkFiles(loaded, log, missing);
+  // A start does this last, when it answers probes already: it may wait for the name.
+  const { bindAddress, advertised } = loaded.config;
+  await advertisedEndpoint({ bindAddress, advertisedAddress: advertised.gossip, log }).catch(
+    blame(loaded, ['advertise-addr']),
+  );
+  return missing;
+}
+
+/**
+ * Checks where the node writes and listens, before certificates are made for a wrong name or address. Resolves with the
+ * paths that a first start makes.
+ */
+async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly string[]> {
+  const { config } = loaded;
+  const { dataDir, backup } = config;
+  await checkDataDirectory(dataDir).catch(blame(loaded, ['data-dir']));
+  await refuseForeignData(dataDir, config.nodeName).catch(blame(loaded, ['data-dir', 'node-name']));
+  await checkAuditFile(config).catch(blame(loaded, ['audit-file']));
+  if (backup !== undefined) {
+    await checkDirectory(backup.directory)
+      .catch(unlessOfDisk)
+      .catch(blame(loaded, ['backup-dir']));
+  }
+  await checkAddresses(loaded, log);
+  const missing = await filesToProvision(loaded);
+  if (missing[0] !== undefined) await checkDirectory(dirname(missing[0]));
+  return missing;
+}
+
+const pairKeys = [
+  'server-tls-cert-file',
+  'server-tls-key-file',
+  'server-tls-ca-file',
+  'peer-tls-cert-file',
+  'peer-tls-key-file',
+  'peer-tls-ca-file',
+] as const;
+
+/** Reads every file as the parts of the node will. Those in `missing` need not be there. */
+async function checkFiles(
+  loaded: LoadedConfig,
+  log: Logger,
+  missing: readonly string[],
+): Promise<void> {
+  const check = async (keys: readonly ConfigKeyName[], reading: Promise<unknown>) => {
+    await reading.catch((error: unknown) => {
+      if (!missing.includes(missingPathOf(error) ?? '')) blame(loaded, keys)(error);
+    });
+  };
+  const { config } = loaded;
+  const { security } = config;
+  await check(pairKeys, checkCertificates(config, log));
+  await check(['gossip-key-file'], checkGossipKey(config));
+  if (security === undefined) return;
+  await check(['acl-model-file', 'acl-policy-file'], checkRules(security, config.dataDir));
+  await check(['tls-crl-file'], checkRevocations(security));
+}
+
+async function checkCertificates(config: NodeConfig, log: Logger): Promise<void> {
+  const warnings = await checkTlsFiles(config, new Date()).catch((error: unknown) => {
+    throw withClusterHint(error, config);
+  });
+  for (const warning of warnings) log.warn({ warning }, 'TLS');
+}
+
+/** A node of several cannot make its certificates, because all of them need one CA. */
+function withClusterHint(error: unknown, config: NodeConfig): unknown {
+  const { nodeName, founders, startJoinAddresses } = config;
+  const isAlone = founders.length === 0 && startJoinAddresses.length === 0;
+  if (isAlone || !(error instanceof MokvError) || missingPathOf(error) === undefined) return error;
+  const making = founders.includes(nodeName)
+    ? `on one machine, 'mokv cert node ${founders.join(' ')}' makes a folder for each founder`
+    : `where the key of the cluster's CA is, 'mokv cert node ${nodeName}' makes a folder`;
+  return new MokvError(error.code, error.message, {
+    hint: `${making}: this node needs ~/.mokv/nodes/${nodeName} from there as its cert-dir`,
+    cause: error.cause,
+  });
+}
+
+async function checkRules({ acl }: NodeSecurity, dataDir: string): Promise<void> {
+  await readRules(acl).catch(async (error: unknown) => {
+    const copy = policyCopyIn(dataDir);
+    const isOfPolicy = error instanceof MokvError && error.message.includes(acl.policyFile);
+    if (!isOfPolicy || !(await exists(copy))) throw error;
+    const hints = [`the policy that was last in force is in ${copy}`, error.hint ?? []].flat();
+    throw new MokvError(error.code, error.message, { hint: hints.join('; '), cause: error.cause });
+  });
+}
+
+async function checkRevocations({ crlFile, serverTls, peerTls }: NodeSecurity): Promise<void> {
+  if (crlFile === undefined) return;
+  await new Revocations(crlFile, [serverTls.caFile, peerTls.caFile], () => undefined).load();
+}
+
+async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise<void> {
+  if (file === 'stdout' || file === 'stderr') return;
+  await checkAppending(file).catch((error: unknown) => {
+    const isMadeFirst = `${dataDir}/`.startsWith(`${dirname(file)}/`);
+    if (!isMadeFirst || errnoCodeOf(error) !== 'ENOENT') refuseWrongFile(file, error);
+  });
+}
+
+/** A failing disk for backups must not keep a voter down. The backups report it. */
+function unlessOfDisk(error: unknown): void {
+  if (!(error instanceof MokvError) || error.code !== 'DISK') throw error;
+}
+
+/** The file whose absence is the cause of an error. */
+function missingPathOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  if (errnoCodeOf(error) === 'ENOENT' && 'path' in error) return String(error.path);
+  return missingPathOf(error.cause);
+}

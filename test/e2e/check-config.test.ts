@@ -1,0 +1,151 @@
+import { chmod, cp, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freePorts } from '../support/free-port.ts';
+import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
+import { withoutPrivileges } from '../support/processes/unprivileged.ts';
+
+let root: string;
+/** A node that has run once: its cert-dir, with its data-dir in it. */
+let used: string;
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), 'mokv-check-config-'));
+  used = join(root, '.mokv');
+  const node = await NodeProcess.create(root, ['--node-name', 'n1']);
+  await node.start();
+  await node.end('SIGTERM');
+});
+
+afterAll(() => rm(root, { recursive: true }));
+
+type Spoil = (path: (name: string) => string) => Promise<unknown>;
+
+const writing =
+  (name: string, text: string): Spoil =>
+  (path) =>
+    writeFile(path(name), text);
+const removing =
+  (name: string): Spoil =>
+  (path) =>
+    rm(path(name), { recursive: true });
+const withMode =
+  (name: string, mode: number): Spoil =>
+  (path) =>
+    chmod(path(name), mode);
+const copying =
+  (from: string, to: string): Spoil =>
+  (path) =>
+    cp(path(from), path(to));
+
+interface Refusal {
+  readonly keys?: Readonly<Record<string, string>>;
+  readonly spoil?: Spoil;
+  /** The key whose line is named. */
+  readonly blames: string;
+  readonly says: string;
+  readonly code?: number;
+}
+
+const refusals: readonly Refusal[] = [
+  {
+    keys: { founders: 'n1,n2,n3' },
+    spoil: removing('server.pem'),
+    blames: 'cert-dir',
+    says: "'mokv cert node n1 n2 n3'",
+  },
+  {
+    keys: { 'peer-tls-cert-file': 'peer.pem', 'peer-tls-key-file': 'open-key.pem' },
+    spoil: (path) =>
+      copying('peer-key.pem', 'open-key.pem')(path).then(() => chmod(path('open-key.pem'), 0o644)),
+    blames: 'peer-tls-key-file',
+    says: 'has mode 0644',
+  },
+  { spoil: copying('ca-key.pem', 'server-key.pem'), blames: 'cert-dir', says: 'is not the key of' },
+  { spoil: writing('gossip.key', 'short'), blames: 'cert-dir', says: 'no file of gossip keys' },
+  { spoil: writing('model.conf', ''), blames: 'cert-dir', says: 'model.conf' },
+  {
+    keys: { 'acl-policy-file': 'policy.csv' },
+    spoil: writing('policy.csv', '# nothing\n'),
+    blames: 'acl-policy-file',
+    says: 'has no rules',
+  },
+  { keys: { 'tls-crl-file': 'ca.pem' }, blames: 'tls-crl-file', says: 'holds no revocation list' },
+  { keys: { 'audit-file': 'no/audit.log' }, blames: 'audit-file', says: 'no such file' },
+  { keys: { 'backup-dir': 'ca.pem/backups' }, blames: 'backup-dir', says: 'is not a directory' },
+  { keys: { 'node-name': 'n2' }, blames: 'data-dir', says: 'the data is of node "n1"' },
+  {
+    spoil: withMode('data/high-water', 0o400),
+    blames: 'data-dir',
+    says: 'permission denied',
+    code: 77,
+  },
+  { spoil: removing('data/log'), blames: 'data-dir', says: 'log of this node is gone', code: 74 },
+  { keys: { 'bind-addr': '192.0.2.1:8401' }, blames: 'bind-addr', says: 'has no such address' },
+  { keys: { 'metrics-addr': '192.0.2.1' }, blames: 'metrics-addr', says: 'has no such address' },
+];
+
+describe.concurrent('serve --check-config refuses as serve does, and changes nothing', () => {
+  it.for(refusals)('$blames: $says', async (refusal, { expect }) => {
+    const directory = await mkdtemp(join(root, 'case-'));
+    await cp(used, directory, { recursive: true });
+    await refusal.spoil?.((name) => join(directory, name));
+    const [rpc, gossip, metrics] = await freePorts(3);
+    const keys = {
+      ...{ 'cert-dir': '.', 'data-dir': 'data', 'node-name': 'n1' },
+      ...{ 'bind-addr': `127.0.0.1:${gossip}`, 'rpc-port': rpc, 'metrics-port': metrics },
+      ...refusal.keys,
+    };
+    const file = join(directory, 'mokv.yaml');
+    await writeFile(
+      file,
+      Object.entries(keys).map(([key, value]) => `${key}: ${value}\n`),
+    );
+    const run = (...flags: string[]) =>
+      mokv(['serve', '--config-file', file, ...flags], {
+        env: { HOME: root },
+        prefix: withoutPrivileges,
+      });
+
+    const before = await stateOf(directory);
+    const checked = await run('--check-config', '--quiet');
+    expect(await stateOf(directory)).toEqual(before);
+    const line = Object.keys(keys).indexOf(refusal.blames) + 1;
+    expect(checked.stderr).toContain(`mokv: ${file}:${line}: ${refusal.blames}: `);
+    expect(checked.stderr).toContain(refusal.says);
+    expect(checked.code).toBe(refusal.code ?? 78);
+    expect(await run()).toEqual(checked);
+  });
+});
+
+describe('serve --check-config passes', () => {
+  it('a first start, and makes none of its files, but not one with half a pair', async () => {
+    const home = await mkdtemp(join(root, 'first-'));
+    const check = () => mokv(['serve', '--check-config', '-q'], { env: { HOME: home } });
+    expect(await check()).toEqual({ code: 0, stdout: '', stderr: '' });
+    expect(await readdir(home)).not.toContain('.mokv');
+    await mkdir(join(home, '.mokv'));
+    await cp(join(used, 'server.pem'), join(home, '.mokv', 'server.pem'));
+    expect(await check()).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining('is missing'),
+    });
+  });
+
+  it('beside the running node', async () => {
+    const node = await NodeProcess.create(root, ['--node-name', 'n1']);
+    await node.start();
+    const check = node.with('--check-config').spawn();
+    const code = await new Promise((resolve) => check.once('close', resolve));
+    await node.end('SIGTERM');
+    expect(code).toBe(0);
+  });
+});
+
+async function stateOf(directory: string): Promise<unknown> {
+  const names = ['.', ...(await readdir(directory, { recursive: true }))].sort();
+  return Promise.all(
+    names.map(async (name) => [name, (await stat(join(directory, name))).ctimeMs]),
+  );
+}
