@@ -15,7 +15,8 @@ import { SteadyWriter } from '../support/processes/steady-writer.ts';
 import { startTestCluster, type TestCluster } from './kubernetes/test-cluster.ts';
 
 const what = 'the tests of the Helm chart';
-const hasHelm = hasProgram('helm', what);
+const program = 'helm';
+const hasHelm = hasProgram(program, what);
 const isPossible =
   hasHelm &&
   runsContainers(what) &&
@@ -28,7 +29,7 @@ const image = `--set=image.repository=${Podman.image}`;
 const patienceMs = 100_000;
 
 describe.skipIf(!hasHelm)('the chart', () => {
-  const helm = (words: string) => spawnSync('helm', words.split(' '), { encoding: 'utf8' });
+  const helm = (words: string) => spawnSync(program, words.split(' '), { encoding: 'utf8' });
   const everything = [
     ...[
       'certificates.issuedBy=cert-manager',

@@ -10,6 +10,7 @@ import { packagedRelease, runsPackages } from '../processes/packaged-release.ts'
 
 const execute = promisify(execFile);
 const root = fileURLToPath(new URL('../../..', import.meta.url));
+const program = 'podman';
 
 const limits = {
   /** A container of a test that was killed ends by itself after this time. */
@@ -29,7 +30,7 @@ const libraries = [
 
 /** Whether containers can be built and run here. Says so when not, because tests are skipped then. */
 export function runsContainers(what: string): boolean {
-  const programs = ['podman', 'runc', 'iptables', 'dpkg'];
+  const programs = [program, 'runc', 'iptables', 'dpkg'];
   if (!runsPackages(what) || !programs.every((name) => hasProgram(name, what, '--version')))
     return false;
   const isRoot = process.getuid?.() === 0;
@@ -77,7 +78,7 @@ export class Podman {
 
   /** Resolves with the output, and rejects unless the exit code is 0. */
   async call(...words: readonly string[]): Promise<string> {
-    return (await execute('podman', [...this.#flags(), ...words], { cwd: root })).stdout;
+    return (await execute(program, [...this.#flags(), ...words], { cwd: root })).stdout;
   }
 
   /** An address that no container has had. */
@@ -89,7 +90,7 @@ export class Podman {
   /** `words` are those of `podman run`, with the image. */
   run(words: readonly string[], address = this.nextAddress()): Container {
     const name = `mokv-${address}`;
-    const child = spawn('podman', [
+    const child = spawn(program, [
       ...[...this.#flags(), 'run', '--rm', '--pull=never', `--timeout=${limits.lifeSeconds}`],
       ...[`--name=${name}`, `--network=${this.#network}`, `--ip=${address}`],
       // podman's own limits are above those that some machines allow.
