@@ -55,7 +55,7 @@ async function demo(): Promise<void> {
   const roles = await rolesOf(nodeOf(leader));
   if (roles[leader] !== 'voter') throw new Error(`${leader} should follow: ${roles[leader]}`);
 
-  say('Nothing that was acknowledged is lost. Next: README.md, or: npx mokv dev');
+  say('Nothing that was acknowledged is lost. Next: README.md, or: bin/mokv dev');
 }
 
 /** The leader that all of them know, and that is not `gone`. */

@@ -1,0 +1,276 @@
+import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { until } from '../support/poll.ts';
+import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
+import {
+  type PackagedRelease,
+  packagedRelease,
+  runsPackages,
+} from '../support/processes/packaged-release.ts';
+import { canBootDebian, DebianMachine, installDebian, run } from './debian/machines.ts';
+
+const what = 'the tests of the Debian package';
+const isPossible = runsPackages(what) && canBootDebian(what);
+
+const names = ['n1', 'n2', 'n3'] as const;
+
+/** Each step builds on the one before, so none is tried twice. The commands are those of the manual. */
+describe.skipIf(!isPossible)(
+  'three Debian machines without Node',
+  { retry: 0, timeout: 240_000 },
+  () => {
+    let directory: string;
+    let release: PackagedRelease;
+    let lab: NetworkLab;
+    let workstation: LabMachine;
+    const machines: DebianMachine[] = [];
+    let writer: ChildProcessWithoutNullStreams | undefined;
+    const acknowledged: string[] = [];
+    const failures: string[] = [];
+
+    const at = (path: string): string => join(directory, path);
+    const first = (): DebianMachine => machines[0] as DebianMachine;
+
+    beforeAll(async () => {
+      directory = mkdtempSync(join(tmpdir(), 'mokv-debian-'));
+      [release] = await Promise.all([packagedRelease(), installDebian(at('debian'))]);
+      mkdirSync(at('home'));
+      lab = await NetworkLab.create();
+      workstation = await lab.machine('10.78.0.2');
+      for (const [index, name] of names.entries()) {
+        machines.push(new DebianMachine(name, await lab.machine(`10.78.0.1${index}`), directory));
+      }
+      publishNames();
+      await Promise.all(machines.map((machine) => machine.boot()));
+    }, 400_000);
+
+    afterAll(async () => {
+      writer?.kill('SIGKILL');
+      for (const machine of machines) machine.kill();
+      await lab?.close();
+      rmSync(directory, { recursive: true });
+    });
+
+    /** All machines share this file, which stands in for DNS. */
+    function publishNames(): void {
+      const lines = machines.map(({ name, network }) => `${network.address} ${name}\n`);
+      writeFileSync(at('hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
+    }
+
+    /** The command line of a script on the operator's machine. Its `ssh` and `scp` enter the containers. */
+    function onWorkstation(script: string): string[] {
+      const entries = machines.map(
+        ({ name, prefix }) => `${name}) ${prefix.join(' ')} sh -c "\${*:2}";;`,
+      );
+      const setting = `
+      mount --bind ${at('hosts')} /etc/hosts
+      export HOME=${at('home')} PATH=${release.directory}/bin:/usr/sbin:/usr/bin; cd
+      ssh() { case $1 in ${entries.join(' ')} esac; }
+      scp() { local to=\${*: -1}; cp "\${@:1:$#-1}" ${directory}/\${to%:}/root; }`;
+      const network = ['nsenter', '--net', '--target', `${workstation.holder.pid}`];
+      return [
+        ...network,
+        'unshare',
+        '--mount',
+        'env',
+        '-i',
+        'bash',
+        '--norc',
+        '-ec',
+        `${setting}\n${script}`,
+      ];
+    }
+
+    async function operate(script: string): Promise<string> {
+      const { code, stdout, stderr } = await run(onWorkstation(script));
+      if (code === 0) return stdout;
+      const logs = await Promise.all(machines.map((one) => one.run('journalctl -u mokv -n 15')));
+      throw new Error(
+        [`exit code ${code}`, stdout, stderr, ...logs.map((log) => log.stdout)].join('\n'),
+      );
+    }
+
+    async function moreWrites(): Promise<void> {
+      const target = acknowledged.length + 100;
+      await until('more writes', () => acknowledged.length >= target || undefined, 90_000);
+    }
+
+    function onAll(script: string): Promise<string[]> {
+      return Promise.all(
+        machines.map(async (machine) => (await machine.run(script)).stdout.trim()),
+      );
+    }
+
+    const mainPids = (): Promise<string[]> => onAll('systemctl show -P MainPID mokv');
+
+    it('form a cluster from one configuration', async () => {
+      writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
+      await operate(commandsOf('docs/install.md', 'Three machines'));
+      expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
+        names.map(() => 'active'),
+      );
+      const [command = '', ...args] = onWorkstation(
+        `exec ${process.execPath} --no-warnings ${import.meta.dirname}/debian/writer.ts`,
+      );
+      writer = spawn(command, args);
+      writer.stderr.pipe(process.stderr);
+      createInterface(writer.stdout).on('line', (line) =>
+        (line.startsWith('!') ? failures : acknowledged).push(line),
+      );
+      await moreWrites();
+    });
+
+    it('run the node in a sandbox, and have its manual', async () => {
+      const { stdout } = await first().run(`
+      systemd-analyze verify mokv.service 2>&1
+      systemd-analyze security mokv.service --offline=true | tail -1
+      pid=$(systemctl show -P MainPID mokv)
+      grep -E '^(Name|CapEff|NoNewPrivs|Seccomp):' /proc/$pid/status
+      stat -c %U /proc/$pid
+      findmnt --task $pid --noheadings --output VFS-OPTIONS / | cut -d, -f1
+      systemctl show -P StatusText mokv
+      man mokv-get | grep -c 'mokv get'`);
+      expect(stdout.trim().split('\n')).toEqual([
+        expect.stringMatching(/Overall exposure level for mokv.service: 1\.\d OK/),
+        'Name:\tmokv',
+        'CapEff:\t0000000000000000',
+        'NoNewPrivs:\t1',
+        'Seccomp:\t2',
+        'mokv',
+        'ro',
+        expect.stringMatching(/^ready/i),
+        expect.stringMatching(/^[1-9]/),
+      ]);
+    });
+
+    it('reload good files, and fail to reload a bad one', async () => {
+      const before = await mainPids();
+      const bad = await first().run(
+        'echo "log-level: loud" >> /etc/mokv/mokv.yaml; systemctl reload mokv',
+      );
+      const good = await first().run(
+        'sed -i s/loud/info/ /etc/mokv/mokv.yaml; systemctl reload mokv',
+      );
+      expect([bad.code, good.code]).toEqual([1, 0]);
+      const log = await until('the reload', async () => {
+        const { stdout } = await first().run('journalctl -u mokv');
+        return stdout.includes('"msg":"reloaded"') ? stdout : undefined;
+      });
+      expect(log).toContain('/etc/mokv/mokv.yaml:7: log-level');
+      expect(await mainPids()).toEqual(before);
+    });
+
+    it('come back after a crash of all, with new addresses', async () => {
+      expect(failures).toEqual([]);
+      for (const machine of machines) machine.kill();
+      for (const [index, { network }] of machines.entries())
+        await network.setAddress(`10.78.0.2${index}`);
+      publishNames();
+      await Promise.all(machines.map((machine) => machine.boot()));
+      await operate('mokv wait --nodes 3');
+      await moreWrites();
+      expect((await operate('mokv servers')).match(/10\.78\.0\.\d+/g)?.sort()).toEqual(
+        machines.map(({ network }) => network.address),
+      );
+      failures.length = 0;
+    });
+
+    it('get a new CA without a restart or a failed write', async () => {
+      const before = await mainPids();
+      const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');
+      await operate(commandsOf('docs/install.md', 'Renewing certificates'));
+      const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
+      expect(newCa).not.toContain(oldCa);
+      expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
+      await operate('mokv cert rotate-ca');
+      await moreWrites();
+      expect({ failures, pids: await mainPids() }).toEqual({ failures: [], pids: before });
+    });
+
+    it('are upgraded without a failed write', async () => {
+      const before = await mainPids();
+      rmSync(at('home/mokv_previous.deb'));
+      cpSync(release.deb, at(`home/${basename(release.deb)}`));
+      await operate(commandsOf('docs/install.md', 'Upgrading'));
+      await moreWrites();
+      expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(
+        expect.stringContaining('~'),
+      );
+      expect((await mainPids()).filter((pid) => pid === '0' || before.includes(pid))).toEqual([]);
+      expect(failures).toEqual([]);
+    });
+
+    it('start a node again that hangs', async () => {
+      await first().run(`
+      mkdir /etc/systemd/system/mokv.service.d
+      printf '[Service]\\nWatchdogSec=6s\\n' > /etc/systemd/system/mokv.service.d/short.conf
+      systemctl daemon-reload; systemctl restart mokv`);
+      const property = async (name: string): Promise<string> =>
+        (await first().run(`systemctl show -P ${name} mokv`)).stdout.trim();
+      const started = await property('WatchdogTimestampMonotonic');
+      await until(
+        'a sign of life',
+        async () => (await property('WatchdogTimestampMonotonic')) !== started || undefined,
+      );
+      await first().run('kill -STOP $(systemctl show -P MainPID mokv)');
+      await until('the restart', async () => (await property('NRestarts')) === '1' || undefined);
+      await operate('mokv wait --nodes 3');
+      expect((await first().run('journalctl -u mokv')).stdout).toContain('Watchdog timeout');
+    });
+
+    it('have every acknowledged write, and a backup', async () => {
+      const ended = once(writer as ChildProcessWithoutNullStreams, 'close');
+      writer?.stdin.end();
+      await ended;
+      const kept = new Set((await operate('mokv list load/ --keys-only')).split('\n'));
+      expect(acknowledged.filter((key) => !kept.has(key))).toEqual([]);
+      await operate('mokv hash --all');
+      expect((await onAll('ls /var/backups/mokv')).join('')).not.toBe('');
+    });
+
+    it('keep their data when the package is purged, and serve it from the archive', async () => {
+      const purged = await first().run(
+        'apt-get purge -y mokv; ! systemctl is-active mokv; ! command -v mokv',
+      );
+      expect(purged).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining('/var/lib/mokv is kept'),
+      });
+      cpSync(release.archive, join(first().root, 'root', basename(release.archive)));
+      const installed =
+        await first().run(`${commandsOf('docs/install.md', 'Without the Debian package')}
+      cp mokv.yaml /etc/mokv; systemctl enable --now mokv`);
+      expect(installed.code).toBe(0);
+      expect(
+        await operate('mokv wait --nodes 3 -q; mokv -e n1:8400 get greeting --consistency stale'),
+      ).toBe('hello');
+    });
+  },
+);
+
+/** The shell commands in a section of a page. */
+function commandsOf(page: string, heading: string): string {
+  const [, rest = ''] = readFileSync(page, 'utf8').split(`## ${heading}\n`);
+  const [section = ''] = rest.split(/^## /m);
+  const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)].map(([, commands]) => commands);
+  if (blocks.length === 0) throw new Error(`${page} has no commands under "${heading}"`);
+  return blocks.join('');
+}
+
+/**
+ * No release has a package yet, so this is the present one with a lower version. test/e2e/upgrade.test.ts upgrades
+ * from the released program.
+ */
+function writePreviousPackage(deb: string, path: string): void {
+  const script = `
+    dpkg-deb --raw-extract "$0" "$1.d"
+    sed -i 's/^Version: .*/&~previous/' "$1.d/DEBIAN/control"
+    dpkg-deb -Znone --build "$1.d" "$1"
+    rm -r "$1.d"`;
+  execFileSync('sh', ['-ec', script, deb, path]);
+}

@@ -1,0 +1,87 @@
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { until } from '../../support/poll.ts';
+import { hasProgram } from '../../support/prerequisites.ts';
+import type { CommandResult } from '../../support/processes/mokv-process.ts';
+import type { LabMachine } from '../../support/processes/network-lab.ts';
+
+const execute = promisify(execFile);
+
+/** Whether Debian can be booted here. Says so when not, because tests are skipped then. */
+export function canBootDebian(what: string): boolean {
+  if (process.getuid?.() !== 0) {
+    process.stderr.write(`${what} are skipped: they need root\n`);
+    return false;
+  }
+  return ['mmdebstrap', 'podman', 'runc'].every((name) => hasProgram(name, what, '--version'));
+}
+
+/** Installs a small Debian with systemd and without Node into a directory. */
+export async function installDebian(directory: string): Promise<void> {
+  const packages = '--include=systemd,systemd-sysv,sudo,man-db';
+  await execute('mmdebstrap', ['--quiet', '--variant=apt', packages, 'bookworm', directory]);
+}
+
+/** Runs a program to its end, whatever its exit code. */
+export function run([command = '', ...args]: readonly string[]): Promise<CommandResult> {
+  return new Promise((resolve) => {
+    const child = execFile(command, args, (_error, stdout, stderr) =>
+      resolve({ code: child.exitCode, stdout, stderr }),
+    );
+    child.stdin?.end();
+  });
+}
+
+/** A Debian that systemd runs in a container, with a disk and a network interface of its own. */
+export class DebianMachine {
+  readonly name: string;
+  readonly network: LabMachine;
+  /** Its root file system. */
+  readonly root: string;
+  readonly #container: string;
+  readonly #hostsFile: string;
+
+  /** `directory` has a Debian in debian/, and the names of all machines in the file hosts. */
+  constructor(name: string, network: LabMachine, directory: string) {
+    this.name = name;
+    this.network = network;
+    this.root = join(directory, name);
+    this.#container = `mokv-test-${process.pid}-${name}`;
+    this.#hostsFile = join(directory, 'hosts');
+    execFileSync('cp', ['-a', join(directory, 'debian'), this.root]);
+  }
+
+  /** A command that runs the rest of the command line as root of the running machine. */
+  get prefix(): readonly string[] {
+    const inspect = ['inspect', '--format', '{{.State.Pid}}', this.#container];
+    const pid = execFileSync('podman', inspect, { encoding: 'utf8' }).trim();
+    const env = ['env', '-i', '-C', '/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin'];
+    return ['nsenter', '--all', '--target', pid, ...env];
+  }
+
+  async boot(): Promise<void> {
+    await execute('podman', [
+      ...['--runtime', 'runc', 'run', '--detach', '--name', this.#container, '--systemd=always'],
+      ...['--ulimit', 'nofile=4096:4096', '--ulimit', 'nproc=1024:1024'],
+      // Without these, systemd would run the service without its sandbox.
+      ...['--cap-add', 'SYS_ADMIN', '--security-opt', 'seccomp=unconfined'],
+      ...['--network', `ns:/proc/${this.network.holder.pid}/ns/net`, '--hostname', this.name],
+      ...['--no-hosts', '--volume', `${this.#hostsFile}:/etc/hosts:ro`],
+      ...['--rootfs', this.root, '/sbin/init'],
+    ]);
+    await until(`${this.name} to boot`, async () => {
+      const { stdout } = await this.run('systemctl is-system-running --wait');
+      return /^(running|degraded)/.test(stdout) || undefined;
+    });
+  }
+
+  run(script: string): Promise<CommandResult> {
+    return run([...this.prefix, 'sh', '-ec', script]);
+  }
+
+  /** Kills all its processes at once. */
+  kill(): void {
+    spawnSync('podman', ['rm', '--force', '--time', '0', this.#container]);
+  }
+}
