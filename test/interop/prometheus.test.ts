@@ -1,0 +1,127 @@
+import { readFileSync } from 'node:fs';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { clusterFaults } from './prometheus/cluster-faults.ts';
+import { record } from './prometheus/fault.ts';
+import { healthyCluster, healthyHour } from './prometheus/healthy-hour.ts';
+import { nodeFaults } from './prometheus/node-faults.ts';
+import {
+  type Expectation,
+  hasPromtool,
+  metricsIn,
+  promtool,
+  rules,
+  rulesFile,
+  unmet,
+} from './prometheus/promtool.ts';
+import { Recording, samplesOf } from './prometheus/recording.ts';
+import { WatchedCluster } from './prometheus/watched-cluster.ts';
+
+// Every series here is scraped from real nodes, and every fault is made for real. Only the time is stretched.
+
+const faults = [...clusterFaults, ...nodeFaults];
+const alerts = rules.flatMap(({ alert }) => alert ?? []);
+
+interface Dashboard {
+  readonly panels: readonly { readonly targets?: readonly { readonly expr: string }[] }[];
+}
+
+const dashboard = readFileSync('deploy/grafana/mokv.json', 'utf8');
+const { panels } = JSON.parse(dashboard) as Dashboard;
+const panelQueries = panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
+
+describe('each alert', () => {
+  it('has a fault that makes it fire, and that is mended in the end', () => {
+    const fired = faults.flatMap(({ stages }) => stages.flatMap(({ firing }) => firing));
+    expect(new Set(fired.map((one) => one.split(' ')[0]))).toEqual(new Set(alerts));
+    expect(faults.flatMap(({ stages }) => stages.at(-1)?.firing)).toEqual([]);
+  });
+
+  it('points to its section of docs/alerts.md, which has no others', () => {
+    const sections = readFileSync('docs/alerts.md', 'utf8').match(/(?<=^### ).*/gm);
+    expect(sections).toEqual(alerts);
+    expect(rules.flatMap(({ annotations }) => annotations?.runbook ?? [])).toEqual(
+      alerts.map((alert) => `docs/alerts.md#${alert.toLowerCase()}`),
+    );
+  });
+});
+
+describe.skipIf(!hasPromtool())('Prometheus', () => {
+  const healthy = new Recording('healthy');
+  let ofHealthyHour: readonly Expectation[];
+  /** The page of metrics of the leader. */
+  let page: string;
+
+  beforeAll(async () => {
+    await using cluster = await WatchedCluster.start(healthyCluster);
+    ofHealthyHour = await record(cluster, healthyHour, healthy);
+    await cluster.lead('n1');
+    page = (await cluster.page('n1')) ?? '';
+  });
+
+  it('accepts the rules', async () => {
+    expect(await promtool(['check', 'rules', '--lint-fatal', rulesFile])).toMatchObject({
+      succeeded: true,
+    });
+  });
+
+  it('accepts the metrics, except for three released names of prom-client', async () => {
+    const { output } = await promtool(['check', 'metrics'], page);
+    expect(output.trim().split('\n')).toEqual(
+      ['handles', 'requests', 'resources'].map(
+        (name) => `nodejs_active_${name}_total non-counter metrics should not have "_total" suffix`,
+      ),
+    );
+  });
+
+  it('gets from a node every metric that a rule, a panel or a page names', () => {
+    const series = [...samplesOf(page).keys()].join(' ');
+    const known = new Set(metricsIn(`${series} ${page.match(/^# TYPE .*/gm)}`));
+    const texts = [rulesFile, 'docs/monitoring.md', 'docs/alerts.md'].map((file) =>
+      readFileSync(file, 'utf8'),
+    );
+    expect(metricsIn([...texts, dashboard].join(' ')).filter((name) => !known.has(name))).toEqual(
+      [],
+    );
+  });
+
+  it('gets no metric of mokv that docs/monitoring.md lacks', () => {
+    const listed = metricsIn(readFileSync('docs/monitoring.md', 'utf8'));
+    const own = page.match(/(?<=^# TYPE )mokv_\w+/gm);
+    expect(own?.filter((name) => !listed.includes(name))).toEqual([]);
+  });
+
+  it('has numbers for every query of the dashboard', async () => {
+    const expectations = panelQueries.map((expr) => {
+      const query = expr
+        .replaceAll('$job', 'mokv')
+        .replaceAll('$namespace', healthy.namespace)
+        .replaceAll('$__rate_interval', '5m');
+      return { query: `group((${query}) > -Inf)`, minute: healthy.minute, labels: ['{}'] };
+    });
+    expect(expectations.length).toBeGreaterThanOrEqual(panels.length / 2);
+    expect(await unmet([healthy], expectations)).toBe('');
+  });
+
+  it('fires no alert in a healthy hour, in which followers redirect writes', async () => {
+    const redirects = 'mokv_rpc_duration_seconds_count{method="/api.KV/Set",code="UNAVAILABLE"}';
+    const query = `group(increase(${redirects}[5m]) > 4)`;
+    const redirected = { query, minute: healthy.minute, labels: ['{}'] };
+    expect(await unmet([healthy], [...ofHealthyHour, redirected])).toBe('');
+  });
+
+  // The healthy cluster is in the same Prometheus: it must neither hide a fault nor be blamed for it. Much of the
+  // time is spent waiting for nodes, so two tests run at once.
+  describe.concurrent.each([
+    ['faults of a cluster', clusterFaults],
+    ['faults of a node', nodeFaults],
+  ])('fires the right alerts, and no others, for %s', (_what, list) => {
+    for (const { name, cluster: plan, isPossible = () => true, stages } of list) {
+      it.skipIf(!isPossible())(name, { concurrent: false }, async ({ expect }) => {
+        await using cluster = await WatchedCluster.start(plan);
+        const faulty = new Recording('faulty');
+        const expectations = await record(cluster, stages, faulty);
+        expect(await unmet([healthy, faulty], expectations)).toBe('');
+      });
+    }
+  });
+});

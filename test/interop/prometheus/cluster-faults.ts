@@ -1,0 +1,200 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFile, copyFile, writeFile } from 'node:fs/promises';
+import { kvService } from '../../../src/api/services.ts';
+import { until } from '../../support/poll.ts';
+import { untilReady } from '../../support/processes/node-clusters.ts';
+import type { Fault } from './fault.ts';
+import type { WatchedCluster } from './watched-cluster.ts';
+
+const tolerance = 'mokv_raft_failure_tolerance';
+
+/** Faults of members, and of what they must agree on. */
+export const clusterFaults: readonly Fault[] = [
+  {
+    name: 'five nodes, which lose one after the other',
+    cluster: { size: 5 },
+    stages: [
+      {
+        act: async (cluster) => {
+          await cluster.node('n5').end('SIGKILL');
+          await cluster.until('n1', tolerance, 1);
+        },
+        minutes: 12,
+        firing: ['MokvNodeDown n5', 'MokvMemberUnreachable'],
+      },
+      {
+        act: async (cluster) => {
+          cluster.signal('n4', 'SIGSTOP');
+          await cluster.until('n1', tolerance, 0);
+        },
+        minutes: 12,
+        firing: ['MokvNodeDown n5', 'MokvNodeDown n4', 'MokvMemberUnreachable', 'MokvQuorumAtRisk'],
+      },
+      {
+        act: async (cluster) => {
+          cluster.signal('n3', 'SIGSTOP');
+          for (const name of ['n1', 'n2']) await cluster.until(name, 'mokv_raft_leader_known', 0);
+        },
+        minutes: 12,
+        load: writeInVain,
+        firing: [
+          ...['MokvNodeDown n5', 'MokvNodeDown n4', 'MokvNodeDown n3'],
+          ...['MokvQuorumLost', 'MokvOperationsFailing'],
+        ],
+      },
+      {
+        act: async (cluster) => {
+          cluster.signal('n3', 'SIGCONT');
+          cluster.signal('n4', 'SIGCONT');
+          await cluster.node('n5').start();
+          await untilReady([...cluster.nodes.values()]);
+          await cluster.lead('n1');
+          await cluster.until('n1', tolerance, 2);
+        },
+        minutes: 6,
+        firing: [],
+      },
+    ],
+  },
+  {
+    name: 'three nodes, whose leaders crash',
+    cluster: { size: 3 },
+    stages: [
+      { act: (cluster) => crashLeader(cluster, 'n1'), minutes: 2, firing: [] },
+      { act: (cluster) => crashLeader(cluster, 'n1'), minutes: 2, firing: [] },
+      {
+        act: (cluster) => crashLeader(cluster, 'n1'),
+        minutes: 3,
+        firing: ['MokvFrequentFailovers'],
+      },
+      { minutes: 15, firing: [] },
+    ],
+  },
+  {
+    name: 'three nodes, of which one hangs, gets other access rules, and is removed',
+    cluster: { size: 3 },
+    stages: [
+      {
+        act: async (cluster) => {
+          cluster.signal('n3', 'SIGSTOP');
+          await cluster.until('n1', tolerance, 0);
+        },
+        minutes: 12,
+        firing: ['MokvNodeDown n3', 'MokvMemberUnreachable', 'MokvQuorumAtRisk'],
+      },
+      {
+        act: async (cluster) => {
+          cluster.signal('n3', 'SIGCONT');
+          await cluster.until('n1', tolerance, 1);
+          const hash = (await cluster.scrape('n1'))?.get('mokv_acl_rules_hash');
+          await appendFile(cluster.file('nodes/n3/policy.csv'), 'p, alice, *, consume\n');
+          cluster.signal('n3', 'SIGHUP');
+          await cluster.until('n3', 'mokv_acl_rules_hash', (value) => value !== hash);
+        },
+        minutes: 12,
+        firing: ['MokvAccessRulesDiffer'],
+      },
+      {
+        act: async (cluster) => {
+          await writeFile(cluster.file('nodes/n3/policy.csv'), 'this is no rule\n');
+          cluster.signal('n3', 'SIGHUP');
+          await cluster.until('n3', 'mokv_acl_files_refused', 1);
+        },
+        minutes: 6,
+        firing: ['MokvAccessRulesDiffer', 'MokvAccessRulesRefused n3'],
+      },
+      {
+        act: async (cluster) => {
+          await copyFile(cluster.file('policy.csv'), cluster.file('nodes/n3/policy.csv'));
+          cluster.signal('n3', 'SIGHUP');
+          await cluster.until('n3', 'mokv_acl_files_refused', 0);
+          await cluster.client.cluster.removeMember('n3', {});
+          await cluster.until('n3', 'mokv_raft_leader_known', 0);
+        },
+        minutes: 12,
+        firing: ['MokvNoLeader n3'],
+      },
+      {
+        act: async (cluster) => {
+          const member = { id: 'n3', addr: cluster.node('n3').endpoint };
+          await cluster.client.cluster.addMember(member, { timeoutMs: 30_000 });
+          await cluster.until('n1', tolerance, 1);
+        },
+        minutes: 2,
+        firing: [],
+      },
+    ],
+  },
+  slowFollower(),
+];
+
+/** The node gives up a tenth of a second before the deadline. */
+async function writeInVain(cluster: WatchedCluster): Promise<void> {
+  const client = cluster.rawClient('n2');
+  await until('a write to be refused for want of a leader', () =>
+    client.unary(kvService.set, { key: 'key' }, 150).then(
+      () => undefined,
+      (error: Error) => error.message.includes('no leader') || undefined,
+    ),
+  );
+}
+
+async function crashLeader(cluster: WatchedCluster, name: string): Promise<void> {
+  await cluster.lead(name);
+  await cluster.node(name).end('SIGKILL');
+  await cluster.client.set('key', 'value', { timeoutMs: 30_000 });
+  await cluster.node(name).start();
+}
+
+/** strace holds up each sync of a running node, as a slow disk would. */
+function slowFollower(): Fault {
+  const tracer = 'strace';
+  const delayBy = (time: string) => [
+    '-f',
+    '-o/dev/null',
+    '-etrace=fdatasync',
+    `-einject=fdatasync:delay_exit=${time}`,
+  ];
+  let mend: (() => Promise<unknown>) | undefined;
+  const slowDown = async (cluster: WatchedCluster, time: string): Promise<void> => {
+    await mend?.();
+    const strace = spawn(tracer, [...delayBy(time), `-p${cluster.node('n3').pid}`]);
+    const ended = once(strace, 'close');
+    cluster.defer(() => strace.kill());
+    mend = () => Promise.all([strace.kill(), ended]);
+    await once(strace.stderr, 'data'); // it has attached
+  };
+  let minute = 0;
+  return {
+    name: 'three nodes, of which a follower has a disk that hangs, and then is slow',
+    cluster: { size: 3 },
+    isPossible: () => {
+      if (spawnSync(tracer, [...delayBy('1s'), 'true']).status === 0) return true;
+      process.stderr.write('the test of a slow disk is skipped: it needs strace, and ptrace\n');
+      return false;
+    },
+    stages: [
+      {
+        act: (cluster) => slowDown(cluster, '100s'),
+        minutes: 13,
+        firing: ['MokvMemberLagging n3'],
+      },
+      {
+        act: (cluster) => slowDown(cluster, '600ms'),
+        // A read there waits for its disk. One in four minutes keeps the test short and no window empty.
+        load: async (cluster) => {
+          minute += 1;
+          if (minute % 4 !== 1) return;
+          const reader = cluster.rawClient('n3');
+          await reader.unary(kvService.get, { key: 'key' }, 30_000);
+          await cluster.client.set('key', 'value');
+          await reader.unary(kvService.get, { key: 'key' }, 30_000);
+        },
+        minutes: 12,
+        firing: ['MokvDiskSlow n3', 'MokvOperationsSlow n3'],
+      },
+      { act: () => mend?.(), minutes: 6, firing: [] },
+    ],
+  };
+}

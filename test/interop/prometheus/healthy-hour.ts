@@ -1,0 +1,64 @@
+import { join } from 'node:path';
+import { Metadata } from '@grpc/grpc-js';
+import { clusterHeader } from '../../../src/api/cluster-header.ts';
+import { kvService } from '../../../src/api/services.ts';
+import { type Stage, writeAndRead } from './fault.ts';
+import { lastBackup } from './node-faults.ts';
+import type { ClusterPlan, WatchedCluster } from './watched-cluster.ts';
+
+/** It uses everything that has a metric. */
+export const healthyCluster: ClusterPlan = {
+  size: 3,
+  flags: (home, name) => [
+    ...['--store-bytes-max', '1000000'],
+    ...['--backup-dir', join(home, `${name}-backups`), '--backup-every', '1h'],
+  ],
+};
+
+/** An hour of all that is no fault of the cluster. Each node is restarted while it leads, and is away for two minutes. */
+export const healthyHour: readonly Stage[] = [
+  {
+    act: (cluster) => cluster.until('n1', lastBackup, (seconds) => seconds > 0),
+    load: mixedLoad,
+    minutes: 25,
+    firing: [],
+  },
+  ...['n1', 'n2', 'n3'].flatMap((name): Stage[] => [
+    {
+      act: async (cluster) => {
+        await cluster.lead(name);
+        await cluster.node(name).end('SIGTERM');
+      },
+      minutes: 2,
+      firing: [],
+    },
+    { act: (cluster) => cluster.node(name).start(), load: mixedLoad, minutes: 1, firing: [] },
+  ]),
+  { load: mixedLoad, minutes: 26, firing: [] },
+];
+
+/** At every node: a write that a follower passes on, one that it redirects, an absent key and a bad request. */
+async function mixedLoad(cluster: WatchedCluster): Promise<void> {
+  await writeAndRead(cluster);
+  const findsLeader = new Metadata();
+  findsLeader.set(clusterHeader.name, clusterHeader.unknown);
+  const { path, requestSerialize, responseDeserialize } = kvService.set;
+  for (const name of cluster.nodes.keys()) {
+    const client = cluster.rawClient(name);
+    await client.set('passed on', 'value');
+    await Promise.allSettled([
+      new Promise((done) =>
+        client.channel.makeUnaryRequest(
+          path,
+          requestSerialize,
+          responseDeserialize,
+          { key: 'redirected' },
+          findsLeader,
+          done,
+        ),
+      ),
+      client.unary(kvService.get, { key: 'absent' }),
+      client.set('', 'value'),
+    ]);
+  }
+}

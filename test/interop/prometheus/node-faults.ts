@@ -1,0 +1,301 @@
+import { spawnSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { connect, type TLSSocket } from 'node:tls';
+import { issueCertificate } from '../../../src/pki/authority.ts';
+import { parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
+import { hasProgram } from '../../support/prerequisites.ts';
+import { type Fault, noLoad } from './fault.ts';
+import { dayMs, type WatchedCluster } from './watched-cluster.ts';
+
+const mebibyte = 1024 * 1024;
+
+/** Faults that one node shows by itself. */
+export const nodeFaults: readonly Fault[] = [
+  {
+    name: 'one node, whose store fills up, and which is killed',
+    cluster: { size: 1, flags: () => ['--store-bytes-max', '100000'] },
+    stages: [
+      {
+        act: ({ client }) => client.set('much', Buffer.alloc(85_000)),
+        minutes: 6,
+        firing: ['MokvStoreNearlyFull'],
+      },
+      {
+        act: ({ client }) => client.set('more', Buffer.alloc(20_000)),
+        load: ({ client }) => Promise.allSettled([client.set('key', 'value'), client.get('key')]),
+        minutes: 12,
+        firing: ['MokvStoreNearlyFull', 'MokvStoreFull', 'MokvOperationsFailing'],
+      },
+      { act: ({ client }) => client.delete('much'), minutes: 6, firing: [] },
+      {
+        act: (cluster) => cluster.node('n1').end('SIGKILL'),
+        load: noLoad,
+        minutes: 6,
+        firing: ['MokvNodeDown n1', 'MokvQuorumLost'],
+      },
+      { act: (cluster) => cluster.node('n1').start(), minutes: 1, firing: [] },
+    ],
+  },
+  {
+    name: 'one node, whose store outgrows the heap',
+    cluster: { size: 1, prefix: () => withHeap(80) },
+    stages: [
+      {
+        act: async ({ client }) => {
+          // 44 MiB, beside the 20 that a node needs for itself.
+          const value = Buffer.alloc(mebibyte / 16, 'v');
+          for (let round = 0; round < 44; round += 1) {
+            await Promise.all(
+              Array.from({ length: 16 }, (_, key) => client.set(`${round}/${key}`, value)),
+            );
+          }
+        },
+        minutes: 7,
+        firing: ['MokvHeapNearlyFull n1'],
+      },
+      {
+        act: async (cluster) => {
+          const node = cluster.node('n1');
+          await node.end('SIGTERM');
+          node.prefix = withHeap(512);
+          await node.start();
+        },
+        minutes: 1,
+        firing: [],
+      },
+    ],
+  },
+  {
+    name: 'one node, whose disk fills up',
+    cluster: { size: 1, prefix: (home) => withSmallDisk(join(home, 'n1'), 0) },
+    isPossible: canMount,
+    stages: [
+      {
+        act: (cluster) => writeFile(ballastIn(cluster, 'n1'), Buffer.alloc(15 * mebibyte)),
+        minutes: 6,
+        firing: ['MokvDiskNearlyFull n1'],
+      },
+      { act: (cluster) => rm(ballastIn(cluster, 'n1')), minutes: 1, firing: [] },
+    ],
+  },
+  manyConnections(),
+  {
+    name: 'one node, whose certificate and revocation list are not renewed',
+    cluster: { size: 1 },
+    stages: [
+      { act: (cluster) => giveCertificate(cluster, 2, 0.6), minutes: 6, firing: [] },
+      {
+        act: (cluster) => giveCertificate(cluster, 2, 0.4),
+        minutes: 6,
+        firing: ['MokvCertificateExpiring n1'],
+      },
+      { act: (cluster) => giveCertificate(cluster, 365, 40), minutes: 6, firing: [] },
+      {
+        act: (cluster) => giveCertificate(cluster, 365, 5),
+        minutes: 6,
+        firing: ['MokvCertificateExpiring n1', 'MokvCertificateAboutToExpire n1'],
+      },
+      {
+        act: async (cluster) => {
+          await giveCertificate(cluster, 2, 2);
+          await writeFile(cluster.file('nodes/n1/server.pem'), 'this is no certificate\n');
+          await cluster.writeRevocationList(Date.now() - 60_000);
+          cluster.signal('n1', 'SIGHUP');
+          await cluster.until('n1', serverFilesRefused, 1);
+          await cluster.until('n1', listDue, isPast);
+        },
+        minutes: 6,
+        firing: ['MokvCertificateRefused n1', 'MokvRevocationListOverdue n1'],
+      },
+      {
+        act: async (cluster) => {
+          await cluster.writeRevocationList(Date.now() + dayMs);
+          await giveCertificate(cluster, 3, 3);
+          await cluster.until('n1', listDue, (seconds) => !isPast(seconds));
+        },
+        minutes: 1,
+        firing: [],
+      },
+    ],
+  },
+  {
+    name: 'one node, whose audit log cannot be written',
+    cluster: {
+      size: 1,
+      flags: (home) => ['--audit-file', join(home, 'audit.log'), '--audit-reads', 'a'],
+    },
+    stages: [
+      {
+        act: async (cluster) => {
+          await symlink('/dev/full', join(cluster.home, 'full'));
+          await rename(join(cluster.home, 'full'), join(cluster.home, 'audit.log'));
+          // 16 MiB of records may wait.
+          const key = 'a'.repeat(4000);
+          for (let round = 0; round < 200; round += 1) {
+            await Promise.all(Array.from({ length: 500 }, () => cluster.client.find(key)));
+            if ((await cluster.scrape('n1'))?.get('mokv_audit_records_lost_total')) return;
+          }
+        },
+        minutes: 1,
+        firing: ['MokvAuditRecordsLost n1'],
+      },
+      { act: ({ home }) => rm(join(home, 'audit.log')), minutes: 16, firing: [] },
+    ],
+  },
+  {
+    name: 'one node, whose disk for backups is full from the start, and again later',
+    cluster: {
+      size: 1,
+      flags: (home) => [
+        '--backup-dir',
+        join(home, 'backups'),
+        '--backup-every',
+        '1s',
+        '--backup-keep',
+        '1000',
+      ],
+      prefix: (home) => withSmallDisk(join(home, 'backups'), 16),
+    },
+    isPossible: canMount,
+    stages: [
+      {
+        act: (cluster) => cluster.until('n1', backupFailed, 1),
+        minutes: 31,
+        firing: ['MokvBackupFailing n1', 'MokvBackupMissing'],
+      },
+      { act: makeRoomForBackups, load: untilNewBackup, minutes: 1, firing: [] },
+      {
+        act: async (cluster) => {
+          const ballast = Buffer.alloc(16 * mebibyte);
+          await writeFile(ballastIn(cluster, 'backups'), ballast).catch(() => {}); // it fills what is left
+          await cluster.until('n1', backupFailed, 1);
+          await cluster.until('n1', lastBackup, (seconds) => isPast(seconds + 2));
+        },
+        minutes: 16,
+        firing: ['MokvBackupFailing n1', 'MokvBackupTooOld'],
+      },
+      { act: makeRoomForBackups, load: untilNewBackup, minutes: 5, firing: [] },
+    ],
+  },
+];
+
+const serverFilesRefused = 'mokv_tls_files_refused{certificate="server"}';
+const listDue = 'mokv_crl_expiry_timestamp_seconds';
+const backupFailed = 'mokv_backup_last_attempt_failed';
+export const lastBackup = 'mokv_backup_last_success_timestamp_seconds';
+
+function isPast(seconds: number): boolean {
+  return seconds * 1000 < Date.now();
+}
+
+function withHeap(mebibytes: number): string[] {
+  return ['env', `NODE_OPTIONS=--max-old-space-size=${mebibytes}`];
+}
+
+const [unshare, ownMounts] = ['unshare', '-rm'] as const;
+
+function canMount(): boolean {
+  if (spawnSync(unshare, [ownMounts, 'mount', '-t', 'tmpfs', 'none', '/mnt']).status === 0)
+    return true;
+  process.stderr.write('a test of a full disk is skipped: it needs a mount namespace\n');
+  return false;
+}
+
+/** 16 MiB that only the node sees, and that vanish with it. A file of ballast takes so many of them. */
+function withSmallDisk(directory: string, mebibytes: number): string[] {
+  const script = [
+    'mkdir "$0" && mount -t tmpfs -o size=16m,mode=700 none "$0"',
+    `head -c ${mebibytes}M /dev/zero > "$0/ballast" && exec "$@"`,
+  ];
+  return [unshare, ownMounts, 'sh', '-c', script.join(' && '), directory];
+}
+
+function ballastIn(cluster: WatchedCluster, directory: string): string {
+  return join(`/proc/${cluster.node('n1').pid}/root`, cluster.home, directory, 'ballast');
+}
+
+/** Puts a server certificate in force that was made some time ago. */
+async function giveCertificate(
+  cluster: WatchedCluster,
+  days: number,
+  daysLeft: number,
+): Promise<void> {
+  const { subjectAltName = '' } = new X509Certificate(
+    await readFile(cluster.file('nodes/n1/peer.pem')),
+  );
+  const names = [
+    ...parseSubjectAltNames(subjectAltName).filter(({ type }) => type !== 'uri'),
+    { type: 'ip', value: '127.0.0.1' } as const,
+  ];
+  const { certificatePem, keyPem } = await issueCertificate(await cluster.authority(), {
+    subject: [{ field: 'CN', value: 'n1' }],
+    role: { type: 'leaf', purposes: ['serverAuth'], names },
+    validityMs: days * dayMs,
+    now: new Date(Date.now() - (days - daysLeft) * dayMs),
+  });
+  await writeFile(cluster.file('nodes/n1/server.pem'), certificatePem);
+  await writeFile(cluster.file('nodes/n1/server-key.pem'), keyPem);
+  cluster.signal('n1', 'SIGHUP');
+  const endSeconds = new X509Certificate(certificatePem).validToDate.getTime() / 1000;
+  await cluster.until('n1', 'mokv_tls_expiry_timestamp_seconds{certificate="server"}', endSeconds);
+}
+
+async function makeRoomForBackups(cluster: WatchedCluster): Promise<void> {
+  await rm(ballastIn(cluster, 'backups'));
+  await cluster.until('n1', backupFailed, 0);
+}
+
+/** On a busy machine a backup can take longer than two of these periods. */
+function untilNewBackup(cluster: WatchedCluster): Promise<void> {
+  return cluster.until('n1', lastBackup, (seconds) => !isPast(seconds + 1.5));
+}
+
+/** With 128 files a node takes 96 connections, and 48 of them from one address. */
+function manyConnections(): Fault {
+  const sockets: TLSSocket[] = [];
+  const open = async (cluster: WatchedCluster, localAddress: string): Promise<void> => {
+    const read = (name: string) => readFile(cluster.file(name));
+    const options = {
+      ...{ host: '127.0.0.1', port: cluster.node('n1').ports.rpc, localAddress },
+      ...{ ca: await read('ca.pem'), ALPNProtocols: ['h2'] },
+      ...{ cert: await read('root-client.pem'), key: await read('root-client-key.pem') },
+    };
+    for (let count = 0; count < 42; count += 1) {
+      const socket = connect(options).on('error', () => {}); // the node may end first
+      sockets.push(socket.resume());
+      await once(socket, 'secureConnect');
+    }
+  };
+  return {
+    name: 'one node, whose clients leave their connections open',
+    cluster: { size: 1, prefix: () => ['prlimit', '--nofile=128'] },
+    isPossible: () => hasProgram('prlimit', 'the tests of open files', '--version'),
+    stages: [
+      {
+        act: (cluster) => open(cluster, '127.0.0.2'),
+        minutes: 6,
+        firing: ['MokvConnectionsNearLimit n1'],
+      },
+      {
+        act: (cluster) => open(cluster, '127.0.0.3'),
+        minutes: 6,
+        firing: ['MokvConnectionsNearLimit n1', 'MokvOpenFilesNearLimit n1'],
+      },
+      {
+        act: async (cluster) => {
+          for (const socket of sockets.splice(0)) socket.destroy();
+          await cluster.until(
+            'n1',
+            'mokv_connections{limit="connections-max"}',
+            (open) => open < 10,
+          );
+        },
+        minutes: 1,
+        firing: [],
+      },
+    ],
+  };
+}

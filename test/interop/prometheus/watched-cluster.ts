@@ -1,0 +1,185 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, type KvClient } from 'mokv';
+import { loadAuthority } from '../../../src/pki/authority.ts';
+import { signRevocationList } from '../../../src/pki/sign-revocation-list.ts';
+import { freePorts } from '../../support/free-port.ts';
+import { until } from '../../support/poll.ts';
+import { mokv, NodeProcess } from '../../support/processes/mokv-process.ts';
+import { untilReady } from '../../support/processes/node-clusters.ts';
+import { RawClient } from '../../support/raw-client.ts';
+import { type Samples, samplesOf } from './recording.ts';
+
+const limits = {
+  /** For a node that is held by SIGSTOP. The others get as long as a busy machine needs. */
+  pausedScrapeMs: 20,
+  scrapeMs: 20_000,
+} as const;
+
+export const dayMs = 24 * 60 * 60 * 1000;
+
+export interface ClusterPlan {
+  readonly size: number;
+  /** Of every node. They may name files in the home of the cluster. */
+  readonly flags?: (home: string, name: string) => readonly string[];
+  /** A command that runs each node. */
+  readonly prefix?: (home: string) => readonly string[];
+}
+
+/** Nodes n1, n2 and so on, each with its own folder of certificates that live two days. n1 leads at first. */
+export class WatchedCluster implements AsyncDisposable {
+  readonly home: string;
+  readonly nodes = new Map<string, NodeProcess>();
+  /** By process, because a channel to a node that was down waits before it dials again. */
+  readonly #rawClients = new Map<number | undefined, RawClient>();
+  readonly #paused = new Set<string>();
+  readonly #cleanUp = new AsyncDisposableStack();
+  #client: KvClient | undefined;
+
+  private constructor(home: string) {
+    this.home = home;
+    this.#cleanUp.defer(async () => {
+      await Promise.all([...this.nodes.values()].map((node) => node.end('SIGKILL')));
+      await rm(home, { recursive: true });
+    });
+  }
+
+  static async start(plan: ClusterPlan): Promise<WatchedCluster> {
+    const cluster = new WatchedCluster(await mkdtemp(join(tmpdir(), 'mokv-watched-')));
+    try {
+      await cluster.#start(plan);
+      return cluster;
+    } catch (error) {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  async #start({ size, flags, prefix }: ClusterPlan): Promise<void> {
+    const { home } = this;
+    const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
+    const made = await mokv(['cert', 'node', ...names, '--days', '2'], { env: { HOME: home } });
+    if (made.code !== 0) throw new Error(made.stderr);
+    await this.writeRevocationList(Date.now() + dayMs);
+    const ports = await freePorts(size);
+    for (const [index, name] of names.entries()) {
+      const own = [
+        ...['--node-name', name, '--data-dir', join(home, name), '--founders', names.join()],
+        ...['--start-join-addrs', ports.map((port) => `127.0.0.1:${port}`).join()],
+        ...['--cert-dir', this.file(`nodes/${name}`), '--tls-crl-file', this.file('crl.pem')],
+        ...(flags?.(home, name) ?? []),
+      ];
+      const node = await NodeProcess.create(home, own, { gossip: ports[index] ?? 0 });
+      node.prefix = prefix?.(home) ?? [];
+      this.nodes.set(name, node);
+      node.spawn();
+    }
+    await untilReady([...this.nodes.values()]);
+    const client = await connect(names.map((name) => this.node(name).endpoint).join(), {
+      ca: this.file('ca.pem'),
+      cert: this.file('root-client.pem'),
+      key: this.file('root-client-key.pem'),
+    });
+    this.#client = this.#cleanUp.use(client);
+    if (size > 1) await this.lead('n1');
+  }
+
+  get client(): KvClient {
+    if (this.#client === undefined) throw new Error('the cluster has not started');
+    return this.#client;
+  }
+
+  node(name: string): NodeProcess {
+    const node = this.nodes.get(name);
+    if (node === undefined) throw new Error(`there is no node ${name}`);
+    return node;
+  }
+
+  /** In the directory of the CA. */
+  file(name: string): string {
+    return join(this.home, '.mokv', name);
+  }
+
+  /** A client of this node that does not look for the leader itself. */
+  rawClient(name: string): RawClient {
+    const { pid, endpoint } = this.node(name);
+    const client =
+      this.#rawClients.get(pid) ??
+      this.#cleanUp.adopt(new RawClient(endpoint, this.home), (one) => one.close());
+    this.#rawClients.set(pid, client);
+    return client;
+  }
+
+  /** Runs this at the end, before the nodes are ended. */
+  defer(cleanUp: () => void): void {
+    this.#cleanUp.defer(cleanUp);
+  }
+
+  async lead(name: string): Promise<void> {
+    await until(`${name} to lead`, async () => {
+      if ((await this.scrape(name))?.get('mokv_raft_role{role="leader"}') === 1) return true;
+      await this.client.cluster.transferLeadership(name, {}).catch(() => {}); // it is tried again
+      return undefined;
+    });
+  }
+
+  signal(name: string, signal: 'SIGSTOP' | 'SIGCONT' | 'SIGHUP'): void {
+    const { pid } = this.node(name);
+    if (pid !== undefined) process.kill(pid, signal);
+    if (signal === 'SIGSTOP') this.#paused.add(name);
+    if (signal === 'SIGCONT') this.#paused.delete(name);
+  }
+
+  async authority(): ReturnType<typeof loadAuthority> {
+    return loadAuthority({
+      certificatePem: await readFile(this.file('ca.pem'), 'utf8'),
+      keyPem: await readFile(this.file('ca-key.pem'), 'utf8'),
+    });
+  }
+
+  /** An empty list, whose successor is due at this time. */
+  async writeRevocationList(nextMs: number): Promise<void> {
+    const times = { madeAt: new Date(Date.now() - dayMs), nextAt: new Date(nextMs) };
+    const content = { number: BigInt(Date.now()), revoked: [], ...times };
+    await writeFile(this.file('crl.pem'), signRevocationList(await this.authority(), content));
+  }
+
+  /** Undefined if the node gives no answer. */
+  async page(name: string): Promise<string | undefined> {
+    const limitMs = this.#paused.has(name) ? limits.pausedScrapeMs : limits.scrapeMs;
+    const url = `http://127.0.0.1:${this.node(name).ports.metrics}/metrics`;
+    return fetch(url, { signal: AbortSignal.timeout(limitMs) })
+      .then((answer) => answer.text())
+      .catch(() => undefined);
+  }
+
+  async scrape(name: string): Promise<Samples | undefined> {
+    const page = await this.page(name);
+    return page === undefined ? undefined : samplesOf(page);
+  }
+
+  async scrapeAll(): Promise<Map<string, Samples | undefined>> {
+    const names = [...this.nodes.keys()];
+    return new Map(
+      await Promise.all(names.map(async (name) => [name, await this.scrape(name)] as const)),
+    );
+  }
+
+  /** Waits until a node has noticed a fault, or its end. The time axis leaves it no real minutes for that. */
+  async until(
+    name: string,
+    series: string,
+    wanted: number | ((value: number) => boolean),
+  ): Promise<void> {
+    await until(`${series} of ${name} to be ${wanted}`, async () => {
+      const value = (await this.scrape(name))?.get(series);
+      if (value === undefined) return undefined;
+      return (typeof wanted === 'number' ? value === wanted : wanted(value)) || undefined;
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#cleanUp.disposeAsync();
+  }
+}
