@@ -55,12 +55,28 @@ describe('startBootstrap', () => {
     await vi.advanceTimersByTimeAsync(60_000);
     expect(bootstrapped).toBeUndefined();
     members = [memberNamed('n2', { founding })];
-    await vi.advanceTimersByTimeAsync(200);
+    await vi.advanceTimersByTimeAsync(2200);
     expect(bootstrapped).toEqual([
       ['n1', '10.0.0.1:8400'],
       ['n2', '10.0.0.2:8400'],
       ['n3', 'n3:8400'],
     ]);
+  });
+
+  it('founds a cluster at once when all founders are there', async () => {
+    members = [memberNamed('n2', { founding }), memberNamed('n3', { founding })];
+    start({ founders });
+    await vi.advanceTimersByTimeAsync(200);
+    expect(bootstrapped).toHaveLength(3);
+  });
+
+  it('founds nothing when a founder with a cluster answers a second after an empty one', async () => {
+    members = [memberNamed('n2', { founding })];
+    start({ founders });
+    await vi.advanceTimersByTimeAsync(1000);
+    members = [...members, memberNamed('n3', { cluster: '0123456789abcdef' })];
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(bootstrapped).toBeUndefined();
   });
 
   it.each([

@@ -19,6 +19,8 @@ const limits = {
    * contacted by its cluster within this time, and does not bootstrap a second one.
    */
   hearingMs: 1200,
+  /** A majority waits this long for the other founders: one of them may have a cluster, and be about to answer. */
+  missingFounderMs: 2000,
   pollMs: 100,
 } as const;
 
@@ -47,12 +49,16 @@ export function startBootstrap(options: BootstrapOptions): () => void {
   if (!founders.includes(nodeName)) return () => undefined;
   let awaited = logMissing(options, '');
   const warnedOf = new Set<string>();
+  let waitedMs = 0;
   const timer = setInterval(() => {
     warnOfOtherFounders(options, warnedOf);
     if (!isTime(options)) {
       awaited = logMissing(options, awaited);
+      waitedMs = 0;
       return;
     }
+    waitedMs += limits.pollMs;
+    if (waitedMs < limits.missingFounderMs && missingFounders(options).length > 0) return;
     clearInterval(timer);
     bootstrapWith(founders, options);
   }, limits.pollMs);
