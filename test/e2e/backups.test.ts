@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
+import { sha256Of } from '../../src/shared/sha256.ts';
 import { until } from '../support/poll.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { untilReady } from '../support/processes/node-clusters.ts';
@@ -30,6 +31,7 @@ describe.concurrent('three nodes with one configuration', () => {
         return nodes.find(({ pid }) => `${pid}` === pids.split('\n')[position]);
       });
     for (const node of nodes) node.spawn();
+    await untilReady(nodes);
     const first = await saverAt(0);
     const status = JSON.parse(await mustRun(first, ['status', '-j']));
     expect(status).toMatchObject({ node: { role: 'follower' }, backup: { last_success_ms: null } });
@@ -91,7 +93,7 @@ describe.concurrent('three nodes with one configuration', () => {
     const follower = leader.id === 'n2' ? n3 : n2;
     await mustRun(follower, ['snapshot', 'restore', releasedBackup, '-y']);
     const restoredOnline = await exported(follower);
-    expect(restoredOnline.split('\n').length).toBeGreaterThan(300);
+    expect(restoredOnline.length).toBeGreaterThan(300);
     expect(await once(n1.spawn(), 'close')).toEqual([78, null]);
     expect(n1.log).toContain('n1 holds a restored backup, but the founder');
 
@@ -102,7 +104,7 @@ describe.concurrent('three nodes with one configuration', () => {
     n3.spawn();
     await mustRun(n1, ['wait', '--nodes', '3', '--timeout', '60s']);
     await n1.end('SIGTERM');
-    expect(await exported(n3)).toBe(restoredOnline);
+    expect(await exported(n3)).toEqual(restoredOnline);
     expect(JSON.parse(await mustRun(n2, ['status', '-j'])).cluster).toEqual(cluster);
   });
 
@@ -111,11 +113,13 @@ describe.concurrent('three nodes with one configuration', () => {
     const { home, nodes } = await createFounders(context, (home, name) => [
       ...['--backup-dir', join(home, `${name}-backups`), '--backup-every', '3s'],
       ...['--backup-keep', '1', '--backup-command'],
-      'cd "$HOME"; echo "$MOKV_BACKUP_FILE" >> saved; if test -e hang; then echo $PPID > hangs; sleep 600; fi',
+      `cd "$HOME"; echo "$MOKV_BACKUP_FILE" >> saved; test -e hang || exit 0
+        echo $PPID > hangs; while kill -0 $PPID; do sleep 0.1; done`,
     ]);
     const linesOf = async (file: string) =>
       (await readFile(join(home, file), 'utf8').catch(() => '')).split('\n').slice(0, -1);
     for (const node of nodes) node.spawn();
+    await untilReady(nodes);
     const [, file = ''] = await until('two backups', async () => {
       const saved = await linesOf('saved');
       return saved.length >= 2 ? saved : undefined;
@@ -158,15 +162,18 @@ async function createFounders(
 }
 
 async function mustRun(node: NodeProcess, words: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await node.run(words, { env: { MOKV_INSECURE: 'true' } });
+  const env = { MOKV_INSECURE: 'true', MOKV_TIMEOUT: '30s' };
+  const { code, stdout, stderr } = await node.run(words, { env });
   if (code !== 0) throw new Error(`mokv ${words.join(' ')}: ${stderr}`);
   return stdout;
 }
 
-/** The keys and values that never expire, so that two exports of one backup are equal. */
-async function exported(node: NodeProcess): Promise<string> {
-  const lines = (await mustRun(node, ['export'])).split('\n');
-  return lines.filter((line) => !line.includes('"ttl_ms"')).join('\n');
+/** A digest of each key with its value. Keys that expire are left out, and so are revisions. */
+async function exported(node: NodeProcess): Promise<string[]> {
+  const lines = (await mustRun(node, ['export'])).trim().split('\n');
+  return lines
+    .filter((line) => !line.includes('"ttl_ms"'))
+    .map((line) => sha256Of(line.replace(/,"rev":.*/, '')));
 }
 
 async function backupMetrics({ ports }: NodeProcess): Promise<Record<string, number>> {

@@ -25,7 +25,6 @@ import {
   retryMs,
   type Schedule,
   tagOf,
-  turnMs,
 } from './schedule.ts';
 
 const limits = {
@@ -201,17 +200,14 @@ export class Backups {
   }
 
   /**
-   * Whether the node has every acknowledged write in time, and it is still its turn. One that lags or is cut off has
-   * not failed: it lets its turn pass.
+   * Waits for every acknowledged write, and tells whether it is still the turn of this node then. One that lags or is
+   * cut off has not failed: it lets its turn pass.
    */
-  async #hasEverything(): Promise<boolean> {
-    const { node, settings } = this.#options;
-    const deadlineMs = performance.now() + turnMs(settings.everyMs);
-    const hasPassed = await node.readBarrier().then(
-      () => performance.now() < deadlineMs,
+  #hasEverything(): Promise<boolean> {
+    return this.#options.node.readBarrier().then(
+      () => isOwnTurn(this.#schedule, this.#clock()),
       () => false,
     );
-    return hasPassed && isOwnTurn(this.#schedule, this.#clock());
   }
 
   /** Undefined after a failure. */

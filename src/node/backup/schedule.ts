@@ -77,7 +77,7 @@ export function isOwnTurn({ line }: Schedule, clock: Clock): boolean {
   return clock.monotonicMs - line.sinceMs >= (line.place + 0.5) * turnMs(clock.everyMs);
 }
 
-export function turnMs(everyMs: number): number {
+function turnMs(everyMs: number): number {
   return Math.min(Math.max(everyMs / 10, limits.turnMsMin), limits.turnMsMax);
 }
 
