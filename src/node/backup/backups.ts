@@ -232,7 +232,7 @@ export class Backups {
       const { keys, revision } = view;
       log.info({ file, keys, revision, bytes, durationMs }, 'backup saved');
       const text = `revision ${revision} was saved to ${file}`;
-      journal.record({ type: 'snapshot', text, fields: { file, keys: `${keys}` } });
+      journal.record({ type: 'backup', text, fields: { file, keys: `${keys}` } });
       return { timeMs, file, bytes, durationMs };
     } catch (error) {
       this.#failed(`no backup was saved: ${messageOf(error)}`, { ofCommand: false });
@@ -251,7 +251,7 @@ export class Backups {
       if (command !== undefined) {
         await this.#inTime((signal) => runBackupCommand(command, saved.file, signal));
         journal.record({
-          type: 'snapshot',
+          type: 'backup',
           text: `backup-command has succeeded for ${saved.file}`,
         });
       }

@@ -10,6 +10,7 @@ export type JournalType =
   | 'transfer'
   | 'configuration'
   | 'snapshot'
+  | 'backup'
   | 'restore'
   | 'member-join'
   | 'member-failed'
