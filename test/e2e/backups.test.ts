@@ -31,7 +31,7 @@ describe.concurrent('three nodes with one configuration', () => {
         return nodes.find(({ pid }) => `${pid}` === pids.split('\n')[position]);
       });
     for (const node of nodes) node.spawn();
-    await untilReady(nodes);
+    await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
     const first = await saverAt(0);
     const status = JSON.parse(await mustRun(first, ['status', '-j']));
     expect(status).toMatchObject({ node: { role: 'follower' }, backup: { last_success_ms: null } });
@@ -119,7 +119,7 @@ describe.concurrent('three nodes with one configuration', () => {
     const linesOf = async (file: string) =>
       (await readFile(join(home, file), 'utf8').catch(() => '')).split('\n').slice(0, -1);
     for (const node of nodes) node.spawn();
-    await untilReady(nodes);
+    await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
     const [, file = ''] = await until('two backups', async () => {
       const saved = await linesOf('saved');
       return saved.length >= 2 ? saved : undefined;
