@@ -1,5 +1,14 @@
 import { rm } from 'node:fs/promises';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  it,
+  onTestFinished,
+} from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 
@@ -48,6 +57,20 @@ describe('doctor', () => {
       stderr: '',
     });
     expect((await mokv('doctor -j')).stdout).toBe('{"healthy":true,"findings":[]}\n');
+  });
+
+  it('tells a member with a foreign certificate from one that is down', async () => {
+    const otherHome = await makeIdentities();
+    const foreign = await new FakeServer().start(otherHome);
+    onTestFinished(async () => {
+      foreign.stop();
+      await rm(otherHome, { recursive: true });
+    });
+    const n2 = { id: 'n2', addr: foreign.endpoint, voter: true };
+    server.status = { ...server.status, servers: [...(server.status.servers ?? []), n2] };
+    expect((await mokv('doctor')).stdout).toMatch(
+      /^critical: n2 runs, but its certificate is refused\n.*comes from a CA named "mokv CA"/,
+    );
   });
 
   it('prints evidence and remedy, and fails', async () => {

@@ -15,6 +15,7 @@ import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { contentsFindings, findings, isHealthy } from './cluster-findings.ts';
 import type { Finding } from './finding.ts';
+import { handshakeFindings } from './handshake-findings.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('doctor').optionsGroup('Command:');
@@ -47,11 +48,15 @@ export const schemas: SchemasOf = ({ z }) => {
 };
 
 async function examine(context: CommandContext, options: ClientCommandOptions): Promise<void> {
-  const { view, hashes } = await withClient(context, options, async (client, call) => {
-    const seen = await gatherView(client, call);
-    return { view: seen, hashes: await gatherHashes(client, seen, call) };
+  const { view, hashes, refused } = await withClient(context, options, async (client, call) => {
+    const view = await gatherView(client, call);
+    const [hashes, refused] = await Promise.all([
+      gatherHashes(client, view, call),
+      handshakeFindings(client.cluster, view, call.signal),
+    ]);
+    return { view, hashes, refused };
   });
-  const found = [...contentsFindings(view, hashes), ...findings(view)];
+  const found = [...contentsFindings(view, hashes), ...refused, ...findings(view)];
   const healthy = isHealthy(found);
   if (isJson(options.output)) {
     await write(context.stdout, `${JSON.stringify({ healthy, findings: found })}\n`);

@@ -3,6 +3,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { rootReadsAll } from '../../../test/support/prerequisites.ts';
+import { issueIdentity } from '../../pki/authority.ts';
+import { readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
+import { builtInProfiles } from '../../pki/profiles.ts';
 import { type CredentialFiles, readCredentials } from './credentials.ts';
 
 let home: string;
@@ -60,6 +63,27 @@ it.skipIf(rootReadsAll())('says when a file may not be read', async () => {
   await expect(readCredentials(identity({ key: 'text.pem' }))).rejects.toMatchObject({
     code: 'FILE_PERMISSION',
   });
+});
+
+it('keeps a certificate that is valid when the new one is not valid yet', async () => {
+  const directory = join(home, '.mokv');
+  const install = async (now: Date) => {
+    const who = { type: 'client', user: 'alice' } as const;
+    const issued = await issueIdentity(await readAuthority(directory), who, {
+      profile: builtInProfiles.client,
+      now,
+    });
+    await writeKeyedCertificate({ directory, base: 'alice' }, issued, 'replace');
+  };
+  await install(new Date());
+  const credentials = await readCredentials(identity({ cert: 'alice.pem', key: 'alice-key.pem' }));
+  const first = credentials.secureContext();
+  await install(new Date(Date.now() + 3_600_000));
+  expect(credentials.secureContext()).toBe(first);
+  const early = await readCredentials(credentials.files);
+  expect(early.defect()).toMatch(/^the certificate of "alice" is not valid before/);
+  await install(new Date());
+  expect(credentials.secureContext()).not.toBe(first);
 });
 
 function identity(changes: Partial<CredentialFiles>): CredentialFiles {

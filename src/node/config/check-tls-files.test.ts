@@ -191,6 +191,10 @@ describe('checkTlsFiles', () => {
   it('refuses the certificate of another node', async () => {
     await installPair('peer', await issue({ type: 'peer', nodeId: 'n2', hosts: [] }));
     await expect(check()).rejects.toMatchObject({
+      hint: expect.stringMatching(/^set node-name to n2 /),
+    });
+    await install('ca-key.pem', ca.keyPem);
+    await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${path('peer.pem')} is for the node n2, and node-name is n1`,
       hint: `mokv cert peer n1 --dir ${home} makes one; start with --peer-tls-cert-file ${path('n1-peer.pem')} --peer-tls-key-file ${path('n1-peer-key.pem')}`,

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { nodeIdOfCertificate } from '../../pki/certificate-names.ts';
@@ -169,7 +170,9 @@ function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): stri
     return [`${path} names no node: the policy must allow its user the action peer on cluster`];
   }
   throw new MokvError('CONFIG', `${path} is for the node ${nodeId}, and node-name is ${nodeName}`, {
-    hint: ownPairHint(path, nodeName),
+    hint: hasAuthorityKey(path)
+      ? ownPairHint(path, nodeName)
+      : `set node-name to ${nodeId} if this is that node; else use the files that 'mokv cert node ${nodeName}' makes where the key of the CA is`,
   });
 }
 
@@ -188,6 +191,10 @@ function renewalHint(pair: Pair, hosts: readonly string[]): string {
 function isOurs({ path, keyPath, facts }: Pair): boolean {
   const isOfNode = facts.kind === 'server' || facts.kind === 'peer';
   return isOfNode && path.endsWith('.pem') && keyPath === path.replace(/\.pem$/, '-key.pem');
+}
+
+function hasAuthorityKey(certFile: string): boolean {
+  return existsSync(join(dirname(certFile), 'ca-key.pem'));
 }
 
 /** The new pair gets a file name of its own, because the other node may still need its pair. */

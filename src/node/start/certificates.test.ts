@@ -54,10 +54,10 @@ async function install(base: string, { certificatePem, keyPem }: KeyedCertificat
   await writeFile(join(home, `${base}-key.pem`), keyPem, { mode: 0o600 });
 }
 
-async function follow(): Promise<Certificates> {
+async function follow(log = new CapturedLog()): Promise<Certificates> {
   const flags = { 'cert-dir': home, 'node-name': 'n1' };
   const { config } = await loadConfig({ flags, env: {}, home, cwd: home, hostname: 'n1' });
-  const options = { config, log: new CapturedLog(), audit: { did: () => undefined }, reloads: [] };
+  const options = { config, log, audit: { did: () => undefined }, reloads: [] };
   const certificates = await followCertificates(shutdown, options);
   if (certificates === undefined) throw new Error('the node has no TLS');
   return certificates;
@@ -100,6 +100,19 @@ it('takes a certificate that came too early when its time has come', async () =>
   vi.advanceTimersByTime(5000);
   await until('the new certificate', () => peer.refusal === undefined || undefined);
   expect(`${peer.content.certificate}`).toBe(early.certificatePem);
+});
+
+it('says in its log that its certificate ends, and at once that it has ended', async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  const log = new CapturedLog();
+  const { peer } = await follow(log);
+  const levels = () =>
+    log.lines.filter(({ facts }) => facts.use === 'peer').map(({ level }) => level);
+  vi.setSystemTime(peer.content.certificate.validToDate.getTime() - 10_000);
+  vi.advanceTimersByTime(9000);
+  expect(levels()).toEqual(['warn']);
+  vi.advanceTimersByTime(30_000);
+  expect(levels()).toEqual(['warn', 'error']);
 });
 
 it('reports of a bundle the CA that its certificates come from', async () => {

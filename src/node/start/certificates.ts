@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
+import { firstToEnd } from '../../pki/certificate-chain.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
@@ -16,7 +17,9 @@ const limits = {
   lookMs: 1000,
   /** Refused files are read again this often: a certificate becomes valid without any change of its file. */
   retryMs: 5000,
-  reminderMs: 60 * 60 * 1000,
+  /** How often the log repeats that a certificate ends soon, and that it has expired. */
+  endingMs: 60 * 60 * 1000,
+  expiredMs: 60 * 1000,
 } as const;
 
 export interface CertificatesOptions {
@@ -77,6 +80,8 @@ export class FollowedCertificate {
   readonly #timers: NodeJS.Timeout[] = [];
   #content: TlsContent | undefined;
   #refusal: string | undefined;
+  /** The start has warned already. */
+  #remindedMs = Date.now();
 
   constructor(source: Source, options: CertificatesOptions) {
     const { log } = options;
@@ -95,12 +100,8 @@ export class FollowedCertificate {
   async start(): Promise<void> {
     await this.#load();
     this.#timers.push(
-      setInterval(
-        () => this.#connections.look(this.content.authorities, Date.now()),
-        limits.lookMs,
-      ),
+      setInterval(() => this.#look(), limits.lookMs),
       setInterval(() => this.#retry(), limits.retryMs),
-      setInterval(() => this.#remind(), limits.reminderMs),
     );
     for (const timer of this.#timers) timer.unref();
   }
@@ -164,14 +165,26 @@ export class FollowedCertificate {
     if (this.#refusal !== undefined) this.reload().catch(() => undefined);
   }
 
-  #remind(): void {
-    const { shown, authority } = this.content;
-    for (const certificate of [shown, authority]) {
-      if (!endsSoon(validityOf(certificate), Date.now())) continue;
-      const { subject, validToDate } = certificate;
-      const facts = { use: this.#source.use, subject, expiry: validToDate.toISOString() };
-      this.#options.log.warn(facts, 'a certificate must be renewed');
-    }
+  #look(): void {
+    const nowMs = Date.now();
+    const { authorities, shown, authority } = this.content;
+    this.#connections.look(authorities, nowMs);
+    const ending = [shown, authority].filter((one) => endsSoon(validityOf(one), nowMs));
+    const first = firstToEnd(ending);
+    if (first !== undefined) this.#remind(first, nowMs);
+  }
+
+  /** Those who refuse a certificate do not tell its owner why. */
+  #remind({ subject, validToDate }: X509Certificate, nowMs: number): void {
+    const { log } = this.#options;
+    const isOver = nowMs > validToDate.getTime();
+    const isNews = isOver && this.#remindedMs <= validToDate.getTime();
+    if (!isNews && nowMs - this.#remindedMs < (isOver ? limits.expiredMs : limits.endingMs)) return;
+    this.#remindedMs = nowMs;
+    const facts = { use: this.#source.use, subject, expiry: validToDate.toISOString() };
+    if (isOver)
+      log.error(facts, 'a certificate of this node has expired, and is refused by others');
+    else log.warn(facts, 'a certificate of this node must be renewed');
   }
 }
 

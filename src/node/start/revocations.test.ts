@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, createServer, type Server, type TLSSocket } from 'node:tls';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { OpensslAuthority } from '../../../test/support/openssl-authority.ts';
 import { closeOf } from '../../../test/support/transport/test-transport.ts';
 import { Revocations } from './revocations.ts';
@@ -78,6 +78,19 @@ it('goes on with the list that it has when the next one is broken', async () => 
   await expect(revocations.load()).rejects.toMatchObject({ code: 'CONFIG' });
   expect(revocations.refusalOf(socket)).toMatch('has been revoked');
   socket.destroy();
+});
+
+it('keeps the list of a CA for as long as that is trusted', async () => {
+  const next = await OpensslAuthority.create('ec', '-pkeyopt', 'ec_paramgen_curve:P-256');
+  onTestFinished(() => next.remove());
+  await write('trusted', `${await read('ca')}${await next.certificate()}`);
+  await revoke('office');
+  await revocations.load();
+  await write('crl', await next.crl([]));
+  await expect(revocations.load()).rejects.toThrow('has no list of the CA "openssl CA"');
+  await write('trusted', `${await next.certificate()}`);
+  await revocations.load();
+  expect(revocations.size).toBe(0);
 });
 
 it('refuses whose CA it does not know, since that may be revoked', async () => {

@@ -160,7 +160,11 @@ export class PeerConnection {
     }
     const parser = new ResponseParser();
     this.#state = { type: 'open', socket, parser };
-    let reason = 'the peer closed the connection';
+    // In TLS 1.3 this is all that a node sees when the peer refuses its certificate.
+    let reason = 'the peer closed the connection before its first answer; its log may say why';
+    socket.once('data', () => {
+      reason = 'the peer closed the connection';
+    });
     const isCurrent = () => this.#state.type === 'open' && this.#state.socket === socket;
     socket.on('error', (error) => {
       reason = messageOf(error);
