@@ -126,9 +126,7 @@ function refuseWrongTime(pair: Pair, now: Date): void {
   if (now > facts.notAfter) {
     const until = facts.notAfter.toISOString();
     throw new MokvError('CONFIG', `${path} expired on ${until}, and now is ${today}`, {
-      hint: isOurs(pair)
-        ? `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${dirname(path)}`
-        : renewalHint(pair, hostsOf(facts)),
+      hint: expiryHint(pair),
     });
   }
 }
@@ -174,6 +172,13 @@ function warningsOfNodeName({ path, certificate }: Pair, nodeName: string): stri
       ? ownPairHint(path, nodeName)
       : `set node-name to ${nodeId} if this is that node; else use the files that 'mokv cert node ${nodeName}' makes where the key of the CA is`,
   });
+}
+
+function expiryHint(pair: Pair): string {
+  const directory = dirname(pair.path);
+  if (!isOurs(pair)) return renewalHint(pair, hostsOf(pair.facts));
+  if (hasAuthorityKey(pair.path)) return `mokv cert renew --dir ${directory}`;
+  return `where the key of its CA is, 'mokv cert renew' makes a new one; put it and its key in ${directory}`;
 }
 
 /**
