@@ -145,8 +145,9 @@ describe('mokv cert rotate-ca', () => {
     expect(await readdir(directory)).not.toContain('rotation');
   });
 
-  it('works without the key of the old CA', async () => {
+  it('works without the key of the old CA, when told to', async () => {
     await rm(path('ca-key.pem'));
+    expect((await cert('rotate-ca', 'trust')).stderr).toContain('not the directory of a CA');
     for (const step of ['trust', 'issue', 'drop'])
       expect(await rotate(step)).toMatchObject({ exit: 0 });
     const [ca] = await trusted();

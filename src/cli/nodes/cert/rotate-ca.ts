@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
-import { certificatePaths } from '../../../pki/certificate-files.ts';
+import { certificatePaths, isPresent } from '../../../pki/certificate-files.ts';
 import { authorityPaths, type Rotation, readRotation } from '../../../pki/directory-authority.ts';
 import { readCertificates } from '../../../pki/inspect-certificate.ts';
 import {
@@ -83,6 +83,7 @@ async function takeStep(
   const directory = directoryOf(context, options);
   const rotation = await readRotation(directory);
   refuseOutOfOrder(step, rotation);
+  if (rotation === undefined && !options.force) await refuseWithoutKey(directory);
   const now = new Date();
   if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
   // To repeat a step is harmless, and completes one that was interrupted.
@@ -99,6 +100,15 @@ async function takeStep(
   await printResult(context, options, {
     text: lines.map(escapeLine).join('\n'),
     record: { step, made, nodes },
+  });
+}
+
+/** A node or a user has a ca.pem, too, and must not get a CA of its own by mistake. */
+async function refuseWithoutKey(directory: string): Promise<void> {
+  const { key } = authorityPaths(directory);
+  if (await isPresent(key)) return;
+  throw new MokvError('CONFIG', `there is no ${key}, so this is not the directory of a CA`, {
+    hint: 'give that with --dir; if its key is lost, --force goes on without it',
   });
 }
 
