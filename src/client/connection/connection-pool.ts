@@ -24,7 +24,14 @@ export class ConnectionPool {
     const connection =
       this.#connections.get(address) ?? new Connection(endpoint, this.#security, this.pin);
     this.#connections.set(address, connection);
-    await connection.ready(call);
+    await connection.ready(call).catch((cause: unknown) => {
+      const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
+      if (!isDropped || call.signal?.aborted) throw cause;
+      // The server has moved or was removed while the call waited for it. Another one can take the call.
+      throw new MokvError('UNAVAILABLE', `${address} is no server of the cluster any more`, {
+        cause,
+      });
+    });
     return connection;
   }
 
