@@ -7,8 +7,6 @@ import { untilReady } from '../../support/processes/node-clusters.ts';
 import type { Fault } from './fault.ts';
 import type { WatchedCluster } from './watched-cluster.ts';
 
-const tolerance = 'mokv_raft_failure_tolerance';
-
 /** Faults of members, and of what they must agree on. */
 export const clusterFaults: readonly Fault[] = [
   {
@@ -18,7 +16,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           await cluster.node('n5').end('SIGKILL');
-          await cluster.until('n1', tolerance, 1);
+          await untilTolerance(cluster, 1);
         },
         minutes: 12,
         firing: ['MokvNodeDown n5', 'MokvMemberUnreachable'],
@@ -26,7 +24,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           cluster.signal('n4', 'SIGSTOP');
-          await cluster.until('n1', tolerance, 0);
+          await untilTolerance(cluster, 0);
         },
         minutes: 12,
         firing: ['MokvNodeDown n5', 'MokvNodeDown n4', 'MokvMemberUnreachable', 'MokvQuorumAtRisk'],
@@ -49,8 +47,7 @@ export const clusterFaults: readonly Fault[] = [
           cluster.signal('n4', 'SIGCONT');
           await cluster.node('n5').start();
           await untilReady([...cluster.nodes.values()]);
-          await cluster.lead('n1');
-          await cluster.until('n1', tolerance, 2);
+          await untilTolerance(cluster, 2);
         },
         minutes: 6,
         firing: [],
@@ -78,7 +75,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           cluster.signal('n3', 'SIGSTOP');
-          await cluster.until('n1', tolerance, 0);
+          await untilTolerance(cluster, 0);
         },
         minutes: 12,
         firing: ['MokvNodeDown n3', 'MokvMemberUnreachable', 'MokvQuorumAtRisk'],
@@ -86,7 +83,7 @@ export const clusterFaults: readonly Fault[] = [
       {
         act: async (cluster) => {
           cluster.signal('n3', 'SIGCONT');
-          await cluster.until('n1', tolerance, 1);
+          await untilTolerance(cluster, 1);
           const hash = (await cluster.scrape('n1'))?.get('mokv_acl_rules_hash');
           await appendFile(cluster.file('nodes/n3/policy.csv'), 'p, alice, *, consume\n');
           cluster.signal('n3', 'SIGHUP');
@@ -119,7 +116,7 @@ export const clusterFaults: readonly Fault[] = [
         act: async (cluster) => {
           const member = { id: 'n3', addr: cluster.node('n3').endpoint };
           await cluster.client.cluster.addMember(member, { timeoutMs: 30_000 });
-          await cluster.until('n1', tolerance, 1);
+          await untilTolerance(cluster, 1);
         },
         minutes: 2,
         firing: [],
@@ -128,6 +125,15 @@ export const clusterFaults: readonly Fault[] = [
   },
   slowFollower(),
 ];
+
+/** Asks all nodes, because on a busy machine leadership moves. */
+async function untilTolerance(cluster: WatchedCluster, voters: number): Promise<void> {
+  await until(`a leader that can lose ${voters} voters`, async () =>
+    [...(await cluster.scrapeAll()).values()].find(
+      (samples) => samples?.get('mokv_raft_failure_tolerance') === voters,
+    ),
+  );
+}
 
 /** The node gives up a tenth of a second before the deadline. */
 async function writeInVain(cluster: WatchedCluster): Promise<void> {
