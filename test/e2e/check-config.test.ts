@@ -69,7 +69,7 @@ const refusals: readonly Refusal[] = [
     keys: { 'acl-policy-file': 'policy.csv' },
     spoil: writing('policy.csv', '# nothing\n'),
     blames: 'acl-policy-file',
-    says: 'has no rules',
+    says: 'nobody could do anything\nhint: the policy that was last in force is in',
   },
   { keys: { 'tls-crl-file': 'ca.pem' }, blames: 'tls-crl-file', says: 'holds no revocation list' },
   { keys: { 'audit-file': 'no/audit.log' }, blames: 'audit-file', says: 'no such file' },
@@ -86,8 +86,8 @@ const refusals: readonly Refusal[] = [
   { keys: { 'metrics-addr': '192.0.2.1' }, blames: 'metrics-addr', says: 'has no such address' },
 ];
 
-describe.concurrent('serve --check-config refuses as serve does, and changes nothing', () => {
-  it.for(refusals)('$blames: $says', async (refusal, { expect }) => {
+describe('serve --check-config refuses as serve does, and changes nothing', () => {
+  it.for(refusals)('$blames (%#)', async (refusal) => {
     const directory = await mkdtemp(join(root, 'case-'));
     await cp(used, directory, { recursive: true });
     await refusal.spoil?.((name) => join(directory, name));

@@ -34,6 +34,7 @@ it('a node whose policy file was emptied prints the policy in force, and sync pu
   expect(await node.run(['acl', 'policy', 'set', policyFile])).toMatchObject({ code: 2 });
   expect(await node.run(['acl', 'policy', 'sync', '--from', 'n1'])).toMatchObject({ code: 0 });
   expect(await readFile(policyFile, 'utf8')).toBe(policy);
+  expect(await readFile(join(home, 'data', 'last-policy.csv'), 'utf8')).toBe(policy);
 });
 
 it('a node with read-only files says where to change them, and changes nothing', async () => {

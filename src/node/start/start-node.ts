@@ -27,6 +27,7 @@ import { startTicking } from '../replica/ticker.ts';
 import { type Authorization, openAuthorization } from '../server/access/authorization.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
+import { policyCopyIn } from '../server/access/rule-files.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
@@ -222,12 +223,13 @@ function startObserving(
 }
 
 function accessControlOf(
-  { security }: NodeConfig,
+  { security, dataDir }: NodeConfig,
   { log, metrics, audit }: Pick<StartServicesOptions, 'log' | 'metrics' | 'audit'>,
 ): Promise<Authorization> {
   if (security === undefined) return allowAll();
   return openAuthorization({
     files: security.acl,
+    copyFile: policyCopyIn(dataDir),
     log,
     onReloadFailed: () => {
       metrics.aclReloadFailed();
