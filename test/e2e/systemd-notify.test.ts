@@ -54,7 +54,9 @@ describe.skipIf(!canListen)('a node that systemd has started', () => {
     node.prefix = ['env', `NOTIFY_SOCKET=${socket}`];
     node.spawn();
     await received('READY=1');
-    expect(messages.findLast((message) => message.startsWith('STATUS='))).toMatch('not ready');
+    expect(messages.findLast((message) => message.startsWith('STATUS='))).toMatch(
+      /not ready: no leader.*majority of n1, n2, n3/,
+    );
     expect(await node.run(['--insecure', 'node', 'info'])).toMatchObject({ code: 0 });
     expect(messages).not.toContain('WATCHDOG=1');
   });
@@ -66,7 +68,7 @@ describe.skipIf(!canListen)('a node that systemd has started', () => {
     await received('WATCHDOG=1', 2);
     messages.length = 0;
     expect(await node.run(['--insecure', 'node', 'drain'])).toMatchObject({ code: 0 });
-    await received('STATUS=not ready');
+    await received('STATUS=not ready: drained');
     expect(await node.end('SIGTERM')).toBe(0);
     await received('STOPPING=1');
     expect(node.log).not.toContain('systemd is not notified');

@@ -85,7 +85,7 @@ export async function runNode(
     }
     closeStrayDebugger();
     onStarted?.(node, logger);
-    systemd?.started(() => statusOf(node, config));
+    systemd?.started(statusOf(node, config, isFirst));
     if (isFirst && isAlone) void tellNextSteps(context, { loaded, node, log }, ending.signal);
     beside = foreground?.(AbortSignal.any([signal, ending.signal]));
     const ends = [signalled(signal), departure.promise, failure.promise];
@@ -95,10 +95,12 @@ export async function runNode(
     systemd?.stopping();
     await node.stop();
     log.info({}, 'stopped');
+    await systemd?.close();
   } finally {
     ending.abort('SIGTERM');
     await beside?.catch(() => undefined);
-    await systemd?.close();
+    // A failed node must not go on answering while the last messages are sent.
+    void systemd?.close();
     logger.close();
   }
   return (await beside) ?? 0;
@@ -110,10 +112,22 @@ function logMade(log: Logger, paths: readonly string[]): void {
   log.info(facts, 'first start: certificates, ACL files and gossip key made');
 }
 
-/** One line for `systemctl status`. */
-function statusOf(node: RunningNode, { advertised }: NodeConfig): string {
-  if (!node.isReady()) return 'not ready';
-  return `ready at ${formatHostPort(advertised.clients)}`;
+/** Returns a function that gives the line for `systemctl status`. */
+function statusOf(
+  node: RunningNode,
+  { advertised, founders }: NodeConfig,
+  isFirst: boolean,
+): () => string {
+  let note =
+    isFirst && founders.length > 0
+      ? `; a new cluster needs a majority of ${founders.join(', ')}`
+      : '';
+  return () => {
+    const state = node.readiness();
+    if (state.type === 'notReady') return `not ready: ${state.reason}${note}`;
+    note = '';
+    return `ready at ${formatHostPort(advertised.clients)}`;
+  };
 }
 
 /** The shell owns the terminal, so audit records for stdout or stderr go to the default file. */
