@@ -114,10 +114,12 @@ it('a node does not start with a list that no CA of its own has signed', async (
   await mokv(['cert', 'ca', '--dir', join(home, 'other')], { env });
   await mokv(['cert', 'revoke', '--dir', join(home, 'other')], { env });
   const list = join(home, 'other', 'crl.pem');
-  const flags = ['--bind-addr', '127.0.0.1:1', '--rpc-port', '2', '--metrics-port', '0'];
-  expect(await mokv(['serve', ...flags, '--tls-crl-file', list], { env })).toMatchObject({
-    code: 78,
-    stderr: expect.stringContaining(`${list}: it is signed by none of the CAs that are trusted`),
-  });
+  const flags = ['--bind-addr', '127.0.0.1:2001', '--rpc-port', '2002', '--metrics-port', '0'];
+  for (const command of [['serve', '--check-config'], ['serve']]) {
+    expect(await mokv([...command, ...flags, '--tls-crl-file', list], { env })).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining(`${list}: it is signed by none of the CAs that are trusted`),
+    });
+  }
   await rm(home, { recursive: true });
 });

@@ -91,7 +91,7 @@ async function checkFiles(
   await check(['gossip-key-file'], checkGossipKey(config));
   if (security === undefined) return;
   await check(['acl-model-file', 'acl-policy-file'], checkRules(security, config.dataDir));
-  await check(['tls-crl-file'], checkRevocations(security));
+  await check(['tls-crl-file'], checkRevocations(security, missing));
 }
 
 async function checkCertificates(config: NodeConfig, log: Logger): Promise<void> {
@@ -125,9 +125,14 @@ async function checkRules({ acl }: NodeSecurity, dataDir: string): Promise<void>
   });
 }
 
-async function checkRevocations({ crlFile, serverTls, peerTls }: NodeSecurity): Promise<void> {
+async function checkRevocations(
+  { crlFile, serverTls, peerTls }: NodeSecurity,
+  missing: readonly string[],
+): Promise<void> {
   if (crlFile === undefined) return;
-  await new Revocations(crlFile, [serverTls.caFile, peerTls.caFile], () => undefined).load();
+  // A CA that is still to be made has signed no list.
+  const caFiles = [serverTls.caFile, peerTls.caFile].filter((file) => !missing.includes(file));
+  await new Revocations(crlFile, caFiles, () => undefined).load();
 }
 
 async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise<void> {
