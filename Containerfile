@@ -35,6 +35,7 @@ LABEL org.opencontainers.image.title="mokv" \
 
 # The heap may take three quarters of the container's memory limit. The rest is for buffers and LevelDB.
 ENV HOME=/var/lib/mokv \
+  TMPDIR=/var/lib/mokv \
   MOKV_BIND_ADDR=0.0.0.0:8401 \
   MOKV_METRICS_ADDR=0.0.0.0 \
   NODE_OPTIONS=--max-old-space-size-percentage=75

@@ -161,7 +161,7 @@ async function startParts(
   await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
   // These are added last, so that they run first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
-  shutdown.add(() => pod?.awaitTurnToStop());
+  shutdown.add(() => pod?.awaitTurnToStop(() => failure !== undefined));
   return controlsOf(readiness, administration, metrics);
 }
 

@@ -49,9 +49,9 @@ labels:
 
 {{- define "mokv.config" -}}
 {{- $mebibytes := mul (regexFind "^[0-9]+" .Values.memory) (ternary 1024 1 (hasSuffix "Gi" .Values.memory)) -}}
-{{- if lt $mebibytes 256 }}{{ fail "memory: a node needs at least 256Mi" }}{{ end -}}
+{{- if lt $mebibytes 512 }}{{ fail "memory: a node needs at least 512Mi" }}{{ end -}}
 {{- $name := include "mokv.name" . -}}
-{{- $config := dict "store-bytes-max" (div (mul $mebibytes 1048576) 5) "audit-file" "stdout" -}}
+{{- $config := dict "store-bytes-max" (div (mul $mebibytes 1048576) 10) "audit-file" "stdout" -}}
 {{- if .Values.backup.enabled -}}
   {{- $_ := set $config "backup-dir" (ternary "/var/lib/mokv/backups" "/var/backups/mokv" (empty .Values.backup.volume)) -}}
   {{- $_ := set $config "backup-every" .Values.backup.every -}}

@@ -23,6 +23,8 @@ metadata:
   {{- include "mokv.metadata" (list $ (print "-" $suffix)) | nindent 2 }}
 spec:
   secretName: {{ $name }}-{{ $suffix }}
+  secretTemplate:
+    labels: {mokv/secret-of: {{ $name }}}
   issuerRef: {{ toJson $.Values.certificates.issuerRef }}
   duration: {{ mul $.Values.certificates.days 24 }}h
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}

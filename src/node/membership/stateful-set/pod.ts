@@ -93,13 +93,13 @@ export class Pod {
   }
 
   /**
-   * Resolves when this node may stop. Until then it serves as before. There is no time limit here, because the kubelet
-   * has one: the grace period of the pod.
+   * Resolves when this node may stop, or has failed. Until then it serves as before. There is no time limit here,
+   * because the kubelet has one: the grace period of the pod.
    */
-  async awaitTurnToStop(): Promise<void> {
+  async awaitTurnToStop(hasFailed: () => boolean): Promise<void> {
     const { id, readScale, raft, leave } = this.#options;
     let ledAt = performance.now();
-    for (;;) {
+    while (!hasFailed()) {
       const scale = await readScale();
       if (scale?.replicas === 0) return;
       const status = raft();
