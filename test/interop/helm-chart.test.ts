@@ -124,6 +124,7 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     await cluster.kubectl('scale statefulset/mokv --replicas=3');
     await hasVoters(3);
     await writer.goOn(10);
+    cluster.kubelet.mend('mokv-4');
     expect(cluster.kubelet.problems).toEqual([]);
   });
 

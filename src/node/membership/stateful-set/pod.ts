@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/logger.ts';
+import { poll } from '../../../shared/poll.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
 import type { GossipEvent } from '../../gossip/output.ts';
 import type { GossipNode } from '../../gossip-node/gossip-node.ts';
@@ -17,8 +18,9 @@ const limits = {
   readMs: 2000,
   /** The pause after a step that failed. */
   retryMs: 2000,
-  /** A stopping node asks this often. */
+  /** The pause between two questions of a stopping node, and its wait for each answer. */
   askMs: 500,
+  answerMs: 2000,
   /** After this time without a leader the cluster has no quorum that a stopping node could keep. */
   leaderlessMs: 10_000,
   /** Fewer voters can never spare one. */
@@ -52,8 +54,8 @@ export class Pod {
   readonly #permits = new StopPermits();
   /** The members for which a step is under way, or has just failed. */
   readonly #busy = new Set<string>();
-  /** The queries of this node that may still be answered. */
-  readonly #asked = new Set<number>();
+  /** The last question to the leader, and its answer. */
+  #queryId: number | undefined;
   #answer: string | undefined;
   #scale: Scale | undefined;
   #readAt = Number.NEGATIVE_INFINITY;
@@ -83,9 +85,8 @@ export class Pod {
   /** To be called with every event of the gossip pool. */
   onEvent(event: GossipEvent): void {
     const { raft, pool } = this.#options;
-    if (event.type === 'queryFinished') this.#asked.delete(event.id);
-    else if (event.type === 'queryResponse' && this.#asked.has(event.id)) {
-      if (this.#answer !== stopQuery.granted) this.#answer = Buffer.from(event.payload).toString();
+    if (event.type === 'queryResponse' && event.id === this.#queryId) {
+      this.#answer = Buffer.from(event.payload).toString();
     } else if (event.type === 'query' && event.name === stopQuery.name) {
       if (raft().role !== 'leader' || event.sourceNode === this.#options.id) return;
       pool.respond(event.queryId, Buffer.from(this.#answerTo(event.sourceNode)));
@@ -107,7 +108,7 @@ export class Pod {
       const isLeaderless = performance.now() - ledAt > limits.leaderlessMs;
       const isScaledAway = scale !== undefined && isSurplus(id, scale);
       if (isScaledAway && this.#mayLeave(status)) return leave();
-      if (!isScaledAway && (isLeaderless || this.#mayStop(status))) return;
+      if (!isScaledAway && (isLeaderless || (await this.#mayStop(status)))) return;
       await delay(limits.askMs);
     }
   }
@@ -118,18 +119,21 @@ export class Pod {
     return false;
   }
 
-  #mayStop({ role, configuration }: RaftStatus): boolean {
-    const { id, pool } = this.#options;
-    if (!isVoter(configuration, id) || votersOf(configuration).length < limits.votersMin)
-      return true;
-    const answer = role === 'leader' ? this.#answerTo(id) : this.#answer;
-    this.#answer = undefined;
+  async #mayStop({ role, configuration }: RaftStatus): Promise<boolean> {
+    const { id } = this.#options;
+    const canBeSpared = votersOf(configuration).length >= limits.votersMin;
+    if (!isVoter(configuration, id) || !canBeSpared) return true;
+    const answer = role === 'leader' ? this.#answerTo(id) : await this.#askLeader();
     if (answer === stopQuery.granted) return true;
     if (answer !== undefined) this.#logWait({ reason: answer }, 'waits for its turn to stop');
-    if (role !== 'leader') {
-      this.#asked.add(pool.query({ name: stopQuery.name, payload: new Uint8Array() }));
-    }
     return false;
+  }
+
+  /** An earlier answer does not count, because a permit expires. */
+  #askLeader(): Promise<string | undefined> {
+    this.#answer = undefined;
+    this.#queryId = this.#options.pool.query({ name: stopQuery.name, payload: new Uint8Array() });
+    return poll(limits.answerMs, () => this.#answer);
   }
 
   #answerTo(id: string): string {
