@@ -198,8 +198,9 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     cluster.kubelet.mend('mokv-0');
     // Two come with empty volumes, one knows that it was removed, and one was down then.
     await hasVoters(5);
-    const logs = [...cluster.kubelet.pods.values()].map(({ container }) => container?.log ?? '');
-    expect(logs.filter((log) => log.includes('cluster founded')).length).toBeLessThan(2);
+    for (const { container } of cluster.kubelet.nodes()) {
+      expect(container?.log).not.toContain('cluster founded');
+    }
   });
 
   it('has lost no acknowledged write, on any node', async () => {
