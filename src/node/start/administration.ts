@@ -8,8 +8,8 @@ import type { Readiness } from '../observability/readiness.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
-import { certificateInfos } from './certificate-reports.ts';
-import type { Certificates } from './certificates.ts';
+import { certificateInfos } from '../tls/certificate-reports.ts';
+import type { Certificates } from '../tls/certificates.ts';
 
 const limits = {
   drainPollMs: 250,

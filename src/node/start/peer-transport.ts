@@ -8,13 +8,13 @@ import type { RaftSettings } from '../raft/settings.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { Storage } from '../storage/storage.ts';
+import type { Certificates } from '../tls/certificates.ts';
+import { peerSecurity } from '../tls/peer-tls.ts';
+import type { Revocations } from '../tls/revocations.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
-import type { Certificates } from './certificates.ts';
 import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
-import { peerSecurity } from './peer-tls.ts';
-import type { Revocations } from './revocations.ts';
 import type { Shutdown } from './shutdown.ts';
 
 export interface PeerTransportOptions {

@@ -16,7 +16,7 @@ import { policyCopyIn, readRules } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { refuseForeignData } from '../storage/node-file.ts';
-import { Revocations } from './revocations.ts';
+import { Revocations } from '../tls/revocations.ts';
 
 /**
  * Refuses what a node cannot start with, and makes the files of a first start. Resolves with the paths of these. The

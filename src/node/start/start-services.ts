@@ -38,10 +38,10 @@ import { roundRpcs } from '../server/keys/forwarded-operations.ts';
 import { keyContextOf } from '../server/keys/key-context.ts';
 import { keysRpcs, kvRpcs } from '../server/keys/keys-service.ts';
 import type { LocalNode } from '../server/local-node.ts';
-import { registerTlsMetrics, tlsStatusOf } from './certificate-reports.ts';
-import type { Certificates } from './certificates.ts';
-import { startTlsGrpcServer } from './client-tls.ts';
-import type { Revocations } from './revocations.ts';
+import { registerTlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
+import type { Certificates } from '../tls/certificates.ts';
+import { startTlsGrpcServer } from '../tls/client-tls.ts';
+import type { Revocations } from '../tls/revocations.ts';
 import type { Shutdown } from './shutdown.ts';
 
 const limits = {

@@ -10,8 +10,8 @@ import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import { type TlsContent, validityOf } from '../config/read-tls-files.ts';
 import { type FollowedFiles, followFiles } from '../server/access/file-watcher.ts';
+import type { Shutdown } from '../start/shutdown.ts';
 import { OpenConnections } from './open-connections.ts';
-import type { Shutdown } from './shutdown.ts';
 
 const limits = {
   lookMs: 1000,

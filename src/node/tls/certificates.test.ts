@@ -15,9 +15,9 @@ import {
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { loadConfig } from '../config/load-config.ts';
-import { certificateInfos } from './certificate-reports.ts';
+import { Shutdown } from '../start/shutdown.ts';
+import { certificateInfos } from '../tls/certificate-reports.ts';
 import { type Certificates, followCertificates } from './certificates.ts';
-import { Shutdown } from './shutdown.ts';
 
 const dayMs = 86_400_000;
 const inDays = (days: number): Date => new Date(Date.now() + days * dayMs);

@@ -11,7 +11,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { readAuthorities } from '../config/read-tls-files.ts';
 import type { Journal } from '../observability/journal.ts';
 import { followFiles } from '../server/access/file-watcher.ts';
-import type { Shutdown } from './shutdown.ts';
+import type { Shutdown } from '../start/shutdown.ts';
 
 const limits = { reminderMs: 60 * 60 * 1000 } as const;
 
