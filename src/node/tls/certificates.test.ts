@@ -16,7 +16,7 @@ import {
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { loadConfig } from '../config/load-config.ts';
 import { Shutdown } from '../start/shutdown.ts';
-import { certificateInfos } from '../tls/certificate-reports.ts';
+import { certificateInfos } from './certificate-reports.ts';
 import { type Certificates, followCertificates } from './certificates.ts';
 
 const dayMs = 86_400_000;

@@ -6,7 +6,7 @@ import {
   type PlainGrpcServerOptions,
   startGrpcServer,
 } from '../server/grpc/grpc-server.ts';
-import type { FollowedCertificate } from '../tls/certificates.ts';
+import type { FollowedCertificate } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
 /** Serves clients with the server certificate that is in force. */

@@ -6,8 +6,8 @@ import { retireConnection } from '../../shared/retired-connection.ts';
 import { userOfCertificate } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { TlsCredentials } from '../server/access/tls-credentials.ts';
-import type { Certificates } from '../tls/certificates.ts';
 import type { TransportSecurity } from '../transport/transport-security.ts';
+import type { Certificates } from './certificates.ts';
 import type { Revocations } from './revocations.ts';
 
 /**
