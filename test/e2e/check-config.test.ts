@@ -133,6 +133,16 @@ describe('serve --check-config passes', () => {
     });
   });
 
+  it('with a warning when the volume of the backups cannot be written', async () => {
+    const home = await mkdtemp(join(root, 'backups-'));
+    await mkdir(join(home, 'mount'), { mode: 0o500 });
+    const check = ['serve', '--check-config', '-q', '--backup-dir', join(home, 'mount')];
+    expect(await mokv(check, { env: { HOME: home }, prefix: withoutPrivileges })).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/backup-dir cannot be used.*permission denied/),
+    });
+  });
+
   it('beside the running node', async () => {
     const node = await NodeProcess.create(root, ['--node-name', 'n1']);
     await node.start();

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
-import { MokvError } from '../../shared/errors.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { refuseWrongFile } from '../audit/open-audit.ts';
@@ -17,6 +18,8 @@ import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/c
 import { exists } from '../storage/directory.ts';
 import { refuseForeignData } from '../storage/node-file.ts';
 import { Revocations } from '../tls/revocations.ts';
+
+const limits = { backupDirectoryMs: 3000 } as const;
 
 /**
  * Refuses what a node cannot start with, and makes the files of a first start. Resolves with the paths of these. The
@@ -55,9 +58,7 @@ async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly 
   await refuseForeignData(dataDir, config.nodeName).catch(blame(loaded, ['data-dir', 'node-name']));
   await checkAuditFile(config).catch(blame(loaded, ['audit-file']));
   if (backup !== undefined) {
-    await checkDirectory(backup.directory)
-      .catch(unlessOfDisk)
-      .catch(blame(loaded, ['backup-dir']));
+    await checkBackupDirectory(backup.directory, log).catch(blame(loaded, ['backup-dir']));
   }
   await checkAddresses(loaded, log);
   const missing = await filesToProvision(loaded);
@@ -143,9 +144,21 @@ async function checkAuditFile({ audit: { file }, dataDir }: NodeConfig): Promise
   });
 }
 
-/** A failing disk for backups must not keep a voter down. The backups report it. */
-function unlessOfDisk(error: unknown): void {
-  if (!(error instanceof MokvError) || error.code !== 'DISK') throw error;
+/**
+ * Refuses only a path that can be no directory. A volume that is not mounted, is read-only or hangs must not keep a
+ * voter down, because all nodes may share it. The backups report it for as long as it lasts.
+ */
+async function checkBackupDirectory(directory: string, log: Logger): Promise<void> {
+  const checking = checkDirectory(directory).then(
+    () => undefined,
+    (error: unknown) => {
+      if (error instanceof MokvError && error.code === 'CONFIG') throw error;
+      return messageOf(error);
+    },
+  );
+  const hanging = delay(limits.backupDirectoryMs, `${directory} does not answer`, { ref: false });
+  const reason = await Promise.race([checking, hanging]);
+  if (reason !== undefined) log.warn({ reason }, 'backup-dir cannot be used');
 }
 
 /** The file whose absence is the cause of an error. */
