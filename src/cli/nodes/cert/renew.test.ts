@@ -90,6 +90,14 @@ describe('mokv cert renew', () => {
     expect((await cert('renew', '--force', path('alice-client.pem'))).stdout).toMatch(/^renewed/);
   });
 
+  it('revokes with a certificate the one that it has replaced', async () => {
+    const held = await read('alice-client.pem');
+    await cert('renew', '--force');
+    const { stdout } = await cert('revoke', path('alice-client.pem'), '-o', 'json');
+    const renewed = await read('alice-client.pem');
+    expect(JSON.parse(stdout).revoked).toEqual([renewed.serialNumber, held.serialNumber]);
+  });
+
   it('stops when the CA allows no later end', async () => {
     expect(await statesAfter(3640)).toMatchObject({ 'alice-client.pem': 'renewed' });
     expect(await statesAfter(3649)).toMatchObject({ 'alice-client.pem': 'ends with its CA' });
@@ -165,7 +173,7 @@ describe('mokv cert rotate-ca', () => {
     await rotate('trust');
     await rotate('issue');
     expect(await serialOf('alice-client.pem')).toBe(alice);
-    await cert('revoke', path('root-client.pem'), path('root-client.pem.old'));
+    await cert('revoke', path('root-client.pem'));
     const [root, oldRoot] = [
       await serialOf('root-client.pem'),
       await serialOf('root-client.pem.old'),

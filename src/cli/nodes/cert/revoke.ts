@@ -70,7 +70,11 @@ async function revokeCertificates(
   const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
   const old = await readLists(directory);
   const named: Revoked[] = [];
-  for (const word of words) named.push(await revokedBy(word, authorities, directory));
+  for (const word of words) {
+    for (const one of [word, ...(await predecessorOf(word, authorities))]) {
+      named.push(await revokedBy(one, authorities, directory));
+    }
+  }
   const madeAt = new Date();
   const nextAt = new Date(madeAt.getTime() + options.days * dayMs);
   const signed = authorities.map((authority) => {
@@ -108,6 +112,18 @@ async function revokeCertificates(
       serials: [...revoked],
     },
   });
+}
+
+/** The file that a renewal has left beside this one, if it is still valid: its owner may have no other yet. */
+async function predecessorOf(
+  word: string,
+  authorities: readonly LoadedAuthority[],
+): Promise<string[]> {
+  const path = `${word}.old`;
+  if (!(await isPresent(word)) || !(await isPresent(path))) return [];
+  const [[present], [old]] = await Promise.all([readCertificates(word), readCertificates(path)]);
+  const isOurs = authorities.some(({ certificate }) => old.verify(certificate.publicKey));
+  return isOurs && old.subject === present.subject && old.validToDate > new Date() ? [path] : [];
 }
 
 interface Revoked {
