@@ -10,7 +10,7 @@ it.each([
   ['a set that shrinks', set, { name: 'kv', replicas: 3, pods: 5 }, 0],
   ['one that is being deleted', { ...set, metadata: { deletionTimestamp: 'now' } }, gone, 0],
   ['none', undefined, gone, 1],
-  ['a refusal', new MokvError('PERMISSION_DENIED', 'no'), gone, 1],
+  ['a refusal', new MokvError('PERMISSION_DENIED', 'no'), undefined, 1],
   ['no answer', new MokvError('UNAVAILABLE', 'down'), undefined, 1],
 ])('reads %s, and warns of it once at most', async (_, answer, scale, warnings) => {
   const log = new CapturedLog();
@@ -21,4 +21,20 @@ it.each([
   const read = scaleReader({ get }, 'kv', log);
   expect([await read(), await read()]).toEqual([scale, scale]);
   expect(log.lines).toHaveLength(warnings);
+});
+
+it('takes the set for gone only when refusals last', async () => {
+  let isRefused = true;
+  const get = async <Found>() => {
+    if (isRefused) throw new MokvError('PERMISSION_DENIED', 'no');
+    return set as Found;
+  };
+  const read = scaleReader({ get }, 'kv', new CapturedLog());
+  const readOften = (times: number) => Promise.all(Array.from({ length: times }, read));
+  expect(await readOften(29)).not.toContainEqual(gone);
+  isRefused = false;
+  await read();
+  isRefused = true;
+  expect(await readOften(29)).not.toContainEqual(gone);
+  expect(await read()).toEqual(gone);
 });

@@ -2,6 +2,11 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { KubernetesApi } from '../../../shared/kubernetes-api.ts';
 import type { Logger } from '../../../shared/logger.ts';
 
+const limits = {
+  /** A stopping pod reads twice a second. Fewer refusals in a row may come from a role that is being replaced. */
+  refusalsUntilGone: 30,
+} as const;
+
 /** The size of a StatefulSet. Its pods are named after it, with an ordinal: kv-0, kv-1 and so on. */
 export interface Scale {
   readonly name: string;
@@ -21,30 +26,34 @@ interface StatefulSetObject {
 }
 
 /**
- * A refusal counts as a StatefulSet that is gone, because the pods lose their service account and its role when a
- * release is uninstalled. Logs a failure once, however long it lasts.
+ * Refusals that last count as a StatefulSet that is gone, because the pods lose their service account and its role when
+ * a release is uninstalled. Logs a failure once, however long it lasts.
  */
 export function scaleReader(api: Pick<KubernetesApi, 'get'>, name: string, log: Logger): ReadScale {
   const gone = { name, replicas: 0, pods: 0 };
   let loggedReason: string | undefined;
-  return async () => {
-    try {
-      const set = await api.get<StatefulSetObject>({
-        apiVersion: 'apps/v1',
-        kind: 'StatefulSet',
-        name,
-      });
-      if (set === undefined) throw new MokvError('NOT_FOUND', `there is no StatefulSet ${name}`);
-      loggedReason = undefined;
-      if (set.metadata.deletionTimestamp !== undefined) return gone;
-      return { name, replicas: set.spec.replicas, pods: set.status?.replicas ?? 0 };
-    } catch (error) {
-      const reason = messageOf(error);
-      if (reason !== loggedReason) log.warn({ reason }, 'the StatefulSet cannot be read');
-      loggedReason = reason;
-      return error instanceof MokvError && error.code !== 'UNAVAILABLE' ? gone : undefined;
-    }
+  let refusals = 0;
+  const read = async (): Promise<Scale> => {
+    const set = await api.get<StatefulSetObject>({
+      apiVersion: 'apps/v1',
+      kind: 'StatefulSet',
+      name,
+    });
+    if (set === undefined) throw new MokvError('NOT_FOUND', `there is no StatefulSet ${name}`);
+    loggedReason = undefined;
+    refusals = 0;
+    if (set.metadata.deletionTimestamp !== undefined) return gone;
+    return { name, replicas: set.spec.replicas, pods: set.status?.replicas ?? 0 };
   };
+  const failed = (error: unknown): Scale | undefined => {
+    const reason = messageOf(error);
+    if (reason !== loggedReason) log.warn({ reason }, 'the StatefulSet cannot be read');
+    loggedReason = reason;
+    const code = error instanceof MokvError ? error.code : undefined;
+    if (code === 'PERMISSION_DENIED') refusals += 1;
+    return code === 'NOT_FOUND' || refusals >= limits.refusalsUntilGone ? gone : undefined;
+  };
+  return () => read().catch(failed);
 }
 
 /** Undefined for a node that is no pod of this StatefulSet. */
