@@ -211,7 +211,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses the files of its {{ $labels.certificate }} certificate, and would not start with them."
+          summary: "{{ $labels.instance }} refuses the files of its {{ $labels.certificate }} certificate, and a restart would fail or put them in force."
           runbook: docs/alerts.md#mokvcertificaterefused
 
       - alert: MokvRevocationListOverdue
@@ -238,7 +238,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses the access rules on its disk, and would not start with them."
+          summary: "{{ $labels.instance }} refuses the access rules on its disk, and a restart would fail or put them in force."
           runbook: docs/alerts.md#mokvaccessrulesrefused
 
       - alert: MokvAuditRecordsLost
