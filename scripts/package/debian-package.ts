@@ -22,6 +22,9 @@ export async function writeDebianPackage(
   // Debian's zsh looks into site-functions only below /usr/local.
   renameSync(at('usr/share/zsh/site-functions'), at('usr/share/zsh/vendor-completions'));
   cpSync(at('usr/share/mokv/mokv.yaml'), at('etc/mokv/mokv.yaml'));
+  // By its name alone, systemd would prefer a mokv in /usr/local to that of this package.
+  const unit = at('usr/lib/systemd/system/mokv.service');
+  writeFileSync(unit, readFileSync(unit, 'utf8').replaceAll('=mokv serve', '=/usr/bin/mokv serve'));
   const files = filesIn(at('usr')).map((path) => ({ path, content: readFileSync(path) }));
 
   mkdirSync(at('DEBIAN'));

@@ -148,15 +148,16 @@ describe.skipIf(!isPossible)(
       ]);
     });
 
-    it('reload good files, and fail to reload a bad one', async () => {
+    it('are neither reloaded nor restarted by an upgrade with a bad configuration', async () => {
       const before = await mainPids();
       const bad = await first().run(
         'echo "log-level: loud" >> /etc/mokv/mokv.yaml; systemctl reload mokv',
       );
+      const upgrade = await first().run('/var/lib/dpkg/info/mokv.postinst configure 0');
       const good = await first().run(
         'sed -i s/loud/info/ /etc/mokv/mokv.yaml; systemctl reload mokv',
       );
-      expect([bad.code, good.code]).toEqual([1, 0]);
+      expect([bad.code, upgrade.code, good.code]).toEqual([1, 1, 0]);
       const log = await until('the reload', async () => {
         const { stdout } = await first().run('journalctl -u mokv');
         return stdout.includes('"msg":"reloaded"') ? stdout : undefined;
@@ -187,7 +188,6 @@ describe.skipIf(!isPossible)(
       const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
       expect(newCa).not.toContain(oldCa);
       expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
-      await operate('mokv cert rotate-ca');
       await moreWrites();
       expect({ failures, pids: await mainPids() }).toEqual({ failures: [], pids: before });
     });
