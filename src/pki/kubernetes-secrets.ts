@@ -10,11 +10,7 @@ import {
 } from './authority.ts';
 import type { MadeFiles } from './identity-set.ts';
 import { builtInProfiles } from './profiles.ts';
-
-const limits = {
-  /** A certificate is renewed when this part of its life is left. */
-  renewalShare: 1 / 3,
-} as const;
+import { isDue } from './renewal.ts';
 
 export interface SecretSet {
   /** The name of the StatefulSet. The names of the Secrets begin with it. */
@@ -67,7 +63,7 @@ async function makeCertificates(
   for (const { secret, identity, present } of leaves) {
     const profile = { ...builtInProfiles[identity.type], validityMs: certificates.validityMs };
     const next = await issueIdentity(authority, identity, { profile, now });
-    const pair = present === undefined || isDue(present, next, now) ? dataOf(next) : present;
+    const pair = present === undefined || isOutdated(present, next, now) ? dataOf(next) : present;
     if (pair === present && present['ca.crt'] === ca.certificatePem) continue;
     await secrets.replace(secret, { ...pair, 'ca.crt': ca.certificatePem });
   }
@@ -105,7 +101,7 @@ async function authorityIn(
 }
 
 /** Whether the certificate in a Secret is old or damaged, or has other names or another CA than a new one. */
-function isDue(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
+function isOutdated(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
   let old: X509Certificate;
   try {
     old = new X509Certificate(present['tls.crt'] ?? '');
@@ -113,9 +109,9 @@ function isDue(present: Data, { certificatePem }: KeyedCertificate, now: Date): 
     return true;
   }
   const next = new X509Certificate(certificatePem);
-  const [from, to] = [old.validFromDate.getTime(), old.validToDate.getTime()];
-  const isOld = to - now.getTime() < (to - from) * limits.renewalShare;
-  return isOld || old.subjectAltName !== next.subjectAltName || !sameIssuer(old, next, present);
+  return (
+    isDue(old, now) || old.subjectAltName !== next.subjectAltName || !sameIssuer(old, next, present)
+  );
 }
 
 /** Two CAs may have one name, so the signatures decide. */

@@ -127,10 +127,14 @@ async function stateOf(
   if (isForced || !issuer.raw.equals(signer.raw)) return 'due';
   const { key } = certificatePaths(placeOf(path));
   if ((await isPresent(key)) && (await keyOwnerOf([certificate], key)) === undefined) return 'due';
-  const { validFromDate, validToDate } = certificate;
+  const { validToDate } = certificate;
   if (validToDate >= signer.validToDate) return 'ends with its CA';
+  return isDue(certificate, now) ? 'due' : 'not due';
+}
+
+export function isDue({ validFromDate, validToDate }: X509Certificate, now: Date): boolean {
   const leftMs = validToDate.getTime() - now.getTime();
-  return leftMs > (validToDate.getTime() - validFromDate.getTime()) * dueShare ? 'not due' : 'due';
+  return leftMs <= (validToDate.getTime() - validFromDate.getTime()) * dueShare;
 }
 
 function refuseNamed(
