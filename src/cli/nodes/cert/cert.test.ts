@@ -161,7 +161,7 @@ describe('mokv cert ca, server, peer and client', () => {
     [['server', '--host', 'a', '--host', 'b'], "option '--host <names>' is given twice"],
     [
       [],
-      'cert needs one of init, node, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
+      'cert needs one of init, node, kubernetes, ca, server, peer, client, inspect, expiry, renew, revoke, rotate-ca',
     ],
   ])('refuses %j', async (argv, message) => {
     const { exit, stdout, stderr } = await cert(argv);

@@ -40,7 +40,7 @@ describe('grpc.health.v1.Health', () => {
       new Promise((resolve) => {
         caughtUp = resolve;
       });
-    const late = await TestServer.start({ policy: '', node });
+    const late = await TestServer.start({ policy: 'p, root, cluster, admin\n', node });
     const lateClient = await late.connectAs('anybody');
     const check = () => call(lateClient, healthService.check, {});
     expect((await check()).response?.status).toBe(notServing);

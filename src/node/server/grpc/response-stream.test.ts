@@ -87,7 +87,7 @@ describe('a stream to a client that does not read', () => {
         }
       },
     });
-    server = await TestServer.start({ policy: '', moreRpcs: [endless] });
+    server = await TestServer.start({ policy: 'p, root, cluster, admin\n', moreRpcs: [endless] });
   });
 
   afterEach(() => server.stop());
