@@ -39,6 +39,8 @@ afterAll(async () => {
 describe('a node with other access rules', () => {
   beforeEach(async () => {
     await writeAll();
+    // Otherwise the nodes may still agree on the rules of the test before.
+    await untilRun('node reload --all', 0);
     await untilRun('check', 0);
   });
 
@@ -76,10 +78,12 @@ describe('a node with other access rules', () => {
 
   it('is found when it refused its file, which takes the last admin away', async () => {
     await writeFile(fileOf('policy', 3), policy.replace('p, root, cluster, admin\n', ''));
-    await untilRun('check', 8);
-    const { stdout } = await run('doctor');
-    expect(stdout).toContain('the access control files of n3 are refused');
-    expect(stdout).toContain('leaves nobody who may admin the cluster');
+    const findings = await until('the refusal', async () => {
+      const { stdout } = await run('doctor');
+      return stdout.includes('leaves nobody who may admin the cluster') ? stdout : undefined;
+    });
+    expect(findings).toContain('the access control files of n3 are refused');
+    expect(await run('check')).toMatchObject({ code: 8 });
     const atThird = `acl whoami -e ${nodes[2].endpoint}`;
     expect((await run(atThird)).stdout).toContain('p, root, cluster, admin');
     expect(await run('acl policy sync -y')).toMatchObject({ code: 0 });
