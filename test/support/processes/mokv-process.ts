@@ -8,6 +8,9 @@ import { until } from '../poll.ts';
 /** The mokv.js that this checkout builds. */
 export const presentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
 
+/** Each test has a new home, in which every start would compile the program anew. */
+const compileCache = fileURLToPath(new URL('../../../node_modules/.cache/mokv', import.meta.url));
+
 export interface CommandResult {
   readonly code: number | null;
   readonly stdout: string;
@@ -216,7 +219,7 @@ function lastOfEach(flags: readonly string[]): string[] {
 }
 
 function baseEnv(env: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
-  return { PATH: process.env.PATH, ...env };
+  return { PATH: process.env.PATH, NODE_COMPILE_CACHE: compileCache, ...env };
 }
 
 async function collect(stream: NodeJS.ReadableStream): Promise<string> {
