@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type Random, seededRandom } from '../../src/shared/random.ts';
+import { until } from '../support/poll.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 import { RawClient } from '../support/raw-client.ts';
 
@@ -30,9 +31,12 @@ export async function killLoop(rounds: number, seed: number): Promise<KillLoopRe
     for (let round = 0; round < rounds && load.lost.length === 0; round += 1) {
       await node.start();
       await load.verify(node);
-      const killed = killSoon(node, load.random);
-      await load.run(node);
-      await killed;
+      const before = load.acknowledged;
+      const writing = load.run(node);
+      // On a busy machine the writers need longer to connect than the node would live.
+      await until('a first write', () => load.acknowledged > before || undefined);
+      await killSoon(node, load.random);
+      await writing;
     }
     await node.start();
     await load.verify(node);
