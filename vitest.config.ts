@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 
 /**
@@ -26,8 +25,8 @@ export default defineConfig({
   test: {
     // grpc-js causes DEP0123 for every endpoint that is an IP address.
     execArgv: ['--no-deprecation'],
-    // More than there are processors, because tests of real processes wait for their timeouts much of the time.
-    maxWorkers: availableParallelism() + 1,
+    // Vitest leaves one processor idle by default, which is half of a machine with two.
+    maxWorkers: '100%',
     expect: { requireAssertions: true },
     projects: [
       {
