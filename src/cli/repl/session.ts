@@ -41,6 +41,8 @@ interface SessionOptions {
   readonly home: HostPort | undefined;
   /** Whether a user types the commands. */
   readonly isInteractive: boolean;
+  /** How the user allows changes, if not with `.readonly off`. */
+  readonly readOnlyHint?: string;
   saveSettings(settings: Settings): Promise<void>;
   clearScreen(): void;
 }
@@ -94,15 +96,11 @@ export class Session implements Shell {
     };
     const { context } = this.#options;
     return {
+      ...context,
       argv: [],
       commands: context.commands.filter(({ ownsTerminal }) => !ownsTerminal),
       environment,
-      // Reading stdin opens it, so the getter must stay one.
-      get stdin() {
-        return context.stdin;
-      },
       stdout: this.#output?.stream ?? context.stdout,
-      stderr: context.stderr,
       signal: this.#signal,
       clients: this.clients,
     };
@@ -209,9 +207,7 @@ export class Session implements Shell {
       throw new MokvError(
         'USAGE',
         `the shell is read-only, and ${quoted(name)} may change something`,
-        {
-          hint: "'.readonly off' lets it",
-        },
+        { hint: this.#options.readOnlyHint ?? "'.readonly off' lets it" },
       );
     }
     if (await this.#takeForTransaction(words)) return 0;
