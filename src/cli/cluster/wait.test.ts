@@ -1,4 +1,4 @@
-import { copyFile, rm, writeFile } from 'node:fs/promises';
+import { rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
@@ -40,19 +40,24 @@ it('--ready ends when each endpoint is ready, also one that was not there at fir
   expect({ exit, ...JSON.parse(stdout) }).toEqual({ exit: 0, waited_ms: expect.any(Number) });
 });
 
-it('--ready waits for certificates that are missing or half written, and names them', async () => {
-  const file = join(home, 'late.pem');
-  const line = `wait --ready --cacert ${file}`;
-  const waiting = mokv(line);
-  const gaveUp = 'mokv: gave up after 0.3s of waiting for --ready:';
-  expect(await mokv(`${line} --timeout 300ms`)).toMatchObject({
+it('waits for the certificates that a first start makes, and names them', async () => {
+  const fresh = join(home, 'fresh');
+  const waiting = mokv('wait --ready', fresh);
+  expect(await mokv('wait --ready --timeout 300ms', fresh)).toMatchObject({
     exit: 8,
-    stderr: expect.stringContaining(`${gaveUp} cannot read ${file}`),
+    stderr: expect.stringContaining(`waiting for --ready: ${fresh}/.mokv/ca.pem does not exist`),
   });
-  await writeFile(file, '-----BEGIN CERT');
-  expect((await mokv(`${line} --timeout 300ms`)).stderr).toContain(`${gaveUp} ${file} holds no`);
-  await copyFile(join(home, '.mokv', 'ca.pem'), file);
+  await symlink(home, fresh);
   expect(await waiting).toMatchObject({ exit: 0 });
+});
+
+it('does not wait for a certificate that is mistyped or broken', async () => {
+  const file = join(home, 'typo.pem');
+  const refused = { exit: 2, stderr: expect.stringContaining(file) };
+  expect(await mokv(`wait --ready --cacert ${file}`)).toMatchObject(refused);
+  expect(await mokv(`wait --ready --cacert ${file}`, join(home, 'none'))).toMatchObject(refused);
+  await writeFile(file, 'no PEM');
+  expect(await mokv(`wait --ready --cacert ${file}`)).toMatchObject(refused);
 });
 
 it('--nodes ends when so many voters are in contact and alive in gossip', async () => {
@@ -128,6 +133,8 @@ it('wants to know what for, and only one thing', async () => {
   expect(await mokv('wait --nodes none')).toMatchObject({ exit: 2 });
 });
 
-function mokv(line: string): Promise<CommandResult> {
-  return runCommand(line.split(' '), { environment: { home, endpoints: server.endpoint } });
+function mokv(line: string, ownHome = home): Promise<CommandResult> {
+  return runCommand(line.split(' '), {
+    environment: { home: ownHome, endpoints: server.endpoint },
+  });
 }

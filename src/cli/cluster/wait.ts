@@ -1,10 +1,15 @@
+import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { isSilent, memberRecords } from '../../client/administration/member-records.ts';
-import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import {
+  type ResolvedSecurity,
+  resolveConnection,
+} from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -96,15 +101,38 @@ async function wait(context: CommandContext, options: WaitOptions): Promise<void
     ...{ deadline: startedAt + options.timeout, signal: context.signal },
     text: `${options.timeout / 1000}s of waiting for --${condition.name}${given}`,
   };
-  // A wrong context is refused at once. Certificates are waited for, because a first start makes them.
-  await resolveConnection(context.environment, options);
-  await repeat(waiting, ['CONFIG'], () =>
-    withClient(context, options, (client) =>
-      repeat(waiting, transient, (call) => probe(client, call)),
-    ),
+  const { security } = await resolveConnection(context.environment, options);
+  await repeat(waiting, ['CONFIG'], async () => checkDefaultFiles(security));
+  await withClient(context, options, (client) =>
+    repeat(waiting, transient, (call) => probe(client, call)),
   );
   const waitedMs = Date.now() - startedAt;
   await printResult(context, options, { text: 'OK', record: { waited_ms: waitedMs } });
+}
+
+/**
+ * Throws CONFIG while certificates at the default paths are missing, because a first start makes them. Nobody makes a
+ * missing file that the user has named, so then there is nothing to wait for.
+ */
+function checkDefaultFiles(security: ResolvedSecurity): void {
+  if (security.type === 'insecure') return;
+  const { cacert, cert, key } = security;
+  const missing = [cacert, cert, key].filter(({ value }) => isMissing(value));
+  const [first] = missing;
+  if (first === undefined || missing.some(({ source }) => source !== 'default')) return;
+  throw new MokvError('CONFIG', `${first.value} does not exist`, {
+    hint: "a first 'mokv serve' makes it; or name yours with --cacert, --cert and --key",
+  });
+}
+
+/** A file in a directory that may not be entered is not missing. */
+function isMissing(path: string): boolean {
+  try {
+    accessSync(path);
+    return false;
+  } catch (error) {
+    return errnoCodeOf(error) === 'ENOENT';
+  }
 }
 
 type Probe = (client: KvClient, call: CallLimits) => Promise<unknown>;
