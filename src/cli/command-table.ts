@@ -81,6 +81,20 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./keys/edit.ts'),
   },
   {
+    name: 'copy',
+    aliases: ['cp'],
+    summary: 'Copy a key',
+    group: 'Keys',
+    load: () => import('./keys/copy.ts'),
+  },
+  {
+    name: 'rename',
+    aliases: ['mv', 'move'],
+    summary: 'Give a key another name',
+    group: 'Keys',
+    load: () => import('./keys/rename.ts'),
+  },
+  {
     name: 'watch',
     summary: 'Print changes as they happen',
     group: 'Keys',

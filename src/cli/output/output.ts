@@ -38,6 +38,18 @@ export async function printResult(
   else if (!options.quiet) await write(context.stdout, `${result.text}\n`);
 }
 
+/** Tells a person on stderr what the result does not. There are no notes under --quiet, and none beside JSON. */
+export async function printNote(
+  { stderr }: Pick<CommandContext, 'stderr'>,
+  { output, quiet }: OutputOptions,
+  note: string,
+  hint?: string,
+): Promise<void> {
+  if (quiet || isJson(output)) return;
+  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
+  await write(stderr, `mokv: ${escapeLine(note)}\n${hintLine}`);
+}
+
 export function isJson(format: OutputFormat | undefined): boolean {
   return format === 'json' || format === 'ndjson';
 }

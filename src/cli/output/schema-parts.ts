@@ -68,6 +68,14 @@ const exportedKeySchema = z.object({
   ttl_ms: z.number().optional().describe('how long it had to live when it was exported'),
 });
 
+/** What `mokv copy` and `mokv rename` did. */
+const movedKeySchema = z.object({
+  from: keySchema,
+  key: keySchema.describe('the new name'),
+  rev: revisionSchema,
+  created: z.boolean().describe('false: a key was replaced'),
+});
+
 /** A change of a key. */
 const changeSchema = z.object({
   type: z.enum(['set', 'delete']),
@@ -122,6 +130,7 @@ export const schemaParts = {
   keyValueSchema,
   rawKeyShape,
   exportedKeySchema,
+  movedKeySchema,
   changeSchema,
   operationResultShape,
   nodesSchemas,
