@@ -32,7 +32,8 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
   const { output } = await bundle.write({
     dir: 'dist',
     format: 'es',
-    minify: true,
+    // Node prints the line of an error that a program with an embedded node does not catch, so lines stay short.
+    minify: { mangle: { keepNames: true }, codegen: { removeWhitespace: false } },
     comments: false,
     chunkFileNames: 'chunks/[name]-[hash].js',
     codeSplitting: { groups: [...groups] },

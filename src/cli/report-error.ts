@@ -1,5 +1,6 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import type { CommandContext } from './command-context.ts';
+import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf, exitCodeOfBug } from './exit-codes.ts';
 import { escapeLine } from './output/escape-control.ts';
 import { write } from './output/output.ts';
@@ -15,20 +16,24 @@ export async function reportError(
   context: CommandContext,
   report: Report,
 ): Promise<number> {
-  const { code, exit, message, hint, request_id } = describe(error, report.kind);
-  if (context.environment.debug !== undefined && error instanceof Error) {
-    await write(context.stderr, `${error.stack}\n`);
-  }
-  if (report.json) {
-    await write(
-      context.stderr,
-      `${JSON.stringify({ error: { code, exit, message, hint, request_id } })}\n`,
-    );
-  } else {
-    const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
-    await write(context.stderr, `mokv: ${escapeLine(message)}\n${hintLine}`);
-  }
+  const { text, exit } = errorReport(error, context.environment, report);
+  await write(context.stderr, text);
   return exit;
+}
+
+/** The lines that say why a command failed, and its exit code. */
+export function errorReport(
+  error: unknown,
+  { debug }: Environment,
+  { kind, json }: Report,
+): { readonly text: string; readonly exit: number } {
+  const { code, exit, message, hint, request_id } = describe(error, kind);
+  const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
+  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
+  const lines = json
+    ? `${JSON.stringify({ error: { code, exit, message, hint, request_id } })}\n`
+    : `mokv: ${escapeLine(message)}\n${hintLine}`;
+  return { text: stack + lines, exit };
 }
 
 interface Description {

@@ -5,6 +5,7 @@ import { findCommand } from './command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './exit-codes.ts';
 import { globalHelp, type TopicName, topicNamed } from './help/global-help.ts';
 import { write } from './output/output.ts';
+import { reportError } from './report-error.ts';
 
 /** Runs one command line and returns the exit code. It never throws and never exits. */
 export async function run(context: CommandContext): Promise<number> {
@@ -21,7 +22,6 @@ export async function run(context: CommandContext): Promise<number> {
     if (context.signal.aborted && isInterruption(error)) {
       return exitCodeOfSignal(context.signal.reason);
     }
-    const { reportError } = await import('./report-error.ts');
     const kind = entry?.kind ?? 'client';
     const exitCode = await reportError(error, context, {
       kind,

@@ -128,6 +128,13 @@ describe('the installed package without what is optional', () => {
     expect(stderr.length).toBeLessThan(4_000);
   });
 
+  it('shows a short line, too, for a wrong option of startNode', () => {
+    const program = "import { startNode } from 'mokv/node'; await startNode({ prot: 1 });";
+    expect(run('misshapen.mjs', program).stderr).toMatch(
+      /^.*node\.js:\d+\n.{1,200}\n\s*\^+\n\nMokvError: startNode has no option "prot"/,
+    );
+  });
+
   it('says what a node needs beside it', () => {
     const program = 'node_modules/mokv/dist/mokv.js';
     const flags = ['--insecure', '--data-dir', 'data', '--log-level', 'error'];

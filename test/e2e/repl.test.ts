@@ -79,6 +79,32 @@ it('does everything of a transaction, or nothing', async () => {
   expect(await repl('get t/a')).toMatchObject({ stdout: '1' });
 });
 
+/** Runs the command line with a redirection of bash, in which $gone is a pipe without a reader. */
+function redirected(redirection: string, words: string[], stdin = ''): Promise<CommandResult> {
+  const script = `exec {gone}> >(true); wait $!; exec "$@" ${redirection}`;
+  return node.run(words, { stdin, prefix: ['bash', '-c', script, 'bash'] });
+}
+
+it.each<[redirection: string, line: string, code: number, stderr: RegExp, stdin?: string]>([
+  ['>/dev/full', 'get --help', 1, /^mokv: cannot write to stdout: ENOSPC.{1,50}\n$/],
+  ['2>&$gone', 'get none -v', 3, /^$/],
+  ['>&$gone', 'batch', 7, /^mokv: stdout was closed/, '{"op":"delete","key":"none"}'],
+])('tells what happened with %s in %s', async (...[redirection, line, code, stderr, stdin]) => {
+  expect(await redirected(redirection, line.split(' '), stdin)).toMatchObject({
+    code,
+    stderr: expect.stringMatching(stderr),
+  });
+});
+
+it('says in a line what nobody has caught', async () => {
+  const bug = "process.stdout.write = () => void Promise.reject(new Error('boom'))";
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(bug)}` };
+  expect(await mokv(['--help'], { env })).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^mokv: internal error: boom\nhint: .*\n$/),
+  });
+});
+
 it('starts no line editor and writes no escape sequence without a terminal', async () => {
   const { stdout, stderr } = await repl('member list\nnonsense\n');
   expect(stdout + stderr).not.toContain('\x1b');
