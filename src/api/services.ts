@@ -53,6 +53,7 @@ export const keysService = {
   import: clientStream('/mokv.v1.KV/Import', mokv.v1.ImportRequest, mokv.v1.ImportResponse),
   watch: serverStream('/mokv.v1.KV/Watch', mokv.v1.WatchRequest, mokv.v1.WatchResponse),
   outcome: method('/mokv.v1.KV/Outcome', mokv.v1.OutcomeRequest, mokv.v1.OutcomeResponse),
+  sessions: method('/mokv.v1.KV/Sessions', mokv.v1.SessionsRequest, mokv.v1.SessionsResponse),
   grantLease: method(
     '/mokv.v1.KV/GrantLease',
     mokv.v1.GrantLeaseRequest,

@@ -68,6 +68,8 @@ const options: Checks = {
   reverse: isBoolean,
   keysOnly: isBoolean,
   delimiter: isText,
+  match: isText,
+  ignoreCase: isBoolean,
   dryRun: isBoolean,
   ifAbsent: isBoolean,
   fromRevision: isWholeNumber,

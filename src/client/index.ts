@@ -2,6 +2,7 @@
 /** The client library of mokv. */
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export type { HostPort } from '../shared/host-port.ts';
+export { escapePattern } from '../shared/key-pattern.ts';
 export type { AccessClient } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';

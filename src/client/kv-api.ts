@@ -39,8 +39,10 @@ export interface Item {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** Unix milliseconds; undefined when the key does not expire. */
+  /** Unix milliseconds by the clock of the cluster, which may differ from yours; undefined when the key does not expire. */
   readonly expiresAtMs: number | undefined;
+  /** The time to live that was left when the server answered; undefined when the key does not expire. */
+  readonly remainingMs?: number | undefined;
   /** 0 when the key has no lease. */
   readonly leaseId: number;
 }
@@ -127,7 +129,17 @@ type MayBeUndefined<Range, Name extends keyof Range> = undefined extends string
       ? true
       : false;
 
-export interface RangeOptions extends ReadOptions {
+export interface MatchOptions extends ReadOptions {
+  /**
+   * Only keys that match this pattern as a whole: `*` is any text, `?` one character, `[a-c]` one of these, `[^a-c]`
+   * any other, and a backslash takes the next character as it is. Limits, groups and counts are of the keys that match.
+   */
+  readonly match?: string | undefined;
+  /** Whether `match` takes letters in either case. */
+  readonly ignoreCase?: boolean | undefined;
+}
+
+export interface RangeOptions extends MatchOptions {
   readonly limit?: number | undefined;
   readonly reverse?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
@@ -155,7 +167,9 @@ export interface DeleteRangeResult {
 
 export interface TouchResult {
   readonly revision: number;
+  /** As in Item. */
   readonly expiresAtMs: number | undefined;
+  readonly remainingMs?: number | undefined;
 }
 
 export type Operation<Value = Uint8Array> =
@@ -241,6 +255,8 @@ export interface LeaseInfo {
   readonly owner: string;
   readonly ttlMs: number;
   readonly expiresAtMs: number;
+  /** What was left of `ttlMs` when the server answered. */
+  readonly remainingMs: number;
   readonly keysCount: number;
   readonly keys: readonly string[];
 }
@@ -277,6 +293,25 @@ export interface ImportResult {
 export type Outcome =
   | { readonly known: true; readonly result: OperationResult }
   | { readonly known: false };
+
+/** What the cluster remembers of one client's request ids. */
+export interface SessionInfo {
+  readonly user: string;
+  /** As in RequestId. */
+  readonly client: string;
+  readonly lastSequence: number;
+  /** How many answers are remembered. */
+  readonly answers: number;
+  /** The time since its last write, up to a second too long. */
+  readonly idleMs: number;
+}
+
+export interface SessionsResult {
+  /** Those that wrote last come first. */
+  readonly sessions: readonly SessionInfo[];
+  /** How many the caller may see, whatever the limit. */
+  readonly total: number;
+}
 
 /** The calls that views use. */
 export interface KeyCalls {

@@ -34,6 +34,7 @@ import {
   operationMessage,
   operationResultOf,
   rangeField,
+  sessionOf,
   setRequest,
   setResultOf,
   touchRequest,
@@ -65,6 +66,7 @@ import type {
   KeyRange,
   KeyValue,
   LeaseInfo,
+  MatchOptions,
   Operation,
   OperationResult,
   Outcome,
@@ -75,6 +77,7 @@ import type {
   RequestId,
   RequestOptions,
   ServerInfo,
+  SessionsResult,
   SetOptions,
   SetResult,
   TouchResult,
@@ -185,7 +188,9 @@ export class KvClient implements AsyncDisposable {
       checkGiven({ ttlMs });
       checkWriteOptions(options, keyWriteOptions);
       const operation = { touch: touchRequest(key, ttlMs, options) };
-      return touchResultOf((await this.#run({ key, operation, options })).touch ?? {});
+      const touched = (await this.#run({ key, operation, options })).touch ?? {};
+      // An older server does not say what remains. Right after the write that is all of it, whatever the clocks show.
+      return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
     });
   }
 
@@ -210,7 +215,7 @@ export class KvClient implements AsyncDisposable {
 
   count<Range extends KeyRange>(
     range: Bounded<Range>,
-    options: ReadOptions = {},
+    options: MatchOptions = {},
   ): Promise<{ readonly count: number; readonly revision: number }> {
     return rangeCall('count', range, options, () => countRange(this.#calls, range, options));
   }
@@ -295,6 +300,17 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
+  /** The clients whose request ids the cluster remembers, at most 1,000. Those of other users need `observe`. */
+  sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
+    return clientCall({ method: 'sessions' }, options, async () => {
+      const request = { limit: options.limit ?? 0 };
+      const { sessions, total } = await this.#calls
+        .unary(keysService.sessions, request, callKinds.leaderQuery, options)
+        .catch(explainNoSessions);
+      return { sessions: sessions.map(sessionOf), total };
+    });
+  }
+
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async () => {
       checkGiven({ ttlMs });
@@ -331,15 +347,20 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** All leases that the caller may see, without their keys; with `leaseId` only that one, with its keys. */
+  /**
+   * The leases that the caller may see, by id and without their keys, at most 10,000; with `leaseId` only that one,
+   * with its keys.
+   */
   leases(
-    options: CallOptions & { readonly leaseId?: number | undefined } = {},
+    options: CallOptions &
+      Pick<RangeOptions, 'limit'> & { readonly leaseId?: number | undefined } = {},
   ): Promise<readonly LeaseInfo[]> {
     return clientCall({ method: 'leases' }, options, async () => {
-      const request = { leaseId: options.leaseId ?? 0 };
+      const request = { leaseId: options.leaseId ?? 0, limit: options.limit ?? 0 };
       const kind = callKinds.leaderQuery;
       const { leases } = await this.#calls.unary(keysService.leases, request, kind, options);
-      return leases.map(leaseOf);
+      // An older server ignores the limit.
+      return leases.slice(0, options.limit || undefined).map(leaseOf);
     });
   }
 
@@ -399,6 +420,14 @@ function prefixOf(given: readonly string[]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);
   return prefix;
+}
+
+function explainNoSessions(error: unknown): never {
+  if (!(error instanceof MokvError) || error.code !== 'UNIMPLEMENTED') throw error;
+  throw new MokvError('UNIMPLEMENTED', 'the leader runs a version that cannot list sessions', {
+    hint: "run this version of mokv on all members, 'mokv status' shows theirs",
+    cause: error,
+  });
 }
 
 /** A read that may go to the leader, and so through the pipeline. */

@@ -158,6 +158,9 @@ export namespace api {
 
         /** Item rawKey */
         rawKey?: (Uint8Array|null);
+
+        /** Item remainingMs */
+        remainingMs?: (number|null);
     }
 
     /** Represents an Item. */
@@ -192,6 +195,9 @@ export namespace api {
 
         /** Item rawKey. */
         public rawKey?: (Uint8Array|null);
+
+        /** Item remainingMs. */
+        public remainingMs?: (number|null);
 
         /**
          * Creates a new Item instance using the specified properties.
@@ -357,6 +363,9 @@ export namespace api {
         /** GetResponse leaseId */
         leaseId?: (number|null);
 
+        /** GetResponse remainingMs */
+        remainingMs?: (number|null);
+
         /** GetResponse ageMs */
         ageMs?: (number|null);
 
@@ -393,6 +402,9 @@ export namespace api {
 
         /** GetResponse leaseId. */
         public leaseId: number;
+
+        /** GetResponse remainingMs. */
+        public remainingMs?: (number|null);
 
         /** GetResponse ageMs. */
         public ageMs?: (number|null);
@@ -903,6 +915,12 @@ export namespace mokv {
 
             /** RangeRequest maxLagMs */
             maxLagMs?: (number|null);
+
+            /** RangeRequest match */
+            match?: (string|null);
+
+            /** RangeRequest ignoreCase */
+            ignoreCase?: (boolean|null);
         }
 
         /** Represents a RangeRequest. */
@@ -940,6 +958,12 @@ export namespace mokv {
 
             /** RangeRequest maxLagMs. */
             public maxLagMs: number;
+
+            /** RangeRequest match. */
+            public match?: (string|null);
+
+            /** RangeRequest ignoreCase. */
+            public ignoreCase: boolean;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.
@@ -990,6 +1014,9 @@ export namespace mokv {
 
             /** RangeResponse last */
             last?: (boolean|null);
+
+            /** RangeResponse matched */
+            matched?: (boolean|null);
         }
 
         /** Represents a RangeResponse. */
@@ -1021,6 +1048,9 @@ export namespace mokv {
 
             /** RangeResponse last. */
             public last: boolean;
+
+            /** RangeResponse matched. */
+            public matched: boolean;
 
             /**
              * Creates a new RangeResponse instance using the specified properties.
@@ -1278,6 +1308,9 @@ export namespace mokv {
 
             /** TouchResponse expiresAtMs */
             expiresAtMs?: (number|null);
+
+            /** TouchResponse remainingMs */
+            remainingMs?: (number|null);
         }
 
         /** Represents a TouchResponse. */
@@ -1294,6 +1327,9 @@ export namespace mokv {
 
             /** TouchResponse expiresAtMs. */
             public expiresAtMs?: (number|null);
+
+            /** TouchResponse remainingMs. */
+            public remainingMs?: (number|null);
 
             /**
              * Creates a new TouchResponse instance using the specified properties.
@@ -2526,6 +2562,171 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.OutcomeResponse;
         }
 
+        /** Properties of a SessionsRequest. */
+        interface ISessionsRequest {
+
+            /** SessionsRequest limit */
+            limit?: (number|null);
+        }
+
+        /** Represents a SessionsRequest. */
+        class SessionsRequest implements ISessionsRequest {
+
+            /**
+             * Constructs a new SessionsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISessionsRequest);
+
+            /** SessionsRequest limit. */
+            public limit: number;
+
+            /**
+             * Creates a new SessionsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SessionsRequest instance
+             */
+            public static create(properties?: mokv.v1.ISessionsRequest): mokv.v1.SessionsRequest;
+
+            /**
+             * Encodes the specified SessionsRequest message. Does not implicitly {@link mokv.v1.SessionsRequest.verify|verify} messages.
+             * @param message SessionsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISessionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SessionsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SessionsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsRequest;
+        }
+
+        /** Properties of a SessionsResponse. */
+        interface ISessionsResponse {
+
+            /** SessionsResponse sessions */
+            sessions?: (mokv.v1.ISession[]|null);
+
+            /** SessionsResponse total */
+            total?: (number|null);
+        }
+
+        /** Represents a SessionsResponse. */
+        class SessionsResponse implements ISessionsResponse {
+
+            /**
+             * Constructs a new SessionsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISessionsResponse);
+
+            /** SessionsResponse sessions. */
+            public sessions: mokv.v1.ISession[];
+
+            /** SessionsResponse total. */
+            public total: number;
+
+            /**
+             * Creates a new SessionsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SessionsResponse instance
+             */
+            public static create(properties?: mokv.v1.ISessionsResponse): mokv.v1.SessionsResponse;
+
+            /**
+             * Encodes the specified SessionsResponse message. Does not implicitly {@link mokv.v1.SessionsResponse.verify|verify} messages.
+             * @param message SessionsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISessionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SessionsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SessionsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SessionsResponse;
+        }
+
+        /** Properties of a Session. */
+        interface ISession {
+
+            /** Session user */
+            user?: (string|null);
+
+            /** Session client */
+            client?: (string|null);
+
+            /** Session lastSequence */
+            lastSequence?: (number|null);
+
+            /** Session answers */
+            answers?: (number|null);
+
+            /** Session idleMs */
+            idleMs?: (number|null);
+        }
+
+        /** Represents a Session. */
+        class Session implements ISession {
+
+            /**
+             * Constructs a new Session.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISession);
+
+            /** Session user. */
+            public user: string;
+
+            /** Session client. */
+            public client: string;
+
+            /** Session lastSequence. */
+            public lastSequence: number;
+
+            /** Session answers. */
+            public answers: number;
+
+            /** Session idleMs. */
+            public idleMs: number;
+
+            /**
+             * Creates a new Session instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Session instance
+             */
+            public static create(properties?: mokv.v1.ISession): mokv.v1.Session;
+
+            /**
+             * Encodes the specified Session message. Does not implicitly {@link mokv.v1.Session.verify|verify} messages.
+             * @param message Session message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISession, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Session message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Session
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Session;
+        }
+
         /** Properties of a GrantLeaseRequest. */
         interface IGrantLeaseRequest {
 
@@ -2831,6 +3032,9 @@ export namespace mokv {
 
             /** LeasesRequest leaseId */
             leaseId?: (number|null);
+
+            /** LeasesRequest limit */
+            limit?: (number|null);
         }
 
         /** Represents a LeasesRequest. */
@@ -2844,6 +3048,9 @@ export namespace mokv {
 
             /** LeasesRequest leaseId. */
             public leaseId: number;
+
+            /** LeasesRequest limit. */
+            public limit: number;
 
             /**
              * Creates a new LeasesRequest instance using the specified properties.
@@ -2936,6 +3143,9 @@ export namespace mokv {
 
             /** Lease keys */
             keys?: (string[]|null);
+
+            /** Lease remainingMs */
+            remainingMs?: (number|null);
         }
 
         /** Represents a Lease. */
@@ -2964,6 +3174,9 @@ export namespace mokv {
 
             /** Lease keys. */
             public keys: string[];
+
+            /** Lease remainingMs. */
+            public remainingMs?: (number|null);
 
             /**
              * Creates a new Lease instance using the specified properties.

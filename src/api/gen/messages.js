@@ -372,6 +372,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [expiresAtMs] Item expiresAtMs
          * @property {number|null} [leaseId] Item leaseId
          * @property {Uint8Array|null} [rawKey] Item rawKey
+         * @property {number|null} [remainingMs] Item remainingMs
          */
 
         /**
@@ -453,6 +454,14 @@ export const api = $root.api = (() => {
          */
         Item.prototype.rawKey = null;
 
+        /**
+         * Item remainingMs.
+         * @member {number|null|undefined} remainingMs
+         * @memberof api.Item
+         * @instance
+         */
+        Item.prototype.remainingMs = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
@@ -465,6 +474,12 @@ export const api = $root.api = (() => {
         // Virtual OneOf for proto3 optional field
         Object.defineProperty(Item.prototype, "_rawKey", {
             get: $util.oneOfGetter($oneOfFields = ["rawKey"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        Object.defineProperty(Item.prototype, "_remainingMs", {
+            get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -512,6 +527,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.leaseId);
             if (message.rawKey != null && Object.hasOwnProperty.call(message, "rawKey"))
                 writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.rawKey);
+            if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
+                writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.remainingMs);
             return writer;
         };
 
@@ -579,6 +596,10 @@ export const api = $root.api = (() => {
                     }
                 case 8: {
                         message.rawKey = reader.bytes();
+                        break;
+                    }
+                case 9: {
+                        message.remainingMs = reader.uint64();
                         break;
                     }
                 default:
@@ -908,6 +929,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [version] GetResponse version
          * @property {number|null} [expiresAtMs] GetResponse expiresAtMs
          * @property {number|null} [leaseId] GetResponse leaseId
+         * @property {number|null} [remainingMs] GetResponse remainingMs
          * @property {number|null} [ageMs] GetResponse ageMs
          * @property {number|null} [revision] GetResponse revision
          */
@@ -984,6 +1006,14 @@ export const api = $root.api = (() => {
         GetResponse.prototype.leaseId = 0;
 
         /**
+         * GetResponse remainingMs.
+         * @member {number|null|undefined} remainingMs
+         * @memberof api.GetResponse
+         * @instance
+         */
+        GetResponse.prototype.remainingMs = null;
+
+        /**
          * GetResponse ageMs.
          * @member {number|null|undefined} ageMs
          * @memberof api.GetResponse
@@ -1005,6 +1035,12 @@ export const api = $root.api = (() => {
         // Virtual OneOf for proto3 optional field
         Object.defineProperty(GetResponse.prototype, "_expiresAtMs", {
             get: $util.oneOfGetter($oneOfFields = ["expiresAtMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        Object.defineProperty(GetResponse.prototype, "_remainingMs", {
+            get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -1056,6 +1092,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 19, wireType 0 =*/152).uint64(message.expiresAtMs);
             if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
                 writer.uint32(/* id 20, wireType 0 =*/160).uint64(message.leaseId);
+            if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
+                writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.remainingMs);
             if (message.ageMs != null && Object.hasOwnProperty.call(message, "ageMs"))
                 writer.uint32(/* id 48, wireType 0 =*/384).uint64(message.ageMs);
             if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
@@ -1123,6 +1161,10 @@ export const api = $root.api = (() => {
                     }
                 case 20: {
                         message.leaseId = reader.uint64();
+                        break;
+                    }
+                case 21: {
+                        message.remainingMs = reader.uint64();
                         break;
                     }
                 case 48: {
@@ -2337,6 +2379,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [revision] RangeRequest revision
              * @property {api.Consistency|null} [consistency] RangeRequest consistency
              * @property {number|null} [maxLagMs] RangeRequest maxLagMs
+             * @property {string|null} [match] RangeRequest match
+             * @property {boolean|null} [ignoreCase] RangeRequest ignoreCase
              */
 
             /**
@@ -2427,6 +2471,31 @@ export const mokv = $root.mokv = (() => {
             RangeRequest.prototype.maxLagMs = 0;
 
             /**
+             * RangeRequest match.
+             * @member {string|null|undefined} match
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.match = null;
+
+            /**
+             * RangeRequest ignoreCase.
+             * @member {boolean} ignoreCase
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.ignoreCase = false;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(RangeRequest.prototype, "_match", {
+                get: $util.oneOfGetter($oneOfFields = ["match"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new RangeRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RangeRequest
@@ -2472,6 +2541,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 8, wireType 0 =*/64).int32(message.consistency);
                 if (message.maxLagMs != null && Object.hasOwnProperty.call(message, "maxLagMs"))
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.maxLagMs);
+                if (message.match != null && Object.hasOwnProperty.call(message, "match"))
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.match);
+                if (message.ignoreCase != null && Object.hasOwnProperty.call(message, "ignoreCase"))
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.ignoreCase);
                 return writer;
             };
 
@@ -2545,6 +2618,14 @@ export const mokv = $root.mokv = (() => {
                             message.maxLagMs = reader.uint64();
                             break;
                         }
+                    case 10: {
+                            message.match = reader.string();
+                            break;
+                        }
+                    case 11: {
+                            message.ignoreCase = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -2574,6 +2655,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [more] RangeResponse more
              * @property {number|null} [ageMs] RangeResponse ageMs
              * @property {boolean|null} [last] RangeResponse last
+             * @property {boolean|null} [matched] RangeResponse matched
              */
 
             /**
@@ -2649,6 +2731,14 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.prototype.last = false;
 
+            /**
+             * RangeResponse matched.
+             * @member {boolean} matched
+             * @memberof mokv.v1.RangeResponse
+             * @instance
+             */
+            RangeResponse.prototype.matched = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2702,6 +2792,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.ageMs);
                 if (message.last != null && Object.hasOwnProperty.call(message, "last"))
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.last);
+                if (message.matched != null && Object.hasOwnProperty.call(message, "matched"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.matched);
                 return writer;
             };
 
@@ -2769,6 +2861,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 7: {
                             message.last = reader.bool();
+                            break;
+                        }
+                    case 8: {
+                            message.matched = reader.bool();
                             break;
                         }
                     default:
@@ -3376,6 +3472,7 @@ export const mokv = $root.mokv = (() => {
              * @interface ITouchResponse
              * @property {number|null} [revision] TouchResponse revision
              * @property {number|null} [expiresAtMs] TouchResponse expiresAtMs
+             * @property {number|null} [remainingMs] TouchResponse remainingMs
              */
 
             /**
@@ -3409,12 +3506,26 @@ export const mokv = $root.mokv = (() => {
              */
             TouchResponse.prototype.expiresAtMs = null;
 
+            /**
+             * TouchResponse remainingMs.
+             * @member {number|null|undefined} remainingMs
+             * @memberof mokv.v1.TouchResponse
+             * @instance
+             */
+            TouchResponse.prototype.remainingMs = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(TouchResponse.prototype, "_expiresAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["expiresAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(TouchResponse.prototype, "_remainingMs", {
+                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3450,6 +3561,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
                 if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresAtMs);
+                if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.remainingMs);
                 return writer;
             };
 
@@ -3493,6 +3606,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 2: {
                             message.expiresAtMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.remainingMs = reader.uint64();
                             break;
                         }
                     default:
@@ -6714,6 +6831,442 @@ export const mokv = $root.mokv = (() => {
             return OutcomeResponse;
         })();
 
+        v1.SessionsRequest = (function() {
+
+            /**
+             * Properties of a SessionsRequest.
+             * @memberof mokv.v1
+             * @interface ISessionsRequest
+             * @property {number|null} [limit] SessionsRequest limit
+             */
+
+            /**
+             * Constructs a new SessionsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a SessionsRequest.
+             * @implements ISessionsRequest
+             * @constructor
+             * @param {mokv.v1.ISessionsRequest=} [properties] Properties to set
+             */
+            function SessionsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SessionsRequest limit.
+             * @member {number} limit
+             * @memberof mokv.v1.SessionsRequest
+             * @instance
+             */
+            SessionsRequest.prototype.limit = 0;
+
+            /**
+             * Creates a new SessionsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SessionsRequest
+             * @static
+             * @param {mokv.v1.ISessionsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.SessionsRequest} SessionsRequest instance
+             */
+            SessionsRequest.create = function create(properties) {
+                return new SessionsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified SessionsRequest message. Does not implicitly {@link mokv.v1.SessionsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SessionsRequest
+             * @static
+             * @param {mokv.v1.ISessionsRequest} message SessionsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SessionsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.limit != null && Object.hasOwnProperty.call(message, "limit"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.limit);
+                return writer;
+            };
+
+            /**
+             * Decodes a SessionsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SessionsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SessionsRequest} SessionsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SessionsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SessionsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.limit = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SessionsRequest;
+        })();
+
+        v1.SessionsResponse = (function() {
+
+            /**
+             * Properties of a SessionsResponse.
+             * @memberof mokv.v1
+             * @interface ISessionsResponse
+             * @property {Array.<mokv.v1.ISession>|null} [sessions] SessionsResponse sessions
+             * @property {number|null} [total] SessionsResponse total
+             */
+
+            /**
+             * Constructs a new SessionsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a SessionsResponse.
+             * @implements ISessionsResponse
+             * @constructor
+             * @param {mokv.v1.ISessionsResponse=} [properties] Properties to set
+             */
+            function SessionsResponse(properties) {
+                this.sessions = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SessionsResponse sessions.
+             * @member {Array.<mokv.v1.ISession>} sessions
+             * @memberof mokv.v1.SessionsResponse
+             * @instance
+             */
+            SessionsResponse.prototype.sessions = $util.emptyArray;
+
+            /**
+             * SessionsResponse total.
+             * @member {number} total
+             * @memberof mokv.v1.SessionsResponse
+             * @instance
+             */
+            SessionsResponse.prototype.total = 0;
+
+            /**
+             * Creates a new SessionsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SessionsResponse
+             * @static
+             * @param {mokv.v1.ISessionsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.SessionsResponse} SessionsResponse instance
+             */
+            SessionsResponse.create = function create(properties) {
+                return new SessionsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified SessionsResponse message. Does not implicitly {@link mokv.v1.SessionsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SessionsResponse
+             * @static
+             * @param {mokv.v1.ISessionsResponse} message SessionsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SessionsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.sessions != null && message.sessions.length)
+                    for (let i = 0; i < message.sessions.length; ++i)
+                        $root.mokv.v1.Session.encode(message.sessions[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.total != null && Object.hasOwnProperty.call(message, "total"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.total);
+                return writer;
+            };
+
+            /**
+             * Decodes a SessionsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SessionsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SessionsResponse} SessionsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SessionsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SessionsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.sessions && message.sessions.length))
+                                message.sessions = [];
+                            message.sessions.push($root.mokv.v1.Session.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.total = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SessionsResponse;
+        })();
+
+        v1.Session = (function() {
+
+            /**
+             * Properties of a Session.
+             * @memberof mokv.v1
+             * @interface ISession
+             * @property {string|null} [user] Session user
+             * @property {string|null} [client] Session client
+             * @property {number|null} [lastSequence] Session lastSequence
+             * @property {number|null} [answers] Session answers
+             * @property {number|null} [idleMs] Session idleMs
+             */
+
+            /**
+             * Constructs a new Session.
+             * @memberof mokv.v1
+             * @classdesc Represents a Session.
+             * @implements ISession
+             * @constructor
+             * @param {mokv.v1.ISession=} [properties] Properties to set
+             */
+            function Session(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Session user.
+             * @member {string} user
+             * @memberof mokv.v1.Session
+             * @instance
+             */
+            Session.prototype.user = "";
+
+            /**
+             * Session client.
+             * @member {string} client
+             * @memberof mokv.v1.Session
+             * @instance
+             */
+            Session.prototype.client = "";
+
+            /**
+             * Session lastSequence.
+             * @member {number} lastSequence
+             * @memberof mokv.v1.Session
+             * @instance
+             */
+            Session.prototype.lastSequence = 0;
+
+            /**
+             * Session answers.
+             * @member {number} answers
+             * @memberof mokv.v1.Session
+             * @instance
+             */
+            Session.prototype.answers = 0;
+
+            /**
+             * Session idleMs.
+             * @member {number} idleMs
+             * @memberof mokv.v1.Session
+             * @instance
+             */
+            Session.prototype.idleMs = 0;
+
+            /**
+             * Creates a new Session instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Session
+             * @static
+             * @param {mokv.v1.ISession=} [properties] Properties to set
+             * @returns {mokv.v1.Session} Session instance
+             */
+            Session.create = function create(properties) {
+                return new Session(properties);
+            };
+
+            /**
+             * Encodes the specified Session message. Does not implicitly {@link mokv.v1.Session.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Session
+             * @static
+             * @param {mokv.v1.ISession} message Session message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Session.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+                if (message.client != null && Object.hasOwnProperty.call(message, "client"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.client);
+                if (message.lastSequence != null && Object.hasOwnProperty.call(message, "lastSequence"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.lastSequence);
+                if (message.answers != null && Object.hasOwnProperty.call(message, "answers"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.answers);
+                if (message.idleMs != null && Object.hasOwnProperty.call(message, "idleMs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.idleMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a Session message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Session
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Session} Session
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Session.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Session();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.user = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.client = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.lastSequence = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.answers = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.idleMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Session;
+        })();
+
         v1.GrantLeaseRequest = (function() {
 
             /**
@@ -7510,6 +8063,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface ILeasesRequest
              * @property {number|null} [leaseId] LeasesRequest leaseId
+             * @property {number|null} [limit] LeasesRequest limit
              */
 
             /**
@@ -7534,6 +8088,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             LeasesRequest.prototype.leaseId = 0;
+
+            /**
+             * LeasesRequest limit.
+             * @member {number} limit
+             * @memberof mokv.v1.LeasesRequest
+             * @instance
+             */
+            LeasesRequest.prototype.limit = 0;
 
             /**
              * Creates a new LeasesRequest instance using the specified properties.
@@ -7565,6 +8127,8 @@ export const mokv = $root.mokv = (() => {
                     throw Error("max depth exceeded");
                 if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.leaseId);
+                if (message.limit != null && Object.hasOwnProperty.call(message, "limit"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.limit);
                 return writer;
             };
 
@@ -7604,6 +8168,10 @@ export const mokv = $root.mokv = (() => {
                     switch (tag >>> 3) {
                     case 1: {
                             message.leaseId = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.limit = reader.uint64();
                             break;
                         }
                     default:
@@ -7757,6 +8325,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [expiresAtMs] Lease expiresAtMs
              * @property {number|null} [keysCount] Lease keysCount
              * @property {Array.<string>|null} [keys] Lease keys
+             * @property {number|null} [remainingMs] Lease remainingMs
              */
 
             /**
@@ -7824,6 +8393,23 @@ export const mokv = $root.mokv = (() => {
             Lease.prototype.keys = $util.emptyArray;
 
             /**
+             * Lease remainingMs.
+             * @member {number|null|undefined} remainingMs
+             * @memberof mokv.v1.Lease
+             * @instance
+             */
+            Lease.prototype.remainingMs = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(Lease.prototype, "_remainingMs", {
+                get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new Lease instance using the specified properties.
              * @function create
              * @memberof mokv.v1.Lease
@@ -7864,6 +8450,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.keys[i]);
+                if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.remainingMs);
                 return writer;
             };
 
@@ -7925,6 +8513,10 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.keys && message.keys.length))
                                 message.keys = [];
                             message.keys.push(reader.string());
+                            break;
+                        }
+                    case 7: {
+                            message.remainingMs = reader.uint64();
                             break;
                         }
                     default:

@@ -17,6 +17,7 @@ import type {
   RangeEntry,
   RangeOptions,
   ReadOptions,
+  SessionInfo,
   SetOptions,
   SetResult,
   TouchResult,
@@ -96,7 +97,7 @@ export function rangeRequest(
   range: KeyRange,
   options: RangeOptions & { readonly countOnly?: true },
 ): mokv.v1.IRangeRequest {
-  const { limit, reverse, keysOnly, countOnly, delimiter, revision } = options;
+  const { limit, reverse, keysOnly, countOnly, delimiter, revision, match, ignoreCase } = options;
   return {
     range: rangeField(range),
     ...consistencyFields(options),
@@ -106,6 +107,7 @@ export function rangeRequest(
     ...(countOnly === undefined ? {} : { countOnly }),
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(revision === undefined ? {} : { revision }),
+    ...(match === undefined ? {} : { match, ignoreCase: ignoreCase ?? false }),
   };
 }
 
@@ -194,9 +196,16 @@ export function itemOf(item: api.IItem): Item {
     modRevision: item.modRevision ?? 0,
     version: item.version ?? 0,
     expiresAtMs: item.expiresAtMs ?? undefined,
+    remainingMs: remainingOf(item),
     leaseId: item.leaseId ?? 0,
     ...(item.rawKey && { rawKey: item.rawKey }),
   };
+}
+
+/** Older servers do not say what remains. The clock of this machine is the best guess then. */
+function remainingOf({ expiresAtMs, remainingMs }: mokv.v1.ITouchResponse): number | undefined {
+  if (!expiresAtMs) return undefined;
+  return remainingMs ?? Math.max(expiresAtMs - Date.now(), 0);
 }
 
 export function itemReadOf(response: api.IGetResponse): ItemRead {
@@ -219,8 +228,13 @@ export function deleteRangeResultOf(response: mokv.v1.IDeleteRangeResponse): Del
   return { revision: response.revision ?? 0, deleted: response.deleted ?? 0 };
 }
 
-export function touchResultOf({ revision, expiresAtMs }: mokv.v1.ITouchResponse): TouchResult {
-  return { revision: revision ?? 0, expiresAtMs: expiresAtMs ?? undefined };
+export function touchResultOf(response: mokv.v1.ITouchResponse): TouchResult {
+  const { revision, expiresAtMs } = response;
+  return {
+    revision: revision ?? 0,
+    expiresAtMs: expiresAtMs ?? undefined,
+    remainingMs: remainingOf(response),
+  };
 }
 
 export function txnResultOf({ succeeded, revision, results }: mokv.v1.ITxnResponse): TxnResult {
@@ -272,8 +286,19 @@ export function leaseOf(lease: mokv.v1.ILease): LeaseInfo {
     owner: lease.owner ?? '',
     ttlMs: lease.ttlMs ?? 0,
     expiresAtMs: lease.expiresAtMs ?? 0,
+    remainingMs: Math.min(remainingOf(lease) ?? 0, lease.ttlMs ?? 0),
     keysCount: lease.keysCount ?? 0,
     keys: lease.keys ?? [],
+  };
+}
+
+export function sessionOf(session: mokv.v1.ISession): SessionInfo {
+  return {
+    user: session.user ?? '',
+    client: session.client ?? '',
+    lastSequence: session.lastSequence ?? 0,
+    answers: session.answers ?? 0,
+    idleMs: session.idleMs ?? 0,
   };
 }
 

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { escapePattern } from '../../shared/key-pattern.ts';
 import type { serialQueue } from '../../shared/serial-queue.ts';
 import { bytesOf, checkKey, checkOptions } from '../check-arguments.ts';
 import type {
@@ -121,7 +122,7 @@ export class KvView<Value> {
     }
   }
 
-  /** Names and values in the order of the names, from one revision. */
+  /** Names and values in the order of the names, from one revision. `match` is a pattern for the name. */
   entries(options: ViewOptions = {}): AsyncGenerator<[string, Value], void, void> {
     return stoppable(options.signal, (signal) => this.#entries({ ...options, signal }));
   }
@@ -170,6 +171,8 @@ export class KvView<Value> {
       ...('start' in given ? { start: this.#nameOf(start) } : {}),
       ...('end' in given ? { end: this.#nameOf(end) } : {}),
     };
+    if (typeof options.match === 'string')
+      options.match = escapePattern(this.prefix) + options.match;
     for await (const entry of this.#client.rangeAll(range, options)) {
       if (entry.type !== 'item' || entry.rawKey) continue;
       yield [entry.key.slice(this.prefix.length), this.#codec.decode(entry.value, entry.key)];

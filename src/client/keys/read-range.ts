@@ -3,12 +3,20 @@ import { keysService } from '../../api/services.ts';
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Connection } from '../connection/connection.ts';
-import type { KeyRange, RangeEntry, RangeOptions, RangeResult, ReadOptions } from '../kv-api.ts';
+import type {
+  KeyRange,
+  MatchOptions,
+  RangeEntry,
+  RangeOptions,
+  RangeResult,
+  ReadOptions,
+} from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
 import type { CallLimits } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
+import { rangeMessages } from './match-range.ts';
 
 /** After a prefix, it is greater than every key with that prefix. */
 const lastCharacter = '\u{10ffff}';
@@ -33,7 +41,7 @@ export async function readRange(
 export async function countRange(
   calls: RoutedCalls,
   range: KeyRange,
-  options: ReadOptions,
+  options: MatchOptions,
 ): Promise<{ readonly count: number; readonly revision: number }> {
   const request = rangeRequest(range, { ...options, countOnly: true });
   const { count, revision } = lastOf(await readMessages(calls, request, options));
@@ -65,7 +73,9 @@ async function* readOn(
   options: RangeOptions,
 ): AsyncGenerator<RangeEntry, boolean, void> {
   const kind = readKind(options);
-  for await (const message of calls.stream(keysService.range, position.resume(), kind, options)) {
+  const open = (request: mokv.v1.IRangeRequest) =>
+    calls.stream(keysService.range, request, kind, options);
+  for await (const message of rangeMessages(position.resume(), open)) {
     position.revision ??= message.revision;
     for (const entry of entriesOf(message, options.reverse ?? false)) {
       if (position.take(entry)) yield entry;
@@ -143,9 +153,8 @@ function readMessages(
     call: CallLimits,
   ): Promise<mokv.v1.RangeResponse[]> => {
     const messages: mokv.v1.RangeResponse[] = [];
-    for await (const message of connection.stream(keysService.range, request, call)) {
-      messages.push(message);
-    }
+    const open = (sent: mokv.v1.IRangeRequest) => connection.stream(keysService.range, sent, call);
+    for await (const message of rangeMessages(request, open)) messages.push(message);
     return messages;
   };
   return calls.run(keysService.range, readKind(options), options, read);

@@ -7,7 +7,7 @@ import {
 } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { applyCommand } from './apply-command.ts';
-import type { ClientSessions } from './client-sessions.ts';
+import type { ClientSession, ClientSessions } from './client-sessions.ts';
 import type {
   CommandOutcome,
   LoggedCommand,
@@ -158,6 +158,11 @@ export class Store {
   /** The answer to a request; undefined when it is not remembered. */
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined {
     return this.#sessions.outcomeOf(request);
+  }
+
+  /** Unaffected by later writes. */
+  sessions(): Iterable<ClientSession> {
+    return this.#sessions.view().clients();
   }
 
   /**

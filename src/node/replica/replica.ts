@@ -102,6 +102,15 @@ export class Replica {
     return this.#raft.term;
   }
 
+  /** The time that this node would give the next batch, and so the clock by which keys expire. */
+  get timeMs(): number {
+    return this.#clock.timeMs({
+      storeMs: this.#store.timeMs,
+      wallMs: this.#ports.wallClock(),
+      now: this.#ports.now(),
+    });
+  }
+
   /** The time since the last batch that this node proposed; 0 unless it leads. */
   get elapsedMs(): number {
     return this.#raft.isLeader ? this.#elapsed.at(this.#ports.now(), this.term) : 0;
@@ -288,7 +297,7 @@ export class Replica {
     for (const waiting of this.#nextBatches(format)) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
-      const data = encodeCommands(format, commands, this.#timeMs(), elapsedMs);
+      const data = encodeCommands(format, commands, this.timeMs, elapsedMs);
       const answer = this.#raft.propose([data], now);
       if (answer.type === 'proposed') {
         this.#elapsed.logged(elapsedMs);
@@ -308,18 +317,11 @@ export class Replica {
   }
 
   #expire(): void {
+    // A follower looks at the clock, too: when the last batch was ahead of it, time goes on from that batch.
+    const { timeMs } = this;
     if (!this.#raft.isLeader) return;
-    const command = this.#expiry.due(this.#store, this.#timeMs(), this.elapsedMs);
+    const command = this.#expiry.due(this.#store, timeMs, this.elapsedMs);
     if (command !== undefined) this.propose(command, () => this.#expiry.settled());
-  }
-
-  /** The time of the next batch. */
-  #timeMs(): number {
-    return this.#clock.timeMs({
-      storeMs: this.#store.timeMs,
-      wallMs: this.#ports.wallClock(),
-      now: this.#ports.now(),
-    });
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../shared/byte-string.ts';
+import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/command.ts';
 import type { History, RevisionChange } from '../kv/history.ts';
 import type { Item } from '../kv/items.ts';
@@ -7,8 +8,14 @@ import type { StoreView } from '../kv/store-state.ts';
 import type { Leader } from '../raft/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
 
+/** The clock by which keys expire. */
+export interface StoreClock {
+  /** Unix milliseconds. It stays ahead of the wall clock once a leader has logged a time that was. */
+  readonly timeMs: number;
+}
+
 /** What the services need of the node; start/local-node.ts has the real one. */
-export interface LocalNode {
+export interface LocalNode extends StoreClock {
   readonly id: string;
   /** Of the cluster that it belongs to; undefined while that has none, or this node does not know it yet. */
   readonly clusterId: string | undefined;
@@ -54,6 +61,8 @@ export interface LocalNode {
   leases(): Iterable<Lease>;
   /** What was answered to a request, if it is remembered. */
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined;
+  /** As they stand, unaffected by later writes. */
+  sessions(): Iterable<ClientSession>;
   status(): NodeStatus;
 }
 

@@ -12,10 +12,12 @@ export class TimeSlices {
   #steps = 0;
   #endMs = performance.now() + limits.sliceMs;
 
-  /** To be asked at each step: whether to await `next` before the following one. */
-  isOver(): boolean {
-    this.#steps += 1;
-    return this.#steps % limits.stepsPerLook === 0 && performance.now() >= this.#endMs;
+  /** To be asked at each step: whether to await `next` before the following one. A long step counts as several. */
+  isOver(steps = 1): boolean {
+    this.#steps += steps;
+    if (this.#steps < limits.stepsPerLook) return false;
+    this.#steps = 0;
+    return performance.now() >= this.#endMs;
   }
 
   async next(): Promise<void> {

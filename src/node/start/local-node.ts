@@ -28,6 +28,9 @@ export function localNodeOf(
     get revision() {
       return replica.store.revision;
     },
+    get timeMs() {
+      return replica.timeMs;
+    },
     get lastBatchMs() {
       return replica.store.timeMs;
     },
@@ -56,6 +59,7 @@ export function localNodeOf(
     lease: (name) => replica.store.lease(name),
     leases: () => replica.store.leases(),
     outcomeOf: (request) => replica.store.outcomeOf(request),
+    sessions: () => replica.store.sessions(),
     status: () => ({
       raft: replica.status(),
       appliedIndex: replica.store.appliedIndex,

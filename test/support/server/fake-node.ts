@@ -1,3 +1,4 @@
+import type { ClientSession } from '../../../src/node/kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../../../src/node/kv/command.ts';
 import { encodeBatch } from '../../../src/node/kv/command-codec.ts';
 import { unknownIn } from '../../../src/node/kv/command-versions.ts';
@@ -116,6 +117,10 @@ export class FakeNode implements LocalNode {
 
   get(key: ByteString): Item | undefined {
     return this.#store.get(key);
+  }
+
+  sessions(): Iterable<ClientSession> {
+    return this.#store.sessions();
   }
 
   view(): StoreView {

@@ -251,6 +251,7 @@ const matrix = [
     ([name, request]) =>
       [name, request, [unknown, denied, absent, absent, absent, absent, absent, absent]] as const,
   ),
+  ['sessions', [keysService.sessions, {}], ofAnyGrant],
   ['leases', leases, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['get servers', getServers, [unknown, denied, ok, ok, ok, ok, ok, ok]],
   ['who am i', whoAmI, [unknown, ok, ok, ok, ok, ok, ok, ok]],

@@ -136,7 +136,7 @@ class KeyImport {
     const key = textOf(write.key);
     try {
       const outcome = await proposed;
-      this.#audit(key, outcomeResultOf(outcome) ?? {});
+      this.#audit(key, outcomeResultOf(outcome, this.#context.node) ?? {});
       return outcome;
     } catch (error) {
       this.#audit(key, { failure: { code: outcomeOf(error) } });

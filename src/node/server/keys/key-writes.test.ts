@@ -94,7 +94,11 @@ describe('writes', () => {
     expect((await get('a')).response?.expiresAtMs).toBe(timeMs + 5000);
     const client = await server.connectAs('root');
     const touched = await call(client, keysService.touch, { key: 'a', ttlMs: 9000 });
-    expect({ ...touched.response }).toEqual({ revision: 3, expiresAtMs: timeMs + 9000 });
+    expect({ ...touched.response }).toEqual({
+      revision: 3,
+      expiresAtMs: timeMs + 9000,
+      remainingMs: 9000,
+    });
     const kept = await call(client, keysService.touch, { key: 'a' });
     expect({ ...kept.response }).toEqual({ revision: 4 });
     expect(await call(client, keysService.touch, { key: 'absent', ttlMs: 1 })).toMatchObject({

@@ -41,6 +41,7 @@ import {
   touchResponseOf,
   txnResponseOf,
 } from './response-of-outcome.ts';
+import { sessionsRpc } from './sessions-rpc.ts';
 
 /** The service api.KV, which mökv has, too. */
 export function kvRpcs(context: KeyContext): Rpc[] {
@@ -60,7 +61,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
       audit: { type: 'operation', operationOf: (set) => ({ set }), resultOf: (set) => ({ set }) },
       handle: async (request, user) => {
         const command = commandFor(user, request.requestId, setWriteOf(request));
-        return setResponseOf(request.key, await writes.propose(user, command));
+        return setResponseOf(request.key, await writes.propose(user, command), node);
       },
     }),
     unary({
@@ -74,7 +75,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
       },
       handle: async (request, user) => {
         const command = commandFor(user, request.requestId, deleteWriteOf(request));
-        return deleteResponseOf(request.key, await writes.propose(user, command));
+        return deleteResponseOf(request.key, await writes.propose(user, command), node);
       },
     }),
     serverStream({
@@ -85,7 +86,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
         using _place = lists.take(user);
         const age = await reads.readable(request);
         const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
-        await listKeys({ view: node.view(), age, allows }, stream);
+        await listKeys({ view: node.view(), age, allows, clock: node }, stream);
       },
     }),
     unary({
@@ -126,11 +127,12 @@ export function keysRpcs(context: KeyContext): Rpc[] {
     ...manyKeysRpcs(context),
     watchRpc(context),
     outcomeRpc(context),
+    sessionsRpc(context),
     ...leaseRpcs(context),
   ];
 }
 
-function rangeRpc({ authorization, reads, lists }: KeyContext): Rpc {
+function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
   return serverStream({
     method: keysService.range,
     requires: {
@@ -142,7 +144,7 @@ function rangeRpc({ authorization, reads, lists }: KeyContext): Rpc {
       using _place = lists.take(user);
       const { view, age } = await reads.view(request);
       const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
-      await rangeKeys({ request, view, age, allows }, stream);
+      await rangeKeys({ request, view, age, allows, clock: node }, stream);
     },
   });
 }
@@ -174,7 +176,7 @@ function deleteRangeRpc({ node, reads, writes, lists }: KeyContext): Rpc {
   });
 }
 
-function writeRpcs({ writes }: KeyContext): Rpc[] {
+function writeRpcs({ node, writes }: KeyContext): Rpc[] {
   return [
     unary({
       method: keysService.touch,
@@ -191,7 +193,7 @@ function writeRpcs({ writes }: KeyContext): Rpc[] {
       },
       handle: async (request, user) => {
         const command = commandFor(user, request.requestId, touchWriteOf(request));
-        return touchResponseOf(request.key, await writes.propose(user, command));
+        return touchResponseOf(request.key, await writes.propose(user, command), node);
       },
     }),
     unary({
@@ -204,7 +206,7 @@ function writeRpcs({ writes }: KeyContext): Rpc[] {
       audit: { type: 'operation', operationOf: (txn) => ({ txn }), resultOf: (txn) => ({ txn }) },
       handle: async (request, user) => {
         const command = commandFor(user, request.requestId, transactionOf(request));
-        return fittingTxn(txnResponseOf(request, await writes.propose(user, command)));
+        return fittingTxn(txnResponseOf(request, await writes.propose(user, command), node));
       },
     }),
   ];
@@ -260,7 +262,7 @@ function outcomeRpc({ node, reads }: KeyContext): Rpc {
       await reads.barrier();
       const outcome = node.outcomeOf(key);
       if (outcome === undefined) return { known: false };
-      const result = outcomeResultOf(outcome);
+      const result = outcomeResultOf(outcome, node);
       return result === undefined ? { known: true } : { known: true, result };
     },
   });

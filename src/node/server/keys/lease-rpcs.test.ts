@@ -84,7 +84,14 @@ describe('a lease', () => {
         ...lease,
       }));
     const expiresAtMs = server.node.timeMs + 5000;
-    const lease = { id: leaseId, owner: 'owner', ttlMs: 5000, expiresAtMs, keysCount: 2 };
+    const lease = {
+      id: leaseId,
+      owner: 'owner',
+      ttlMs: 5000,
+      expiresAtMs,
+      remainingMs: 5000,
+      keysCount: 2,
+    };
     expect(await shown('owner')).toEqual([{ ...lease, keys: ['app/a'] }]);
     expect(await shown('observer')).toEqual([{ ...lease, keys: [] }]);
   });

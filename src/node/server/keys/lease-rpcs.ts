@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
@@ -62,10 +63,11 @@ export function leaseRpcs(context: KeyContext): Rpc[] {
       method: keysService.leases,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: async ({ leaseId }, user) => {
+      handle: async ({ leaseId, limit }, user) => {
         await context.reads.barrier();
         if (leaseId === 0) {
-          const visible = await visibleLeases(context, user, limits.listMax);
+          const listMax = Math.min(limit || limits.listMax, limits.listMax);
+          const visible = await visibleLeases(context, user, listMax);
           return { leases: visible.map((lease) => leaseMessage(context, lease)) };
         }
         const lease = context.node.lease(leaseId);
@@ -193,5 +195,9 @@ export async function readableKeys(
 function leaseMessage({ node }: KeyContext, lease: Lease): mokv.v1.ILease {
   const { id, owner, ttlMs, keys } = lease;
   const expiresAtMs = node.lastBatchMs + lease.expiresAtMs - node.leaseClockMs;
-  return { id, owner: textOf(owner), ttlMs, expiresAtMs, keysCount: keys.size };
+  // Before this version leases run by the clock of the store.
+  const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
+  const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
+  const remainingMs = Math.max(lease.expiresAtMs - node.leaseClockMs - sinceBatchMs, 0);
+  return { id, owner: textOf(owner), ttlMs, expiresAtMs, remainingMs, keysCount: keys.size };
 }

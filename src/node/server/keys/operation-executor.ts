@@ -5,6 +5,7 @@ import type { Command, CommandOutcome, Transaction } from '../../kv/command.ts';
 import type { OperationKind } from '../../observability/operation-statistics.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import { withClientAddress } from '../grpc/call-context.ts';
+import type { StoreClock } from '../local-node.ts';
 import { checkOperation } from './check-rights.ts';
 import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from './command-of-request.ts';
 import { Completion } from './completion.ts';
@@ -133,8 +134,8 @@ export class OperationExecutor {
     const scope = scopeOf(command);
     const before = this.#order.beforeWrite(scope);
     const earlier = this.#order.writesOf(scope);
-    const { writes } = this.#context;
-    const options = { operation, keys: scope.keys, position, answer, earlier };
+    const { node, writes } = this.#context;
+    const options = { operation, keys: scope.keys, position, answer, earlier, clock: node };
     const write = new PendingWrite(options, this.#order, this.#failed);
     this.#order.addWrite(scope, write.answered);
     if (before === undefined) writes.begin(this.#user, command, write);
@@ -149,6 +150,7 @@ interface PendingWriteOptions {
   readonly answer: Answer;
   /** Resolves when the earlier writes of its keys are answered. */
   readonly earlier: Promise<void> | undefined;
+  readonly clock: StoreClock;
 }
 
 /** A write that is not answered yet. */
@@ -167,7 +169,7 @@ class PendingWrite implements WriteListener {
   applied(outcome: CommandOutcome): void {
     let result: Result;
     try {
-      result = resultOfOutcome(this.#options.operation, outcome);
+      result = resultOfOutcome(this.#options.operation, outcome, this.#options.clock);
     } catch (error) {
       result = this.#failed(error);
     }

@@ -66,6 +66,7 @@ describe('Range', () => {
             modRevision: 9,
             version: 2,
             expiresAtMs: server.node.timeMs + 1000,
+            remainingMs: 1000,
           },
         ],
         groups: [],
@@ -191,6 +192,8 @@ describe('Range', () => {
 });
 
 describe('listKeys', () => {
+  const clock = { timeMs: 0 };
+
   it('lets the event loop turn while it lists many keys', async () => {
     let turns = 0;
     let listing = true;
@@ -200,7 +203,7 @@ describe('listKeys', () => {
     };
     setImmediate(countTurn);
     const sink = new Sink();
-    await listKeys({ view: viewOf(100_000), age: {}, allows: () => true }, sink);
+    await listKeys({ view: viewOf(100_000), age: {}, clock, allows: () => true }, sink);
     listing = false;
     expect(sink.keys).toHaveLength(100_000);
     expect(turns).toBeGreaterThan(5);
@@ -209,7 +212,7 @@ describe('listKeys', () => {
   it('waits for a slow reader before each further key', async () => {
     const sink = new Sink();
     sink.full = true;
-    await listKeys({ view: viewOf(3), age: {}, allows: () => true }, sink);
+    await listKeys({ view: viewOf(3), age: {}, clock, allows: () => true }, sink);
     expect(sink.keys).toEqual(['key 0', 'drained', 'key 1', 'drained', 'key 2', 'drained']);
   });
 
@@ -221,7 +224,7 @@ describe('listKeys', () => {
       if (read === 5) sink.cancelled = true;
       return true;
     };
-    await listKeys({ view: viewOf(1000), age: {}, allows }, sink);
+    await listKeys({ view: viewOf(1000), age: {}, clock, allows }, sink);
     expect(read).toBe(5);
   });
 
@@ -232,7 +235,7 @@ describe('listKeys', () => {
       if (key === 'key 2') revoked = true;
       return !revoked;
     };
-    await listKeys({ view: viewOf(5), age: {}, allows }, sink);
+    await listKeys({ view: viewOf(5), age: {}, clock, allows }, sink);
     expect(sink.keys).toEqual(['key 0', 'key 1']);
   });
 });

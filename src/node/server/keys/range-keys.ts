@@ -1,9 +1,12 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
 import { entriesBetween, type Item, type ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { boundsOf, type KeyBounds } from '../access/key-bounds.ts';
+import { boundsOf, intersection, type KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
+import type { StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { entryMessage, itemMessage, keyMessage } from './response-of-outcome.ts';
 import type { Age } from './store-reads.ts';
@@ -13,12 +16,16 @@ const limits = {
   chunkBytesMin: 64 * 1024,
   /** What a key takes in a message beside its bytes, about. */
   itemBytes: 32,
+  patternBytesMax: 1024,
+  /** Matching takes up to the length of the key times that of the pattern. So much counts as a step of a slice. */
+  comparisonsPerStep: 4096,
 } as const;
 
 /** What a list is made of. */
 export interface ListSource {
   readonly view: StoreView;
   readonly age: Age;
+  readonly clock: StoreClock;
   /** Decides about each key when its turn comes, so that a revoked right counts at once. */
   readonly allows: (key: string) => boolean;
 }
@@ -34,7 +41,7 @@ export type ListStream<Response> = Pick<
 
 /** Answers a List request with all allowed keys in byte order, with pauses for other calls. */
 export async function listKeys(
-  { view, age, allows }: ListSource,
+  { view, age, clock, allows }: ListSource,
   stream: ListStream<api.IGetResponse>,
 ): Promise<void> {
   const slices = new TimeSlices();
@@ -42,7 +49,7 @@ export async function listKeys(
     const key = textOf(keyBytes);
     if (allows(key)) {
       const sizeBytes = keyBytes.length + item.value.length;
-      const response = { ...itemMessage(key, item), ...age };
+      const response = { ...itemMessage(key, item, clock), ...age };
       if (!stream.write(response, sizeBytes)) await stream.drained();
     }
     if (slices.isOver()) await slices.next();
@@ -58,13 +65,39 @@ export async function rangeKeys(
   const { request, view, allows } = query;
   const page = new Page(query);
   const slices = new TimeSlices();
-  for (const [key, item] of entriesOf(view, boundsOf(request.range), request.reverse ?? false)) {
-    if (allows(textOf(key)) && !page.add(key, item)) break;
+  const { bounds, matches } = searchOf(request);
+  const stepsPerByte = (request.match?.length ?? 0) / limits.comparisonsPerStep;
+  for (const [key, item] of bounds ? entriesOf(view, bounds, request.reverse ?? false) : []) {
+    const text = textOf(key);
+    // The right comes first: the time that a pattern takes would tell something about the name of a hidden key.
+    if (allows(text) && matches(text) && !page.add(key, item)) break;
     if (page.isChunkFull && !stream.write(...page.takeChunk())) await stream.drained();
-    if (slices.isOver()) await slices.next();
+    if (slices.isOver(1 + key.length * stepsPerByte)) await slices.next();
     if (stream.cancelled) return;
   }
   stream.write(...page.takeLast());
+}
+
+interface Search {
+  /** Undefined when no key of the range can match. */
+  readonly bounds: KeyBounds | undefined;
+  readonly matches: (key: string) => boolean;
+}
+
+function searchOf({ range, match, ignoreCase }: mokv.v1.IRangeRequest): Search {
+  if (typeof match !== 'string') return { bounds: boundsOf(range), matches: () => true };
+  const bytes = Buffer.byteLength(match);
+  if (bytes > limits.patternBytesMax) {
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `the pattern has ${bytes} bytes, at most ${limits.patternBytesMax} are allowed`,
+    );
+  }
+  const options = { ignoreCase: ignoreCase ?? false };
+  return {
+    bounds: intersection(boundsOf(range), boundsOf({ prefix: literalPrefix(match, options) })),
+    matches: compilePattern(match, options),
+  };
 }
 
 /** Counts the keys of a range, with pauses for other calls. */
@@ -98,6 +131,7 @@ function* reversedEntries(view: StoreView, { lo, hi }: KeyBounds): Generator<Ite
 class Page {
   readonly #request: mokv.v1.IRangeRequest;
   readonly #common: mokv.v1.IRangeResponse;
+  readonly #clock: StoreClock;
   readonly #delimiter: ByteString;
   readonly #prefixLength: number;
   readonly #limit: number;
@@ -111,9 +145,11 @@ class Page {
   #count = 0;
   #more = false;
 
-  constructor({ request, view, age }: RangeQuery) {
+  constructor({ request, view, age, clock }: RangeQuery) {
     this.#request = request;
     this.#common = { revision: view.revision, ...age };
+    if (typeof request.match === 'string') this.#common.matched = true;
+    this.#clock = clock;
     this.#delimiter = byteStringOfText(request.delimiter ?? '');
     this.#prefixLength = byteStringOfText(request.range?.prefix ?? '').length;
     this.#limit = request.limit || Number.POSITIVE_INFINITY;
@@ -175,7 +211,7 @@ class Page {
 
   #list(key: ByteString, item: Item): void {
     const isKeyOnly = this.#request.keysOnly ?? false;
-    this.#items.push(isKeyOnly ? keyMessage(key, item) : entryMessage(key, item));
+    this.#items.push((isKeyOnly ? keyMessage : entryMessage)(key, item, this.#clock));
     this.#bytes += key.length + (isKeyOnly ? 0 : item.value.length) + limits.itemBytes;
   }
 }

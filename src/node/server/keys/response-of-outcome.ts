@@ -5,6 +5,7 @@ import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { CommandOutcome, Refused, TransactionResult } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
+import type { StoreClock } from '../local-node.ts';
 
 type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
 
@@ -21,18 +22,30 @@ export function expectOutcome<Type extends CommandOutcome['type']>(
 }
 
 /** @throws as expectOutcome */
-export function setResponseOf(key: string, outcome: CommandOutcome): api.ISetResponse {
-  return setResponse(key, expectOutcome(outcome, 'set'));
+export function setResponseOf(
+  key: string,
+  outcome: CommandOutcome,
+  clock: StoreClock,
+): api.ISetResponse {
+  return setResponse(key, expectOutcome(outcome, 'set'), clock);
 }
 
 /** @throws as expectOutcome */
-export function deleteResponseOf(key: string, outcome: CommandOutcome): api.IDeleteResponse {
-  return deleteResponse(key, expectOutcome(outcome, 'delete'));
+export function deleteResponseOf(
+  key: string,
+  outcome: CommandOutcome,
+  clock: StoreClock,
+): api.IDeleteResponse {
+  return deleteResponse(key, expectOutcome(outcome, 'delete'), clock);
 }
 
 /** @throws as expectOutcome */
-export function touchResponseOf(key: string, outcome: CommandOutcome): mokv.v1.ITouchResponse {
-  return touchResponse(expectOutcome(outcome, 'touch', key));
+export function touchResponseOf(
+  key: string,
+  outcome: CommandOutcome,
+  clock: StoreClock,
+): mokv.v1.ITouchResponse {
+  return touchResponse(expectOutcome(outcome, 'touch', key), clock);
 }
 
 /** @throws as expectOutcome */
@@ -45,6 +58,7 @@ export function deleteRangeResponseOf(outcome: CommandOutcome): mokv.v1.IDeleteR
 export function txnResponseOf(
   { success, failure }: mokv.v1.ITxnRequest,
   outcome: CommandOutcome,
+  clock: StoreClock,
 ): mokv.v1.ITxnResponse {
   const { revision, succeeded, results } = expectOutcome(outcome, 'txn');
   const operations = (succeeded ? success : failure) ?? [];
@@ -55,7 +69,7 @@ export function txnResponseOf(
       const operation = operations[position];
       invariant(operation !== undefined, 'a transaction answers each of its operations');
       const { get, set, delete: deletion, touch } = operation;
-      return resultMessage((get ?? set ?? deletion ?? touch)?.key ?? '', result, revision);
+      return resultMessage((get ?? set ?? deletion ?? touch)?.key ?? '', result, revision, clock);
     }),
   };
 }
@@ -64,11 +78,12 @@ export function txnResponseOf(
 export function resultOfOutcome(
   { set, delete: deletion, touch, txn }: mokv.v1.IOperation,
   outcome: CommandOutcome,
+  clock: StoreClock,
 ): mokv.v1.IOperationResult {
-  if (set) return { set: setResponseOf(set.key ?? '', outcome) };
-  if (deletion) return { delete: deleteResponseOf(deletion.key ?? '', outcome) };
-  if (touch) return { touch: touchResponseOf(touch.key ?? '', outcome) };
-  if (txn) return { txn: txnResponseOf(txn, outcome) };
+  if (set) return { set: setResponseOf(set.key ?? '', outcome, clock) };
+  if (deletion) return { delete: deleteResponseOf(deletion.key ?? '', outcome, clock) };
+  if (touch) return { touch: touchResponseOf(touch.key ?? '', outcome, clock) };
+  if (txn) return { txn: txnResponseOf(txn, outcome, clock) };
   return { deleteRange: deleteRangeResponseOf(outcome) };
 }
 
@@ -76,18 +91,21 @@ export function resultOfOutcome(
  * The result of a remembered request. It has no key, which is not remembered, and no value: the right to read it
  * cannot be checked without the key.
  */
-export function outcomeResultOf(outcome: CommandOutcome): mokv.v1.IOperationResult | undefined {
+export function outcomeResultOf(
+  outcome: CommandOutcome,
+  clock: StoreClock,
+): mokv.v1.IOperationResult | undefined {
   const refusal = refusalOf(outcome);
   if (refusal !== undefined) return { failure: failureOf(refusal) };
   switch (outcome.type) {
     case 'set':
     case 'delete': {
       const { previous: _, ...rest } = outcome;
-      return resultMessage('', rest, outcome.revision);
+      return resultMessage('', rest, outcome.revision, clock);
     }
     case 'deleteRange':
     case 'touch':
-      return resultMessage('', outcome, outcome.revision);
+      return resultMessage('', outcome, outcome.revision, clock);
     case 'txn':
       return { txn: { succeeded: outcome.succeeded, revision: outcome.revision } };
     default:
@@ -165,20 +183,21 @@ function resultMessage(
   key: string,
   result: TransactionResult,
   revision: number,
+  clock: StoreClock,
 ): mokv.v1.IOperationResult {
   switch (result.type) {
     case 'set':
-      return { set: setResponse(key, result) };
+      return { set: setResponse(key, result, clock) };
     case 'delete':
-      return { delete: deleteResponse(key, result) };
+      return { delete: deleteResponse(key, result, clock) };
     case 'deleteRange':
       return { deleteRange: { revision: result.revision, deleted: result.deleted } };
     case 'touch':
-      return { touch: touchResponse(result) };
+      return { touch: touchResponse(result, clock) };
     case 'get':
       return result.item === undefined
         ? { failure: failureOf(keyNotFound(key)) }
-        : { get: { ...itemMessage(key, result.item), revision } };
+        : { get: { ...itemMessage(key, result.item, clock), revision } };
     case 'notFound':
       return { failure: failureOf(errorOfRefusal(result, key)) };
     case 'range':
@@ -187,26 +206,38 @@ function resultMessage(
   }
 }
 
-function setResponse(key: string, outcome: Outcome<'set'>): api.ISetResponse {
+function setResponse(key: string, outcome: Outcome<'set'>, clock: StoreClock): api.ISetResponse {
   const response: api.ISetResponse = { ok: true, revision: outcome.revision };
   if (outcome.created) response.created = true;
-  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous);
+  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous, clock);
   return response;
 }
 
-function deleteResponse(key: string, outcome: Outcome<'delete'>): api.IDeleteResponse {
+function deleteResponse(
+  key: string,
+  outcome: Outcome<'delete'>,
+  clock: StoreClock,
+): api.IDeleteResponse {
   const response: api.IDeleteResponse = { ok: true, revision: outcome.revision };
   if (outcome.existed) response.deleted = true;
-  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous);
+  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous, clock);
   return response;
 }
 
-function touchResponse({ revision, expiresAtMs }: Outcome<'touch'>): mokv.v1.ITouchResponse {
-  return expiresAtMs === 0 ? { revision } : { revision, expiresAtMs };
+function touchResponse(
+  { revision, expiresAtMs }: Outcome<'touch'>,
+  clock: StoreClock,
+): mokv.v1.ITouchResponse {
+  return expiresAtMs === 0 ? { revision } : { revision, ...expiryFields(expiresAtMs, clock) };
+}
+
+/** A key that is due exists until the leader has logged its expiry. */
+function expiryFields(expiresAtMs: number, clock: StoreClock) {
+  return { expiresAtMs, remainingMs: Math.max(expiresAtMs - clock.timeMs, 0) };
 }
 
 /** The fields that api.Item and api.GetResponse have in common. */
-export function itemMessage(key: string, item: Item): api.IItem {
+export function itemMessage(key: string, item: Item, clock: StoreClock): api.IItem {
   const message: api.IItem = {
     key,
     value: bytesOf(item.value),
@@ -214,14 +245,14 @@ export function itemMessage(key: string, item: Item): api.IItem {
     modRevision: item.modRevision,
     version: item.version,
   };
-  if (item.expiresAtMs !== 0) message.expiresAtMs = item.expiresAtMs;
+  if (item.expiresAtMs !== 0) Object.assign(message, expiryFields(item.expiresAtMs, clock));
   if (item.leaseId !== 0) message.leaseId = item.leaseId;
   return message;
 }
 
 /** An item whose key comes from the store, where it may be any bytes. */
-export function entryMessage(key: ByteString, item: Item): api.IItem {
-  return Object.assign(itemMessage('', item), keyFields(key));
+export function entryMessage(key: ByteString, item: Item, clock: StoreClock): api.IItem {
+  return Object.assign(itemMessage('', item, clock), keyFields(key));
 }
 
 export function keyFields(key: ByteString): Pick<api.IItem, 'key' | 'rawKey'> {
@@ -230,8 +261,8 @@ export function keyFields(key: ByteString): Pick<api.IItem, 'key' | 'rawKey'> {
 }
 
 /** An item without its value. */
-export function keyMessage(key: ByteString, item: Item): api.IItem {
-  const { value: _, ...message } = entryMessage(key, { ...item, value: '' as ByteString });
+export function keyMessage(key: ByteString, item: Item, clock: StoreClock): api.IItem {
+  const { value: _, ...message } = entryMessage(key, { ...item, value: '' as ByteString }, clock);
   return message;
 }
 

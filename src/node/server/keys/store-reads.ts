@@ -49,14 +49,14 @@ export class StoreReads {
     const { view, age } = await this.view(request);
     const item = view.get(byteStringOfText(key));
     if (item === undefined) throw keyNotFound(key);
-    return { ...itemMessage(key, item), revision: view.revision, ...age };
+    return { ...itemMessage(key, item, this.#node), revision: view.revision, ...age };
   }
 
   /** Reads a key of the present store without waiting. @throws NOT_FOUND */
   getPresent(key: string): api.IGetResponse {
     const item = this.#node.get(byteStringOfText(key));
     if (item === undefined) throw keyNotFound(key);
-    const response: api.IGetResponse = itemMessage(key, item);
+    const response: api.IGetResponse = itemMessage(key, item, this.#node);
     response.revision = this.#node.revision;
     return response;
   }

@@ -3,7 +3,7 @@ import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import { removedNode } from '../keys/store-reads.ts';
-import type { LocalNode } from '../local-node.ts';
+import type { LocalNode, StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { RangeIndex } from './range-index.ts';
 import { changeMessages, type EventFields, eventBytesOf } from './watch-messages.ts';
@@ -113,7 +113,7 @@ export class WatchHub {
       this.#delivering = group;
       await slices.next();
       this.#due.delete(group);
-      const batch = group.takeBatch();
+      const batch = group.takeBatch(this.#node);
       for (const member of group.members) {
         member.deliver(batch);
         if (slices.isOver()) await slices.next();
@@ -187,8 +187,8 @@ export class WatchGroup {
   }
 
   /** The changes since the last batch. There must be one at least. */
-  takeBatch(): ChangeBatch {
-    const batch = new ChangeBatch(this.#changes, this.fields);
+  takeBatch(clock: StoreClock): ChangeBatch {
+    const batch = new ChangeBatch(this.#changes, this.fields, clock);
     this.#changes = [];
     this.#bytes = 0;
     return batch;
@@ -199,11 +199,13 @@ export class WatchGroup {
 export class ChangeBatch {
   readonly #changes: readonly RevisionChange[];
   readonly #fields: EventFields;
+  readonly #clock: StoreClock;
   #messages: readonly Buffer[] | undefined;
 
-  constructor(changes: readonly RevisionChange[], fields: EventFields) {
+  constructor(changes: readonly RevisionChange[], fields: EventFields, clock: StoreClock) {
     this.#changes = changes;
     this.#fields = fields;
+    this.#clock = clock;
   }
 
   get firstRevision(): number {
@@ -216,7 +218,7 @@ export class ChangeBatch {
 
   /** The messages for members who may read all keys of the group. */
   messages(): readonly Buffer[] {
-    this.#messages ??= changeMessages(this.#changes, this.#fields);
+    this.#messages ??= changeMessages(this.#changes, this.#fields, this.#clock);
     return this.#messages;
   }
 
@@ -226,6 +228,6 @@ export class ChangeBatch {
       .filter((change) => change.revision > revision)
       .map((change) => ({ ...change, events: change.events.filter(allows) }))
       .filter(({ events }) => events.length > 0);
-    return changeMessages(changes, this.#fields);
+    return changeMessages(changes, this.#fields, this.#clock);
   }
 }

@@ -3,6 +3,7 @@ import { keysService } from '../../../api/services.ts';
 import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
 import type { Item } from '../../kv/items.ts';
 import { entryMessage, keyFields, keyMessage } from '../keys/response-of-outcome.ts';
+import type { StoreClock } from '../local-node.ts';
 
 const { Kind } = mokv.v1.WatchResponse;
 const { Type } = mokv.v1.WatchEvent;
@@ -44,13 +45,17 @@ export function progressMessage(revision: number): Buffer {
 }
 
 /** The messages for these changes, of which each has one event at least. */
-export function changeMessages(changes: readonly RevisionChange[], fields: EventFields): Buffer[] {
+export function changeMessages(
+  changes: readonly RevisionChange[],
+  fields: EventFields,
+  clock: StoreClock,
+): Buffer[] {
   const messages: Buffer[] = [];
   let events: mokv.v1.IWatchEvent[] = [];
   let bytes = 0;
   for (const [position, { revision, events: ofRevision }] of changes.entries()) {
     for (const [index, event] of ofRevision.entries()) {
-      events.push(eventMessage(event, revision, fields));
+      events.push(eventMessage(event, revision, fields, clock));
       bytes += eventBytesOf(event, fields);
       const partial = index < ofRevision.length - 1;
       const isLast = !partial && position === changes.length - 1;
@@ -63,14 +68,19 @@ export function changeMessages(changes: readonly RevisionChange[], fields: Event
   return messages;
 }
 
-function eventMessage(event: KeyEvent, revision: number, fields: EventFields): mokv.v1.IWatchEvent {
+function eventMessage(
+  event: KeyEvent,
+  revision: number,
+  fields: EventFields,
+  clock: StoreClock,
+): mokv.v1.IWatchEvent {
   const { key, item, previous, expired } = event;
   const message: mokv.v1.IWatchEvent =
     item === undefined
       ? { type: Type.DELETE, item: { ...keyFields(key), modRevision: revision } }
-      : { item: itemWithFields(key, item, fields) };
+      : { item: itemWithFields(key, item, fields, clock) };
   if (fields.previous && previous !== undefined)
-    message.previous = itemWithFields(key, previous, fields);
+    message.previous = itemWithFields(key, previous, fields, clock);
   if (expired) message.expired = true;
   return message;
 }
@@ -79,8 +89,9 @@ export function itemWithFields(
   key: KeyEvent['key'],
   item: Item,
   { keysOnly }: EventFields,
+  clock: StoreClock,
 ): api.IItem {
-  return keysOnly ? keyMessage(key, item) : entryMessage(key, item);
+  return keysOnly ? keyMessage(key, item, clock) : entryMessage(key, item, clock);
 }
 
 function encoded(message: mokv.v1.IWatchResponse): Buffer {

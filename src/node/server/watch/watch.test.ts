@@ -167,6 +167,7 @@ describe('Watch', () => {
         modRevision: 1,
         version: 1,
         expiresAtMs: server.node.timeMs - 999,
+        remainingMs: 0,
       },
       expired: true,
     });

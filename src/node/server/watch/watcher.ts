@@ -145,7 +145,7 @@ export class Watcher implements GroupMember {
     let bytes = 0;
     for (const [key, item] of entriesOf(view, bounds, false)) {
       if (this.#may(key)) {
-        const message = itemWithFields(key, item, fields);
+        const message = itemWithFields(key, item, fields, context.node);
         items.push(message);
         bytes += itemBytesOf(message);
       }
@@ -180,10 +180,11 @@ export class Watcher implements GroupMember {
       if (matching.length > 0) changes.push({ revision, events: matching });
       for (const event of matching) bytes += eventBytesOf(event, fields);
       this.#revision = revision;
-      if (bytes >= limits.chunkBytesMin || slices.isOver()) return changeMessages(changes, fields);
+      if (bytes >= limits.chunkBytesMin || slices.isOver())
+        return changeMessages(changes, fields, context.node);
     }
     this.#revision = context.node.revision;
-    return changeMessages(changes, fields);
+    return changeMessages(changes, fields, context.node);
   }
 
   #checkKnown(): void {

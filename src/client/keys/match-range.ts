@@ -1,0 +1,90 @@
+import { type api, mokv } from '../../api/gen/messages.js';
+import { compilePattern, literalPrefix } from '../../shared/key-pattern.ts';
+
+type Request = mokv.v1.IRangeRequest;
+type Response = mokv.v1.RangeResponse;
+
+/**
+ * The answer to a Range request. A server that knows no patterns ignores the pattern: then the keys are read without a
+ * limit and without groups, and the answer is made of them here.
+ */
+export async function* rangeMessages(
+  request: Request,
+  open: (request: Request) => AsyncIterable<Response>,
+): AsyncGenerator<Response, void, void> {
+  const { match } = request;
+  if (typeof match !== 'string') return yield* open(request);
+  let isIgnored = false;
+  for await (const message of open(request)) {
+    isIgnored = !message.matched;
+    if (isIgnored) break;
+    yield message;
+  }
+  if (!isIgnored) return;
+  const matches = new Matches(request, match);
+  for await (const candidates of open(candidatesRequest(request, match))) {
+    const answer = matches.among(candidates);
+    yield answer;
+    if (answer.last) return;
+  }
+}
+
+/** Asks for every key that may match. */
+function candidatesRequest(request: Request, pattern: string): Request {
+  const { range, match: _, ignoreCase, keysOnly, countOnly } = request;
+  const literal = literalPrefix(pattern, { ignoreCase: ignoreCase ?? false });
+  return {
+    ...request,
+    range: literal.startsWith(range?.prefix ?? '') ? { ...range, prefix: literal } : { ...range },
+    ...{ match: null, limit: 0, delimiter: '', countOnly: false },
+    keysOnly: Boolean(keysOnly || countOnly),
+  };
+}
+
+/** Makes the answer that a server would give of the keys that may match. */
+class Matches {
+  readonly #request: Request;
+  readonly #matches: (key: string) => boolean;
+  /** The group that is being counted. */
+  #open: { readonly prefix: string; keys: number } | undefined;
+  /** The number of items and groups so far. */
+  #listed = 0;
+  #count = 0;
+
+  constructor(request: Request, pattern: string) {
+    this.#request = request;
+    this.#matches = compilePattern(pattern, { ignoreCase: request.ignoreCase ?? false });
+  }
+
+  /** The next message of the answer. */
+  among({ items, revision, ageMs, last }: Response): Response {
+    const answer = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
+    answer.more = items.some((item) => this.#matches(item.key ?? '') && !this.#add(item, answer));
+    answer.last = last || answer.more;
+    answer.count = this.#count;
+    if (answer.last && this.#open !== undefined) answer.groups.push(this.#open);
+    return answer;
+  }
+
+  /** Returns false when the limit was reached before this item. */
+  #add(item: api.IItem, answer: Response): boolean {
+    const { limit, countOnly } = this.#request;
+    const key = item.key ?? '';
+    if (this.#open === undefined || !key.startsWith(this.#open.prefix)) {
+      if (limit && this.#listed === limit) return false;
+      this.#listed += 1;
+      if (this.#open !== undefined) answer.groups.push(this.#open);
+      this.#open = groupOf(key, this.#request);
+    }
+    this.#count += 1;
+    if (this.#open !== undefined) this.#open.keys += 1;
+    else if (!countOnly) answer.items.push(item);
+    return true;
+  }
+}
+
+function groupOf(key: string, { delimiter, range }: Request) {
+  if (!delimiter) return undefined;
+  const at = key.indexOf(delimiter, range?.prefix?.length);
+  return at === -1 ? undefined : { prefix: key.slice(0, at + delimiter.length), keys: 0 };
+}
