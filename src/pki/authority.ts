@@ -1,12 +1,7 @@
-import {
-  createPrivateKey,
-  createPublicKey,
-  KeyObject,
-  webcrypto,
-  X509Certificate,
-} from 'node:crypto';
+import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { MokvError } from '../shared/errors.ts';
 import { anyServerName } from '../shared/names.ts';
+import { keyPairIn, type PemSource } from '../shared/pem.ts';
 import {
   checkedUserName,
   nodeIdOfPeerUri,
@@ -82,15 +77,14 @@ export async function createAuthority(
  * Loads a CA from PEM. RSA keys, which cfssl creates, work too. @throws CONFIG if certificate and key are not a valid
  * pair.
  */
-export async function loadAuthority(pair: KeyedCertificate): Promise<LoadedAuthority> {
-  const bundle = parsed('CA certificate', () => certificatesIn(pair.certificatePem));
-  const key = parsed('CA key', () => createPrivateKey(pair.keyPem));
-  const certificate = bundle.find((one) => one.checkPrivateKey(key)) ?? bundle[0];
+export async function loadAuthority(
+  bundle: PemSource,
+  privateKey: PemSource,
+): Promise<LoadedAuthority> {
+  const { chain, key } = keyPairIn(bundle, privateKey);
+  const [{ certificate, line }] = chain;
   if (!certificate.ca) {
-    throw new MokvError('CONFIG', 'the certificate to sign with is not a CA certificate');
-  }
-  if (!certificate.checkPrivateKey(key)) {
-    throw new MokvError('CONFIG', 'the CA certificate and the CA key do not belong together');
+    throw new MokvError('CONFIG', `${bundle.name}:${line}: the certificate is not one of a CA`);
   }
   const { name, keyId } = signerNameOf(certificate.raw);
   const algorithm = signingAlgorithmOf(key);
@@ -102,12 +96,6 @@ export async function loadAuthority(pair: KeyedCertificate): Promise<LoadedAutho
     notAfter: certificate.validToDate,
     certificate,
   };
-}
-
-function certificatesIn(pem: string): [X509Certificate, ...X509Certificate[]] {
-  const [, ...others] =
-    pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
-  return [new X509Certificate(pem), ...others.map((text) => new X509Certificate(text))];
 }
 
 /** Issues a certificate with a new ECDSA P-256 key. The certificate expires with its CA at the latest. */
@@ -179,18 +167,6 @@ function signingAlgorithmOf(
   throw new MokvError('CONFIG', `a CA key of type ${type} cannot be used`, {
     hint: 'use an RSA key or an ECDSA key on P-256, P-384 or P-521',
   });
-}
-
-function parsed<T>(what: string, parse: () => T): T {
-  try {
-    return parse();
-  } catch (error) {
-    throw unreadablePem(what, error);
-  }
-}
-
-function unreadablePem(what: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', `the ${what} is not readable as PEM`, { cause });
 }
 
 /** The server, node or user that a certificate identifies. `hosts` are added to the hosts of the profile. */

@@ -2,8 +2,10 @@ import { access, link, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
+import { type PemBlock, parsePem } from '../shared/pem.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
+import { readPemFile } from './small-file.ts';
 
 /** The files `<base>.pem` and `<base>-key.pem` in a directory, which mökv names in the same way. */
 export interface CertificatePlace {
@@ -47,10 +49,7 @@ export async function writeKeyedCertificate(
 /** Reads `ca.pem` and `ca-key.pem` of a directory. Of several CAs in `ca.pem`, the one with that key signs. */
 export async function readAuthority(directory: string): Promise<LoadedAuthority> {
   const { certificate, key } = certificatePaths({ directory, base: authorityBase });
-  return loadAuthority({
-    certificatePem: await readText(certificate),
-    keyPem: await readText(key),
-  });
+  return loadAuthority(await readPemFile(certificate), await readPemFile(key));
 }
 
 export async function isPresent(path: string): Promise<boolean> {
@@ -88,9 +87,16 @@ async function keepOld(path: string): Promise<void> {
   }
 }
 
-export async function readText(path: string): Promise<string> {
+/** The blocks of a file, to tell what kind it is. None if it cannot be read: whoever reads it next says why. */
+export function blocksOfFile(path: string): Promise<readonly PemBlock[]> {
+  return readBytes(path)
+    .then((content) => parsePem({ name: path, content }))
+    .catch(() => []);
+}
+
+export async function readBytes(path: string): Promise<Buffer> {
   try {
-    return await readFile(path, 'utf8');
+    return await readFile(path);
   } catch (error) {
     throw fileErrorOf(error, 'read', path);
   }

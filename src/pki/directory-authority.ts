@@ -1,8 +1,10 @@
-import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
+import { privateKeyIn } from '../shared/pem.ts';
 import { type LoadedAuthority, loadAuthority } from './authority.ts';
-import { authorityBase, certificatePaths, isPresent, readText } from './certificate-files.ts';
+import { authorityBase, certificatePaths, isPresent } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';
+import { readPemFile } from './small-file.ts';
 
 /**
  * A change of the CA that is under way. Its folder holds both CAs, and `ca-key.pem` says which of them signs. So one
@@ -43,9 +45,9 @@ export async function keyOwnerOf(
   keyFile: string,
 ): Promise<X509Certificate | undefined> {
   if (!(await isPresent(keyFile))) return undefined;
-  const text = await readText(keyFile);
+  const source = await readPemFile(keyFile);
   try {
-    const key = createPrivateKey(text);
+    const key = privateKeyIn(source);
     return certificates.find((one) => one.checkPrivateKey(key));
   } catch {
     return undefined;
@@ -58,8 +60,5 @@ export async function readOtherAuthority(directory: string): Promise<LoadedAutho
   if (rotation === undefined) return undefined;
   const { certificate, key } = rotationPaths(directory, rotation.step === 'trust' ? 'new' : 'old');
   if (!(await isPresent(key))) return undefined;
-  return loadAuthority({
-    certificatePem: await readText(certificate),
-    keyPem: await readText(key),
-  });
+  return loadAuthority(await readPemFile(certificate), await readPemFile(key));
 }

@@ -1,7 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-import { MokvError } from '../shared/errors.ts';
+import type { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '../shared/pem.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
-import { readPemFile } from './pem-file.ts';
+import { readPemFile } from './small-file.ts';
 
 /** Reads the facts of all certificates in a PEM file, in their order. Keys in the file are skipped. */
 export async function readCertificateFile(
@@ -16,22 +16,8 @@ export async function readCertificateFile(
 export async function readCertificates(
   path: string,
 ): Promise<readonly [X509Certificate, ...X509Certificate[]]> {
-  const { blocks } = await readPemFile(path);
-  const [first, ...rest] = blocks
-    .filter(({ label }) => label === 'CERTIFICATE')
-    .map(({ text, line }) => {
-      try {
-        return new X509Certificate(text);
-      } catch (error) {
-        throw damaged(`${path}:${line}`, error);
-      }
-    });
-  if (first === undefined) throw new MokvError('CONFIG', `${path} holds no certificate`);
-  return [first, ...rest];
-}
-
-function damaged(place: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', `${place}: the certificate is damaged`, { cause });
+  const [first, ...rest] = certificatesIn(await readPemFile(path));
+  return [first.certificate, ...rest.map(({ certificate }) => certificate)];
 }
 
 export interface CertificateFacts {

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID, X509Certificate } from 'node:crypto';
 import { MokvError } from '../shared/errors.ts';
 import type { FieldManager, KubernetesApi } from '../shared/kubernetes-api.ts';
+import { certificatesIn } from '../shared/pem.ts';
 import {
   createAuthority,
   type Identity,
@@ -59,7 +60,10 @@ async function makeCertificates(
   );
   const issued = leaves.find(({ present }) => present !== undefined)?.secret;
   const ca = await authorityIn(secrets, `${name}-ca`, { issued, now });
-  const authority = await loadAuthority(ca);
+  const authority = await loadAuthority(
+    { name: `tls.crt of the Secret ${name}-ca`, content: ca.certificatePem },
+    { name: `tls.key of the Secret ${name}-ca`, content: ca.keyPem },
+  );
   for (const { secret, identity, present } of leaves) {
     const profile = { ...builtInProfiles[identity.type], validityMs: certificates.validityMs };
     const next = await issueIdentity(authority, identity, { profile, now });
@@ -102,24 +106,22 @@ async function authorityIn(
 
 /** Whether the certificate in a Secret is old or damaged, or has other names or another CA than a new one. */
 function isOutdated(present: Data, { certificatePem }: KeyedCertificate, now: Date): boolean {
-  let old: X509Certificate;
-  try {
-    old = new X509Certificate(present['tls.crt'] ?? '');
-  } catch {
-    return true;
-  }
+  const [old] = certificatesOf(present, 'tls.crt');
   const next = new X509Certificate(certificatePem);
-  return (
-    isDue(old, now) || old.subjectAltName !== next.subjectAltName || !sameIssuer(old, next, present)
-  );
+  if (old === undefined || isDue(old, now) || old.subjectAltName !== next.subjectAltName)
+    return true;
+  // Two CAs may have one name, so the signatures decide.
+  const keys = certificatesOf(present, 'ca.crt').map(({ publicKey }) => publicKey);
+  return !keys.some((key) => old.verify(key) && next.verify(key));
 }
 
-/** Two CAs may have one name, so the signatures decide. */
-function sameIssuer(old: X509Certificate, next: X509Certificate, present: Data): boolean {
-  const trusted =
-    present['ca.crt']?.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
-  const keys = trusted.map((pem) => new X509Certificate(pem).publicKey);
-  return keys.some((key) => old.verify(key) && next.verify(key));
+/** None if they are damaged: then they are replaced. */
+function certificatesOf(data: Data, name: string): X509Certificate[] {
+  try {
+    return certificatesIn({ name, content: data[name] ?? '' }).map((one) => one.certificate);
+  } catch {
+    return [];
+  }
 }
 
 function dataOf({ certificatePem, keyPem }: KeyedCertificate): Data {

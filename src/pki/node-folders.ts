@@ -8,7 +8,7 @@ import {
   certificatePaths,
   isPresent,
   readAuthority,
-  readText,
+  readBytes,
   writeKeyedCertificate,
 } from './certificate-files.ts';
 import { isHostName, peerUri, subjectAltNameOf } from './certificate-names.ts';
@@ -55,7 +55,7 @@ export async function publishFile(
   const made: string[] = [];
   for (const folder of [directory, ...(await nodeFolders(directory))]) {
     const path = join(folder, name);
-    if ((await isPresent(path)) && (await readText(path)) === text) continue;
+    if ((await isPresent(path)) && (await readBytes(path)).equals(Buffer.from(text))) continue;
     await writeNewFile({ path, text, access: 'public', ifPresent: 'replace' });
     made.push(path);
   }
@@ -122,7 +122,7 @@ async function fillFolder(
       kept.push(path);
       continue;
     }
-    const text = await readText(join(set.directory, name));
+    const text = await readBytes(join(set.directory, name));
     const access = name === 'gossip.key' ? 'private' : 'public';
     await writeNewFile({ path, text, access, ifPresent: 'refuse' });
     made.push(path);

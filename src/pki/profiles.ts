@@ -1,8 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MokvError } from '../shared/errors.ts';
-import { fileErrorOf } from '../shared/file-error.ts';
+import { MokvError, messageOf } from '../shared/errors.ts';
+import { parseJson } from '../shared/json.ts';
 import { anyServerName } from '../shared/names.ts';
+import { decodeText } from '../shared/text.ts';
+import { readSmallFile } from './small-file.ts';
 
 const hourMs = 60 * 60 * 1000;
 
@@ -86,24 +87,17 @@ const durationPattern = /^(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 
 async function readObject(path: string): Promise<JsonObject> {
-  let text: string;
-  try {
-    text = await readFile(path, 'utf8');
-  } catch (error) {
-    throw fileErrorOf(error, 'read', path);
-  }
-  if (text.length > profileBytesMax)
-    throw wrong(path, `it is larger than ${profileBytesMax} bytes`);
-  const value = parseJson(text, path);
+  const { bytes } = await readSmallFile(path, profileBytesMax);
+  const value = jsonIn(decodeText(bytes, path), path);
   if (isObject(value)) return value;
   throw wrong(path, 'it is not a JSON object');
 }
 
-function parseJson(text: string, path: string): unknown {
+function jsonIn(text: string, path: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch (error) {
-    throw wrong(path, 'it is not valid JSON', error);
+    throw wrong(path, `it is not valid JSON: ${messageOf(error).replace(/\s+/g, ' ')}`, error);
   }
 }
 

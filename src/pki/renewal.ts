@@ -1,11 +1,13 @@
 import type { X509Certificate } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
+import { isPrivateKey } from '../shared/pem.ts';
 import { backdateMs, type LoadedAuthority, reissueCertificate } from './authority.ts';
 import { issuerOf } from './certificate-chain.ts';
 import {
+  blocksOfFile,
   certificatePaths,
   isPresent,
   readAuthority,
@@ -16,7 +18,7 @@ import { readLists } from './directory-lists.ts';
 import { readCertificates } from './inspect-certificate.ts';
 import { nodeFolders } from './node-folders.ts';
 import { builtInProfiles } from './profiles.ts';
-import { isRevokedBy, type RevocationList } from './revocation-list.ts';
+import { isRevocationList, isRevokedBy, type RevocationList } from './revocation-list.ts';
 
 /** A certificate is due when this share of its life is left, as with cert-manager and step-ca. */
 const dueShare = 1 / 3;
@@ -171,9 +173,8 @@ async function certificateFilesIn(directory: string): Promise<string[]> {
     });
     for (const name of names.filter((one) => /(?<!-key)\.pem$/.test(one)).sort()) {
       const path = join(folder, name);
-      // One that cannot be read stays in, so that the reason is reported.
-      const text = await readFile(path, 'latin1').catch(() => '');
-      if (!text.includes('BEGIN X509 CRL') && !text.includes('PRIVATE KEY')) paths.push(path);
+      const blocks = await blocksOfFile(path);
+      if (!blocks.some(isRevocationList) && !blocks.some(isPrivateKey)) paths.push(path);
     }
   }
   return paths;

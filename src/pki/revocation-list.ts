@@ -1,7 +1,8 @@
 import { type KeyObject, verify, type X509Certificate } from 'node:crypto';
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { derOf, isDer, type PemBlock, parsePem } from '../shared/pem.ts';
 import { contentOf, type DerValue, derTags, derValues, objectIdentifierOf, timeOf } from './der.ts';
-import { readSmallFile } from './pem-file.ts';
+import { readSmallFile } from './small-file.ts';
 
 const limits = {
   /** A list of 100,000 certificates takes 6 MiB. */
@@ -18,7 +19,7 @@ export async function readRevocationFile(
   authorities: readonly X509Certificate[],
 ): Promise<readonly RevocationList[]> {
   const { bytes } = await readSmallFile(path, limits.bytesMax);
-  const lists = revocationListsIn(bytes);
+  const lists = revocationListsIn(bytes, path);
   if (lists.length === 0) {
     throw new MokvError('CONFIG', `${path} holds no revocation list`, {
       hint: 'it has lines of the form -----BEGIN X509 CRL-----',
@@ -39,14 +40,13 @@ function unusableFile(place: string, cause: unknown): MokvError {
 }
 
 /** Returns each list in DER. */
-function revocationListsIn(bytes: Buffer): readonly Buffer[] {
-  const text = bytes.toString('latin1');
-  // A truncated block is returned, too, so that it is reported as damaged.
-  const blocks = text.matchAll(/-----BEGIN (?:X509 )?CRL-----([^-]*)/g);
-  const lists = [...blocks].map(([, base64 = '']) => Buffer.from(base64, 'base64'));
-  return lists.length === 0 && bytes[0] === derTags.sequence && !text.includes('-----BEGIN ')
-    ? [bytes]
-    : lists;
+function revocationListsIn(content: Buffer, name: string): readonly Buffer[] {
+  if (isDer(content)) return [content];
+  return parsePem({ name, content }).filter(isRevocationList).map(derOf);
+}
+
+export function isRevocationList({ label }: PemBlock): boolean {
+  return label === 'X509 CRL' || label === 'CRL';
 }
 
 /** The certificates that a CA has revoked (a CRL of RFC 5280 §5). The signature of the list has been checked. */

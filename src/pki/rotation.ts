@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { createAuthority } from './authority.ts';
 import { isSameAuthority } from './certificate-chain.ts';
-import { readAuthority, readText, writeKeyedCertificate } from './certificate-files.ts';
+import { readAuthority, readBytes, writeKeyedCertificate } from './certificate-files.ts';
 import {
   authorityPaths,
   keyOwnerOf,
@@ -122,7 +122,12 @@ function publishAuthorities(
 }
 
 async function copyKey(from: string, path: string): Promise<void> {
-  await writeNewFile({ path, text: await readText(from), access: 'private', ifPresent: 'replace' });
+  await writeNewFile({
+    path,
+    text: await readBytes(from),
+    access: 'private',
+    ifPresent: 'replace',
+  });
 }
 
 /** The keys go first, and then the file that says that a change is under way. */

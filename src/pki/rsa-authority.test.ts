@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { issueIdentity, loadAuthority } from './authority.ts';
+import { issueIdentity, type KeyedCertificate, loadAuthority } from './authority.ts';
 import { inspectCertificate } from './inspect-certificate.ts';
 import { builtInProfiles } from './profiles.ts';
 
@@ -72,7 +72,7 @@ describe('certificates with RSA keys', () => {
 
   it('sign new identities that openssl and a byte-wise name comparison accept', async () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: await read('ca-key.pem') };
-    const authority = await loadAuthority(pair);
+    const authority = await load(pair);
     const issued = await issueIdentity(
       authority,
       { type: 'peer', nodeId: 'n1', hosts: [] },
@@ -87,28 +87,32 @@ describe('certificates with RSA keys', () => {
 
   it('are refused as CA when the key is another one', async () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: await read('leaf-key.pem') };
-    await expect(loadAuthority(pair)).rejects.toMatchObject({
+    await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'the CA certificate and the CA key do not belong together',
+      message: 'key is not the key of cert',
     });
   });
 
   it('are refused as CA when they are none', async () => {
     const pair = { certificatePem: await read('leaf.pem'), keyPem: await read('leaf-key.pem') };
-    await expect(loadAuthority(pair)).rejects.toMatchObject({
+    await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'the certificate to sign with is not a CA certificate',
+      message: 'cert:1: the certificate is not one of a CA',
     });
   });
 
   it('are refused as CA when they are no PEM', async () => {
     const pair = { certificatePem: await read('ca.pem'), keyPem: 'not a key' };
-    await expect(loadAuthority(pair)).rejects.toMatchObject({
+    await expect(load(pair)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: 'the CA key is not readable as PEM',
+      message: 'key holds no private key',
     });
   });
 });
+
+function load({ certificatePem, keyPem }: KeyedCertificate) {
+  return loadAuthority({ name: 'cert', content: certificatePem }, { name: 'key', content: keyPem });
+}
 
 /** Returns the bytes of the CN in the certificate, which show the type of its string. */
 function nameBytes(certificate: X509Certificate): Buffer {

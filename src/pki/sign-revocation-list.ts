@@ -1,4 +1,5 @@
 import { KeyObject, sign } from 'node:crypto';
+import { formatPem } from '../shared/pem.ts';
 import { derTags } from './der.ts';
 import type { Revocation } from './revocation-list.ts';
 import type { Signer } from './sign-certificate.ts';
@@ -39,8 +40,7 @@ export function signRevocationList(
 }
 
 export function revocationListPem(der: Buffer): string {
-  const lines = der.toString('base64').match(/.{1,64}/g) ?? [];
-  return ['-----BEGIN X509 CRL-----', ...lines, '-----END X509 CRL-----', ''].join('\n');
+  return formatPem('X509 CRL', der);
 }
 
 export function revocation(serial: string, revokedAt: Date): Revocation {

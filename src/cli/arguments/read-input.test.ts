@@ -30,6 +30,16 @@ describe('lines', () => {
     ]);
   });
 
+  it('end with CRLF, or with a CR that is not in quotes', async () => {
+    const stdin = Readable.from(["# mine\ra\r\nb '\r#'\rc"]);
+    const lines = readLines({ stdin, signal }, '-', (text) => text.split("'").length === 2);
+    expect(await Readable.from(lines).toArray()).toEqual([
+      { number: 2, text: 'a' },
+      { number: 3, text: "b '\r#'" },
+      { number: 4, text: 'c' },
+    ]);
+  });
+
   it('may be cut anywhere, even within a character, and need no end', async () => {
     const bytes = Buffer.from('é\nü');
     expect(await linesOf(...Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual([
@@ -40,8 +50,12 @@ describe('lines', () => {
   });
 
   it('that are no text are refused', async () => {
-    await expect(linesOf(Buffer.from([0xff, 0x0a]))).rejects.toThrowError('the input is not UTF-8');
-    await expect(linesOf(Buffer.from([0xc3]))).rejects.toThrowError('the input is not UTF-8');
+    await expect(linesOf(Buffer.from([0xff, 0x0a]))).rejects.toThrowError(
+      'stdin:1: the line is not valid UTF-8',
+    );
+    await expect(linesOf(Buffer.from([0xc3]))).rejects.toThrowError(
+      'stdin:1: the line is not valid UTF-8',
+    );
   });
 
   it('end when somebody interrupts the waiting', async () => {

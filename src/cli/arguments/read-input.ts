@@ -7,14 +7,13 @@ import { pipeline } from 'node:stream/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
+import { decodeLines, withLineFeeds } from '../../shared/text.ts';
 import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
 const limits = {
-  /** Fits a value of 1.5 MiB in JSON even if every byte is escaped. */
-  lineBytesMax: 10 * 1024 * 1024,
-  /** The size of a document that is parsed as a whole. */
-  documentBytesMax: 32 * 1024 * 1024,
+  /** Of a document that is parsed as a whole. */
+  documentCharsMax: 32 * 1024 * 1024,
 } as const;
 
 export type InputContext = Pick<CommandContext, 'stdin' | 'signal'>;
@@ -25,55 +24,57 @@ export interface InputLine {
   readonly text: string;
 }
 
-/** Reads the lines of a file, or of stdin if the file is `-` or undefined. Skips blank lines and comments. */
+/**
+ * Reads the lines of a file, or of stdin if the file is `-` or undefined. Skips blank lines and comments. A CR ends a
+ * line, too, unless `isInQuotes` says so of the text before it.
+ */
 export async function* readLines(
   context: InputContext,
   file: string | undefined,
+  isInQuotes: (text: string) => boolean = () => false,
 ): AsyncGenerator<InputLine, void, void> {
-  let number = 0;
-  let rest = '';
-  for await (const chunk of readText(context, file)) {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() ?? '';
-    if (rest.length > limits.lineBytesMax) throw tooLong(`line ${number + lines.length + 1}`);
-    for (const text of lines) {
+  let number = 1;
+  let text = '';
+  const source = { name: nameOf(file), code: 'USAGE' } as const;
+  for await (const lines of decodeLines(bytesOf(context, file), source)) {
+    for (const line of lines) {
+      text += line;
+      if (line.endsWith('\r') && isInQuotes(text)) continue;
+      if (isContent(text)) yield { number, text: text.replace(/\r?\n$|\r$/, '') };
       number += 1;
-      if (isContent(text)) yield { number, text };
+      text = '';
     }
   }
-  if (isContent(rest)) yield { number: number + 1, text: rest };
+  if (text !== '') yield { number, text };
 }
 
 /** Reads a whole file, or stdin if the file is `-` or undefined. */
 export async function readDocument(
   context: InputContext,
   file: string | undefined,
+  { isVerbatim } = { isVerbatim: true },
 ): Promise<string> {
   let text = '';
-  for await (const chunk of readText(context, file)) {
-    text += chunk;
-    if (text.length > limits.documentBytesMax) throw tooLong('the input');
+  const name = nameOf(file);
+  for await (const lines of decodeLines(bytesOf(context, file), {
+    name,
+    code: 'USAGE',
+    isVerbatim,
+  })) {
+    text += lines.join('');
+    if (text.length > limits.documentCharsMax) {
+      throw new MokvError('USAGE', `${name} is longer than ${limits.documentCharsMax} characters`);
+    }
   }
-  return text;
+  return withLineFeeds(text);
+}
+
+function nameOf(file: string | undefined): string {
+  return file === undefined || file === '-' ? 'stdin' : file;
 }
 
 function isContent(line: string): boolean {
   return !/^\s*(#|$)/.test(line);
-}
-
-async function* readText(
-  context: InputContext,
-  file: string | undefined,
-): AsyncGenerator<string, void, void> {
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  try {
-    for await (const chunk of bytesOf(context, file)) {
-      yield decoder.decode(Buffer.from(chunk), { stream: true });
-    }
-    yield decoder.decode();
-  } catch (error) {
-    throw error instanceof TypeError ? notText(error) : error;
-  }
 }
 
 async function* bytesOf(
@@ -85,7 +86,7 @@ async function* bytesOf(
   try {
     yield* chunksOf(stream, context.signal);
   } catch (error) {
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', file ?? 'stdin');
+    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', nameOf(file));
   }
 }
 
@@ -110,17 +111,6 @@ function stdinOf({ stdin }: InputContext, file: string | undefined): Readable {
     });
   }
   return stdin;
-}
-
-function tooLong(what: string): MokvError {
-  return new MokvError('USAGE', `${what} is too long`);
-}
-
-function notText(cause: TypeError): MokvError {
-  return new MokvError('USAGE', 'the input is not UTF-8', {
-    hint: 'bytes stand in Base64 under value_b64',
-    cause,
-  });
 }
 
 export interface ValueInput {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -37,4 +37,29 @@ it('does nothing when there is nothing to do', async () => {
     stderr: '',
   });
   expect(cluster.calls).not.toContain('txn');
+});
+
+it('keeps the bytes of files, follows links inside, and names the links that it leaves out', async () => {
+  const bytes = Buffer.from('\uFEFFa\r\nb\r', 'utf16le');
+  await writeFile(join(directory, '..data'), bytes);
+  await symlink('..data', join(directory, 'in'));
+  await symlink(import.meta.filename, join(directory, 'out'));
+  expect(await cluster.run(['apply', directory])).toMatchObject({
+    exit: 0,
+    stderr: `${directory}/out is left out: it is no file in ${directory}\n`,
+  });
+  expect([...cluster.store.items.keys()]).toEqual(['a', 'in']);
+  expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(
+    bytes.toString('base64'),
+  );
+});
+
+it.each([
+  ['YAML in UTF-16 with CR', Buffer.from('\uFEFF# mine\rk: é\r', 'utf16le')],
+  ['an export of one key', '{"key":"k","value":"é","rev":7,"create_rev":7,"version":1}\n'],
+])('reads %s, whatever the file is called', async (_, content) => {
+  await writeFile(join(directory, 'a'), content);
+  await cluster.run(['apply', join(directory, 'a')]);
+  expect([...cluster.store.items.keys()]).toEqual(['k']);
+  expect(Buffer.from((await cluster.run(['get', 'k'])).stdout, 'latin1').toString()).toBe('é');
 });

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { CallOptions, OperationResult } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { parseJson } from '../../shared/json.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
@@ -74,7 +75,7 @@ async function runBatch(
   await withClient(context, options, async (client) => {
     const open: Promise<void>[] = [];
     try {
-      for await (const line of readLines(context, file)) {
+      for await (const line of readLines(context, file, isInQuotes)) {
         const operation = operationIn(line);
         const call = { deadline: Date.now() + options.timeout, signal: context.signal };
         open.push(printer.print(line, operation, resultOf(client, operation, call)));
@@ -88,11 +89,15 @@ async function runBatch(
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 
+function isInQuotes(text: string): boolean {
+  return splitText(text).open !== undefined;
+}
+
 /** Throws USAGE with the number of the line. */
 function operationIn({ number, text }: InputLine): SingleOperation {
   try {
     return text.trimStart().startsWith('{')
-      ? parseOperation(JSON.parse(text))
+      ? parseOperation(parseJson(text))
       : operationOfWords(text);
   } catch (error) {
     throw malformedLine(number, error);

@@ -13,7 +13,17 @@ it('reads texts, bytes, times, and leaves out the keys of leases', () => {
   expect(parse('{"key":"a","value":"","lease_id":"7"}')).toBeUndefined();
 });
 
+it('takes null for absent, and a character in two escapes', () => {
+  const line =
+    '{"key":"a","value":"\\ud83d\\ude00","value_b64":null,"ttl_ms":null,"lease_id":null}';
+  expect(parse(line)).toEqual({ key: 'a', value: Buffer.from('😀') });
+});
+
 it.each([
+  ['{"key":"a","value":"x\\ud83d"}', 'line 3: value: \\ud83d is half of a character'],
+  ['{"key":"\\uDE00","value":""}', 'line 3: key: \\ude00 is half of a character'],
+  ['{"key":"a","value":"","ttl":"30s"}', 'line 3: "ttl" is not known: the time to live is ttl_ms'],
+  ['[{"key":"a","value":""}]', 'line 3: each key must be one JSON object on one line'],
   ['x', 'line 3: Unexpected token'],
   ['{"value":"1"}', 'line 3: key: '],
   ['{"key":"","value":"1"}', 'line 3: the key is empty'],

@@ -2,6 +2,9 @@ import type { Command } from 'commander';
 import * as z from 'zod';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { parseJson } from '../../shared/json.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { limits } from '../../shared/size-limits.ts';
 import {
   addTransferOptions,
   type ClientCommandOptions,
@@ -128,12 +131,13 @@ async function print(
   });
 }
 
+/** Other fields of an export describe the old cluster. Tools that write JSON put null for what is absent. */
 const exported = z.object({
   key: z.string(),
-  value: z.string().optional(),
-  value_b64: z.base64().optional(),
-  ttl_ms: z.int().min(1).optional(),
-  lease_id: z.string().optional(),
+  value: z.string().nullish(),
+  value_b64: z.base64().nullish(),
+  ttl_ms: z.int().min(1).nullish(),
+  lease_id: z.string().nullish(),
 });
 
 /**
@@ -142,24 +146,47 @@ const exported = z.object({
  */
 export function parseExported({ number, text }: InputLine): ImportedItem | undefined {
   try {
-    const { key, value, value_b64, ttl_ms, lease_id } = exported.parse(JSON.parse(text));
-    if (lease_id !== undefined) return undefined;
-    if ((value === undefined) === (value_b64 === undefined)) {
-      throw new MokvError('USAGE', 'there must be a value or a value_b64');
-    }
+    const { key, value, value_b64, ttl_ms, lease_id } = exported.parse(fieldsIn(text));
+    if (typeof lease_id === 'string') return undefined;
     return {
       key: checkKey(key),
-      value: value_b64 === undefined ? Buffer.from(value ?? '') : Buffer.from(value_b64, 'base64'),
-      ...(ttl_ms === undefined ? {} : { ttlMs: ttl_ms }),
+      value: bytesOf(value ?? undefined, value_b64 ?? undefined),
+      ...(ttl_ms ? { ttlMs: ttl_ms } : {}),
     };
   } catch (error) {
     throw malformed(number, error);
   }
 }
 
+function fieldsIn(text: string): unknown {
+  if (/^\s*(\[|\{\s*$)/.test(text)) {
+    throw new MokvError('USAGE', 'each key must be one JSON object on one line', {
+      hint: "jq -c '.[]' makes such lines of an array, and jq -c . of objects",
+    });
+  }
+  const fields = parseJson(text);
+  // To skip it as one of the other fields would make the key last for ever.
+  const names = Object.keys(fields ?? {});
+  const ttl = names.find((name) => /^\s*ttl/i.test(name));
+  if (ttl === undefined || names.includes('ttl_ms')) return fields;
+  throw new MokvError('USAGE', `${quoted(ttl)} is not known: the time to live is ttl_ms`);
+}
+
+function bytesOf(text: string | undefined, base64: string | undefined): Buffer {
+  if ((text === undefined) === (base64 === undefined)) {
+    throw new MokvError('USAGE', 'there must be a value or a value_b64');
+  }
+  const bytes = base64 === undefined ? Buffer.from(text ?? '') : Buffer.from(base64, 'base64');
+  if (bytes.length <= limits.valueBytesMax) return bytes;
+  throw new MokvError('USAGE', `the value has ${bytes.length} bytes`, {
+    hint: `a value has at most ${limits.valueBytesMax} bytes`,
+  });
+}
+
 function malformed(number: number, cause: unknown): MokvError {
+  const hint = cause instanceof MokvError ? cause.hint : undefined;
   return new MokvError('USAGE', `line ${number}: ${whyWrong(cause)}`, {
-    hint: "'mokv export' prints lines as they must be",
+    hint: hint ?? "'mokv export' prints lines as they must be",
     cause,
   });
 }
@@ -167,5 +194,5 @@ function malformed(number: number, cause: unknown): MokvError {
 function whyWrong(error: unknown): string {
   if (!(error instanceof z.ZodError)) return messageOf(error);
   const [issue] = error.issues;
-  return `${issue?.path.join('.')}: ${issue?.message}`;
+  return [...(issue?.path ?? []), issue?.message].join(': ');
 }

@@ -47,6 +47,7 @@ describe('an operation', () => {
   });
 
   it.each([
+    [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a whole number'],
     [{ op: 'foo' }, 'op: '],
     [{ op: 'get', key: '' }, 'key: a key has 1 to 4096 bytes'],
     [{ op: 'get', key: 'a', vlaue: '1' }, 'Unrecognized key: "vlaue"'],
@@ -64,8 +65,8 @@ describe('a transaction', () => {
   it('is read from texts as YAML has them', () => {
     const compares = [
       { key: 'a', rev: '7' },
-      { key: 'b', exists: 'false' },
-      { key: 'c', exists: 'true' },
+      { key: 'b', exists: 'FALSE' },
+      { key: 'c', exists: 'False', is: 'not-equal' },
       { key: 'd', value: 'x', is: 'not-equal' },
       { key: 'e', version: '3', is: 'less' },
       { key: 'f', create_rev: '4', is: 'greater' },
@@ -95,6 +96,9 @@ describe('a transaction', () => {
     [{ compares: [{ key: 'a', rev: 1, version: 1 }] }, 'must be about one thing'],
     [{ else: [{ op: 'set', key: 'a', if_rev: 1 }] }, 'else.0: Unrecognized key: "if_rev"'],
     [{ else: [{ op: 'delete_range' }] }, 'it would delete everything'],
+    [{ compares: [{ key: 'a', rev: '' }] }, 'compares.0.rev: expected a whole number'],
+    [{ compares: [{ key: 'a', exists: 'yes' }] }, 'compares.0.exists: expected true or false'],
+    [{ compares: [{ key: 'a', exists: true, is: 'less' }] }, 'exists of "a" cannot be less'],
     [{ when: [] }, 'Unrecognized key: "when"'],
   ])('%j is refused', (document, message) => {
     expect(() => parseTransaction(document)).toThrowError(message);

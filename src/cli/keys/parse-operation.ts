@@ -7,8 +7,14 @@ import { parseTtl } from '../arguments/parse-argument.ts';
 import { parseRequestId } from '../arguments/write-options.ts';
 
 /** YAML documents are parsed with every value as a string; JSON has real numbers. */
-const number = z.coerce.number().int().min(0);
-const flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')]);
+const number = z.preprocess(
+  (given) =>
+    typeof given === 'string' && /^\d+(\.0)?$/.test(given.trim()) ? Number(given) : given,
+  z.int({ error: 'expected a whole number, 0 or more' }).min(0),
+);
+const flag = z.union([z.boolean(), z.stringbool({ truthy: ['true'], falsy: ['false'] })], {
+  error: 'expected true or false',
+});
 
 const key = z
   .string()
@@ -44,7 +50,7 @@ const deleteRange = z
   });
 
 const conditionShape = {
-  if_absent: z.literal(true).optional(),
+  if_absent: flag.optional(),
   if_rev: number.optional(),
   if_value: z.string().optional(),
   request_id: requestId.optional(),
@@ -201,9 +207,7 @@ function compareOf(fields: z.output<typeof compare>): Compare {
     ...(value === undefined
       ? []
       : [{ key: fields.key, relation, target: { type: 'value', value } } as const]),
-    ...(exists === undefined
-      ? []
-      : [numbered(fields.key, exists ? 'greater' : 'equal', 'createRevision', 0)]),
+    ...(exists === undefined ? [] : [existence(fields.key, relation, exists)]),
   ];
   const [target, second] = targets;
   if (target !== undefined && second === undefined) return target;
@@ -214,6 +218,14 @@ function compareOf(fields: z.output<typeof compare>): Compare {
       hint: 'rev, create_rev, version, value, value_b64 or exists',
     },
   );
+}
+
+function existence(name: string, relation: Compare['relation'], exists: boolean): Compare {
+  if (relation === 'less' || relation === 'greater') {
+    throw new MokvError('USAGE', `exists of ${JSON.stringify(name)} cannot be ${relation}`);
+  }
+  const mustExist = exists === (relation === 'equal');
+  return numbered(name, mustExist ? 'greater' : 'equal', 'createRevision', 0);
 }
 
 function numbered(

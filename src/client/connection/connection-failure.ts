@@ -156,7 +156,8 @@ function explainError(
     const hint = isOfWrongTime(code)
       ? "renew it with 'mokv cert renew' or at its CA, or set the clock that is wrong"
       : `${credentials.files.cacert} must hold the CA that signed the server's certificate`;
-    return incompatibleError(where, defectOf(shown, code, Date.now()), hint, error);
+    const defect = credentials.authorityDefect() ?? defectOf(shown, code, Date.now());
+    return incompatibleError(where, defect, hint, error);
   }
   return networkError(error, where);
 }

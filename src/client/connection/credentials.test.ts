@@ -1,4 +1,4 @@
-import { chmod, rm, writeFile } from 'node:fs/promises';
+import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
@@ -37,18 +37,18 @@ it.each([
     'cannot read $/none.pem: no such file or directory',
   ],
   ['a directory', { cert: '.' }, 'cannot read $: it is a directory'],
-  ['an empty CA file', { cacert: 'empty.pem' }, '$/empty.pem holds no certificate'],
+  ['an empty CA file', { cacert: 'empty.pem' }, '$/empty.pem holds no certificate: it is empty'],
   ['a CA file that is no PEM', { cacert: 'text.pem' }, '$/text.pem holds no certificate'],
-  ['a certificate that is a key', { cert: 'ca-key.pem' }, '$/ca-key.pem holds no certificate'],
   [
-    'a key that is no PEM',
-    { key: 'text.pem' },
-    '$/text.pem is not the private key of $/root-client.pem',
+    'a certificate that is a key',
+    { cert: 'ca-key.pem' },
+    '$/ca-key.pem holds no certificate, only PRIVATE KEY',
   ],
+  ['a key that is no PEM', { key: 'text.pem' }, '$/text.pem holds no private key'],
   [
     'a key of another certificate',
     { key: 'server-key.pem' },
-    '$/server-key.pem is not the private key of $/root-client.pem',
+    '$/server-key.pem is not the key of $/root-client.pem',
   ],
 ])('refuses %s, naming the file', async (_what, files, message) => {
   await expect(readCredentials(identity(files))).rejects.toMatchObject({
@@ -56,6 +56,20 @@ it.each([
     message: message.replaceAll('$', join(home, '.mokv')),
     hint: expect.any(String),
   });
+});
+
+it('does not repeat a key that is given in place of its path', async () => {
+  const key = await readFile(file('root-client-key.pem'), 'utf8');
+  await expect(readCredentials({ ...identity({}), key })).rejects.toMatchObject({
+    message: 'a text in PEM is given where the path of a file is expected',
+  });
+});
+
+it('knows why a server will refuse a certificate, or none will be trusted', async () => {
+  const files = identity({ cacert: 'peer.pem', cert: 'server.pem', key: 'server-key.pem' });
+  const { defect, authorityDefect } = await readCredentials(files);
+  expect(defect()).toBe('it is not for clients: it lacks the purpose clientAuth');
+  expect(authorityDefect()).toBe(`${files.cacert} holds no certificate of a CA`);
 });
 
 it.skipIf(rootReadsAll())('says when a file may not be read', async () => {

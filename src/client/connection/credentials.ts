@@ -5,15 +5,15 @@ import { resolve } from 'node:path';
 import {
   type ConnectionOptions,
   checkServerIdentity,
-  createSecureContext,
   type PeerCertificate,
   type SecureContext,
 } from 'node:tls';
 import { timeDefectOf } from '../../shared/certificate-validity.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { anyServerName } from '../../shared/names.ts';
+import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/pem.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { ResolvedSecurity } from '../contexts/resolve-connection.ts';
 import { optionNames } from '../option-names.ts';
@@ -30,8 +30,10 @@ export interface Credentials {
   readonly files: CredentialFiles;
   /** Reads the files again. It returns the same object until they are renewed. */
   secureContext(): SecureContext;
-  /** Why a server may refuse the certificate in use: its dates, or a CA other than the trusted ones. */
+  /** Why a server may refuse the certificate in use: its dates, its purpose, or a CA other than the trusted ones. */
   defect(): string | undefined;
+  /** Why the CA file can vouch for no server: it has no CA, or none that is valid now. */
+  authorityDefect(): string | undefined;
   /** The name that the server's certificate must have, in place of the host that is dialled. */
   readonly serverName: string | undefined;
 }
@@ -64,77 +66,108 @@ export function credentialsOf(
   serverName?: string,
 ): Credentials {
   const [ca, cert, key] = [readerOf(sources.ca), readerOf(sources.cert), readerOf(sources.key)];
-  let pems = { ca: ca(), cert: cert(), key: key() };
-  let context = contextOf(pems, files);
+  let identity = identityOf({ ca: ca(), cert: cert(), key: key() }, files);
   const secureContext = (): SecureContext => {
     try {
       const next = { ca: ca(), cert: cert(), key: key() };
-      if (next.ca.equals(pems.ca) && next.cert.equals(pems.cert)) return context;
-      if (wrongTimeOf(next.cert) !== undefined && wrongTimeOf(pems.cert) === undefined)
-        return context;
-      const renewed = contextOf(next, files);
-      // Request ids belong to a user: a write that is repeated as another one would be applied twice.
-      if (userOf(next.cert) === userOf(pems.cert)) [pems, context] = [next, renewed];
+      const isChanged = !next.ca.equals(identity.pems.ca) || !next.cert.equals(identity.pems.cert);
+      const renewed = isChanged ? identityOf(next, files) : undefined;
+      if (renewed !== undefined && mayFollow(identity.certificate, renewed.certificate)) {
+        identity = renewed;
+      }
     } catch (error) {
       // The files are not replaced at one moment. Until they fit together, the last ones count.
       if (!(error instanceof MokvError)) throw error;
     }
-    return context;
+    return identity.context;
   };
-  const defect = () => wrongTimeOf(pems.cert) ?? foreignAuthorityOf(pems, files);
-  return { files, secureContext, defect, serverName };
+  return {
+    ...{ files, secureContext, serverName },
+    defect: () => defectOf(identity, files),
+    authorityDefect: () => authorityDefectOf(identity, files),
+  };
 }
 
-function wrongTimeOf(cert: Buffer): string | undefined {
-  return timeDefectOf(new X509Certificate(cert).toLegacyObject(), Date.now());
+interface Identity {
+  readonly pems: Pems<Buffer>;
+  readonly context: SecureContext;
+  readonly certificate: X509Certificate;
+  /** The certificate and the others of its file. */
+  readonly chain: readonly X509Certificate[];
+  readonly authorities: readonly X509Certificate[];
 }
 
-function foreignAuthorityOf(
-  { ca, cert }: Pems<Buffer>,
+/** Refuses a CA file without a certificate: OpenSSL takes it for "no CA", and trusts the CAs of the system. */
+function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
+  const trusted = certificatesIn({ name: files.cacert, content: pems.ca });
+  const pair = keyPairIn(
+    { name: files.cert, content: pems.cert },
+    { name: files.key, content: pems.key },
+  );
+  return {
+    pems,
+    context: secureContextOf({ ...tlsPemsOf(pair, trusted), minVersion: 'TLSv1.2' }, files.cert),
+    certificate: pair.chain[0].certificate,
+    chain: pair.chain.map(({ certificate }) => certificate),
+    authorities: trusted.map(({ certificate }) => certificate),
+  };
+}
+
+function mayFollow(old: X509Certificate, next: X509Certificate): boolean {
+  if (wrongTimeOf(next) !== undefined && wrongTimeOf(old) === undefined) return false;
+  // Request ids belong to a user: a write that is repeated as another one would be applied twice.
+  return userOf(next) === userOf(old);
+}
+
+function userOf({ subject }: X509Certificate): string | undefined {
+  return /^CN=(.*)$/m.exec(subject)?.[1];
+}
+
+function wrongTimeOf(certificate: X509Certificate): string | undefined {
+  return timeDefectOf(certificate.toLegacyObject(), Date.now());
+}
+
+/** The extended key usage clientAuth (RFC 5280 §4.2.1.12). */
+const clientAuth = '1.3.6.1.5.5.7.3.2';
+
+function defectOf(
+  { certificate, chain, authorities }: Identity,
   files: CredentialFiles,
 ): string | undefined {
-  const authorities = certificatesIn(ca);
-  const chain = certificatesIn(cert);
+  const wrongTime = chain.map(wrongTimeOf).find((defect) => defect !== undefined);
+  if (wrongTime !== undefined) return wrongTime;
+  if (certificate.ca) return 'it is the certificate of a CA, not of a user';
+  // Node's types do not say that a certificate may name no usage.
+  if (certificate.keyUsage?.includes(clientAuth) === false) {
+    return 'it is not for clients: it lacks the purpose clientAuth';
+  }
   if (chain.some((one) => authorities.some(({ publicKey }) => one.verify(publicKey))))
     return undefined;
-  const issuer = quoted(chain[0]?.issuer ?? '');
-  return `it comes from a CA (${issuer}) that is not in ${files.cacert}`;
+  return `it comes from a CA (${quoted(certificate.issuer)}) that is not in ${files.cacert}`;
 }
 
-/** Damaged ones are left out. */
-function certificatesIn(pem: Buffer): X509Certificate[] {
-  return pem
-    .toString('latin1')
-    .split(/(?=-----BEGIN CERTIFICATE-----)/)
-    .flatMap((text) => {
-      try {
-        return [new X509Certificate(text)];
-      } catch {
-        return [];
-      }
-    });
+function authorityDefectOf(
+  { authorities }: Identity,
+  { cacert }: CredentialFiles,
+): string | undefined {
+  const cas = authorities.filter(({ ca }) => ca);
+  if (cas.length === 0) return `${cacert} holds no certificate of a CA`;
+  const defects = cas.map(wrongTimeOf);
+  return defects.includes(undefined) ? undefined : `in ${cacert}, ${defects[0]}`;
 }
 
 /** Only a regular file is read again: a pipe would block. */
 function readerOf(source: string | Buffer): () => Buffer {
   if (typeof source !== 'string') return () => source;
+  if (source.includes('-----BEGIN ')) {
+    // The message for a missing file would put the key into a log.
+    throw new MokvError('CONFIG', 'a text in PEM is given where the path of a file is expected', {
+      hint: 'name its file; the library also takes its bytes, as in Buffer.from(text)',
+    });
+  }
   const first = readPem(source);
   const path = resolve(source);
   return statSync(path).isFile() ? () => readPem(path) : () => first;
-}
-
-function userOf(cert: Buffer): string | undefined {
-  return /^CN=(.*)$/m.exec(new X509Certificate(cert).subject)?.[1];
-}
-
-function contextOf({ ca, cert, key }: Pems<Buffer>, files: CredentialFiles): SecureContext {
-  checkCertificate(files.cacert, ca);
-  checkCertificate(files.cert, cert);
-  try {
-    return createSecureContext({ ca, cert, key, minVersion: 'TLSv1.2' });
-  } catch (error) {
-    throw wrongKey(files, error);
-  }
 }
 
 function readPem(file: string): Buffer {
@@ -146,15 +179,6 @@ function readPem(file: string): Buffer {
   }
 }
 
-/** Refuses a file without a certificate: OpenSSL takes it for "no CA", and trusts the CAs of the system. */
-function checkCertificate(file: string, pem: Buffer): void {
-  try {
-    new X509Certificate(pem);
-  } catch (error) {
-    throw notACertificate(file, error);
-  }
-}
-
 function unreadable(file: string, cause: unknown): MokvError {
   const { code, message, hint } = fileErrorOf(cause, 'read', file);
   return new MokvError(code, message, { hint: code === 'CONFIG' ? makeOrNameHint() : hint, cause });
@@ -162,20 +186,6 @@ function unreadable(file: string, cause: unknown): MokvError {
 
 function makeOrNameHint(): string {
   return `make certificates with 'mokv cert init', or name yours with ${optionNames.certificates}`;
-}
-
-function notACertificate(file: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', `${file} holds no certificate`, {
-    hint: 'it must be PEM, starting with -----BEGIN CERTIFICATE-----',
-    cause,
-  });
-}
-
-function wrongKey({ key, cert }: CredentialFiles, cause: unknown): MokvError {
-  return new MokvError('CONFIG', `${key} is not the private key of ${cert}`, {
-    hint: `the key must be PEM, not encrypted, and belong to the certificate (${messageOf(cause)})`,
-    cause,
-  });
 }
 
 /**

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { decodeText } from '../../shared/text.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 import type { SavedContexts } from './parse-contexts.ts';
 
@@ -28,7 +29,7 @@ export function readContextText(path: string): string | undefined {
     try {
       const { mode } = fstatSync(file);
       if ((mode & 0o077) !== 0) throw openToOthers(path, mode);
-      return readFileSync(file, 'utf8');
+      return decodeText(readFileSync(file), path);
     } finally {
       closeSync(file);
     }

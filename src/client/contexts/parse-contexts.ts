@@ -1,9 +1,9 @@
 import { dirname, join, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import { isClusterId } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
+import { parseYamlDocument } from '../../shared/yaml.ts';
 
 /**
  * The addresses of one cluster and the identity of the caller. What is absent comes from the defaults. Paths are
@@ -71,9 +71,9 @@ interface Place {
 
 /** Reads the file of contexts; CONFIG names the first thing that is wrong. Paths start from its directory. */
 export function parseContexts(text: string, place: Place): SavedContexts {
-  const document = parseDocument(text);
-  const [broken] = document.errors;
-  if (broken !== undefined) throw wrong(place, broken.message.split('\n')[0] ?? 'no YAML');
+  const { document } = parseYamlDocument(text, {}, ({ line, col }, what) =>
+    wrong(place, `${what} at line ${line}, column ${col}`),
+  );
   const parsed = savedContexts.safeParse(document.toJS() ?? {});
   if (!parsed.success) throw wrong(place, firstIssue(parsed.error));
   const { current, contexts } = parsed.data;

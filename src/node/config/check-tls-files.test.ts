@@ -222,6 +222,12 @@ describe('checkTlsFiles', () => {
     });
   });
 
+  it('accepts a byte-order mark, text around the blocks, and the CA before the certificate', async () => {
+    await install('ca.pem', `\uFEFF${ca.certificatePem}`);
+    await install('server.pem', `Certificate:\n${ca.certificatePem}${server.certificatePem}`);
+    expect(await check()).toEqual([]);
+  });
+
   it('accepts an EC key behind its parameters', async () => {
     const parameters =
       '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
@@ -235,27 +241,22 @@ describe('checkTlsFiles with damaged files', () => {
 
   it.each([
     ['server-key.pem', () => peer.keyPem, ' is not the key of SERVER'],
-    ['server-key.pem', () => server.certificatePem, ' holds no private key'],
-    ['server-key.pem', () => '', ' holds no PEM block'],
+    ['server-key.pem', () => server.certificatePem, ' holds no private key, only CERTIFICATE'],
+    ['server-key.pem', () => '', ' holds no private key: it is empty'],
     [
       'server-key.pem',
       () => '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n',
       ':1: the private key is damaged',
     ],
     ['server.pem', () => certificate, ':1: the certificate is damaged'],
-    ['server.pem', () => server.keyPem, ':1: expected a CERTIFICATE block, got PRIVATE KEY'],
-    ['ca.pem', () => '', ' holds no PEM block'],
-    [
-      'ca.pem',
-      () => `${ca.certificatePem}garbage\n`,
-      'LAST: "garbage" stands outside of a PEM block',
-    ],
+    ['server.pem', () => server.keyPem, ' holds no certificate, only PRIVATE KEY'],
+    ['ca.pem', () => '', ' holds no certificate: it is empty'],
+    ['ca.pem', () => ca.keyPem + ca.certificatePem, ':1: a private key stands among the CAs'],
     ['ca.pem', () => server.certificatePem, ':1: the certificate is not one of a CA'],
     ['ca.pem', () => certificate, ':1: the certificate is damaged'],
   ])('refuses %s with %s', async (name, text, message) => {
     await install(name, text());
-    const lastLine = text().split('\n').length - 1;
-    const expected = message.replace('SERVER', path('server.pem')).replace('LAST', `:${lastLine}`);
+    const expected = message.replace('SERVER', path('server.pem'));
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
       message: `${path(name)}${expected}`,
@@ -271,7 +272,7 @@ describe('checkTlsFiles with damaged files', () => {
     await install('server-key.pem', encrypted.privateKey);
     await expect(check()).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path('server-key.pem')} is encrypted, and a node has nobody to ask`,
+      message: `${path('server-key.pem')} is encrypted, and mokv asks for no passphrase`,
       hint: `decrypt it with: openssl pkey -in ${path('server-key.pem')} -out new-key.pem`,
     });
   });

@@ -70,11 +70,16 @@ describe('readConfigFile', () => {
     expect(await readConfigFile(path)).toHaveLength(1);
   });
 
+  it('reads UTF-16, and lines that end with CR behind a comment', async () => {
+    await writeFile(path, '\uFEFF# node\rrpc-port: 9999\r', 'utf16le');
+    expect(await readConfigFile(path)).toEqual([{ key: 'rpc-port', value: '9999', line: 2 }]);
+  });
+
   it('refuses bytes that are no UTF-8', async () => {
     await writeFile(path, Buffer.from([0x61, 0x3a, 0x20, 0xff, 0xfe]));
     await expect(readConfigFile(path)).rejects.toMatchObject({
       code: 'CONFIG',
-      message: `${path} is not valid UTF-8`,
+      message: `${path}:1: the line is not valid UTF-8`,
     });
   });
 

@@ -1,20 +1,9 @@
-import { constants } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  type Pair,
-  parseDocument,
-  visit,
-} from 'yaml';
+import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
+import { readSmallFile } from '../../pki/small-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { decodeText } from '../../shared/text.ts';
+import { parseYamlDocument } from '../../shared/yaml.ts';
 
 const limits = {
   /** Far more than a configuration needs. The YAML parser takes seconds for a megabyte of brackets. */
@@ -23,40 +12,8 @@ const limits = {
 
 /** Reads the entries of a configuration file. Rejects with CONFIG or FILE_PERMISSION. */
 export async function readConfigFile(path: string): Promise<readonly ConfigEntry[]> {
-  const bytes = await readBounded(path);
-  return parseConfigText(decode(bytes, path), path);
-}
-
-async function readBounded(path: string): Promise<Buffer> {
-  let handle: FileHandle | undefined;
-  try {
-    // Without O_NONBLOCK, opening a named pipe that has no writer would block for ever.
-    handle = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    const facts = await handle.stat();
-    if (!facts.isFile()) throw new MokvError('CONFIG', `${path} is not a file`);
-    const buffer = Buffer.alloc(limits.configFileBytesMax + 1);
-    const { bytesRead } = await handle.read(buffer, 0, buffer.length, 0);
-    if (bytesRead <= limits.configFileBytesMax) return buffer.subarray(0, bytesRead);
-  } catch (error) {
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
-  } finally {
-    await handle?.close();
-  }
-  throw new MokvError('CONFIG', `${path} is larger than ${limits.configFileBytesMax} bytes`, {
-    hint: 'give the configuration of the node, lines of the form key: value',
-  });
-}
-
-function decode(bytes: Buffer, path: string): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch (error) {
-    throw notUtf8(path, error);
-  }
-}
-
-function notUtf8(path: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', `${path} is not valid UTF-8`, { cause });
+  const { bytes } = await readSmallFile(path, limits.configFileBytesMax);
+  return parseConfigText(decodeText(bytes, path), path);
 }
 
 /** The unchecked text of a value, or of each item of a list. */
@@ -74,16 +31,14 @@ export interface ConfigEntry {
  * else.
  */
 export function parseConfigText(text: string, path: string): readonly ConfigEntry[] {
-  const lines = new LineCounter();
-  const document = parseDocument(text.replace(/^\uFEFF/, ''), {
-    schema: 'failsafe',
-    uniqueKeys: false,
-    prettyErrors: false,
-    lineCounter: lines,
-    logLevel: 'error',
-  });
-  const at = (offset: number | undefined): Place => ({ path, ...lines.linePos(offset ?? 0) });
-  refuseErrors(document, at);
+  const { document, placeOf } = parseYamlDocument(
+    text,
+    { schema: 'failsafe', uniqueKeys: false },
+    (place, what) => wrong({ path, ...place }, what),
+  );
+  const at = (offset: number | undefined): Place => ({ path, ...placeOf(offset) });
+  const [warning] = document.warnings;
+  if (warning !== undefined) throw wrong(at(warning.pos[0]), warning.message);
   refuseSpecialNodes(document, at);
   const { contents } = document;
   if (contents === null || (isScalar(contents) && contents.value === '')) return [];
@@ -101,14 +56,6 @@ interface Place {
 }
 
 type PlaceOf = (offset: number | undefined) => Place;
-
-function refuseErrors(document: Document.Parsed, at: PlaceOf): void {
-  const [first] = [...document.errors, ...document.warnings];
-  if (first === undefined) return;
-  const isSecondDocument = first.code === 'MULTIPLE_DOCS';
-  const what = isSecondDocument ? 'a second document starts here' : firstLineOf(first.message);
-  throw wrong(at(first.pos[0]), what, first);
-}
 
 /** Anchors and aliases can make a small file expand to a huge document, and tags change the type of a value. */
 function refuseSpecialNodes(document: Document.Parsed, at: PlaceOf): void {
@@ -160,10 +107,6 @@ function refuseDuplicates(entries: readonly ConfigEntry[], path: string): void {
   }
 }
 
-function firstLineOf(message: string): string {
-  return message.split('\n', 1)[0] ?? message;
-}
-
-function wrong({ path, line, col }: Place, what: string, cause?: unknown): MokvError {
-  return new MokvError('CONFIG', `${path}:${line}:${col}: ${what}`, { cause });
+function wrong({ path, line, col }: Place, what: string): MokvError {
+  return new MokvError('CONFIG', `${path}:${line}:${col}: ${what}`);
 }

@@ -1,10 +1,18 @@
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
+import type { X509Certificate } from 'node:crypto';
 import { chainAbove, firstToEnd, isSameAuthority, lastToEnd } from '../../pki/certificate-chain.ts';
-import { type PemBlock, parsePem, readPemFile } from '../../pki/pem-file.ts';
 import { readSecretFile } from '../../pki/secret-file.ts';
+import { readPemFile } from '../../pki/small-file.ts';
 import type { Validity } from '../../shared/certificate-validity.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
+import {
+  certificatesIn,
+  isPrivateKey,
+  keyPairIn,
+  type PemCertificate,
+  parsePem,
+  secureContextOf,
+  tlsPemsOf,
+} from '../../shared/pem.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 
@@ -28,23 +36,15 @@ export interface TlsContent {
 /** Reads a certificate, its key and the CAs. Rejects with CONFIG or FILE_PERMISSION naming the file. */
 export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Promise<TlsContent> {
   const { certFile, keyFile, caFile } = files;
-  const { blocks } = await readPemFile(certFile);
-  const [certificate, ...intermediates] = blocks.map((block) => certificateOf(block, certFile));
-  if (certificate === undefined) throw new MokvError('CONFIG', `${certFile} holds no certificate`);
-  const authorities = await readAuthorities(caFile);
+  const certificates = await readPemFile(certFile);
+  const trusted = await readTrusted(caFile);
   const key = await readSecretFile(keyFile, limits.keyBytesMax);
-  if (!certificate.checkPrivateKey(keyOf(key, keyFile))) {
-    throw new MokvError('CONFIG', `${keyFile} is not the key of ${certFile}`, {
-      hint: 'give the two files that were made together',
-    });
-  }
-  const cert = pemOf([certificate, ...intermediates]);
-  const credentials = { ...protocol, cert, key, ca: pemOf(authorities) };
-  try {
-    createSecureContext(credentials);
-  } catch (error) {
-    throw unreadable(`${certFile} and ${keyFile}: ${messageOf(error)}`, error);
-  }
+  const pair = keyPairIn(certificates, { name: keyFile, content: key });
+  const credentials = { ...protocol, ...tlsPemsOf(pair, trusted) };
+  secureContextOf(credentials, certFile);
+  const [{ certificate }, ...others] = pair.chain;
+  const intermediates = others.map((one) => one.certificate);
+  const authorities = trusted.map((one) => one.certificate);
   // TLS prefers a CA of the CA file to its copy behind the certificate.
   const unknown = intermediates.filter(
     (one) => !authorities.some((ca) => isSameAuthority(ca, one)),
@@ -63,50 +63,23 @@ export function validityOf({ validFromDate, validToDate }: X509Certificate): Val
   return { validFromMs: validFromDate.getTime(), expiryMs: validToDate.getTime() };
 }
 
-/** Reads the CA certificates of a file. @throws CONFIG if it contains anything else. */
+/** Reads the CA certificates of a file. @throws CONFIG if it contains another certificate, or a key. */
 export async function readAuthorities(path: string): Promise<readonly X509Certificate[]> {
-  const { blocks } = await readPemFile(path);
-  return blocks.map((block) => {
-    const certificate = certificateOf(block, path);
-    if (certificate.ca) return certificate;
-    throw new MokvError('CONFIG', `${path}:${block.line}: the certificate is not one of a CA`, {
+  return (await readTrusted(path)).map(({ certificate }) => certificate);
+}
+
+async function readTrusted(path: string): Promise<readonly PemCertificate[]> {
+  const source = await readPemFile(path);
+  const trusted = certificatesIn(source);
+  const leaf = trusted.find(({ certificate }) => !certificate.ca);
+  if (leaf !== undefined) {
+    throw new MokvError('CONFIG', `${path}:${leaf.line}: the certificate is not one of a CA`, {
       hint: 'list only CA certificates: whoever is signed by one of them may connect',
     });
+  }
+  const key = parsePem(source).find(isPrivateKey);
+  if (key === undefined) return trusted;
+  throw new MokvError('CONFIG', `${path}:${key.line}: a private key stands among the CAs`, {
+    hint: 'move it to a file of its own: this one is given to every node and client',
   });
-}
-
-function pemOf(certificates: readonly X509Certificate[]): Buffer {
-  return Buffer.from(certificates.join(''));
-}
-
-function certificateOf({ label, text, line }: PemBlock, path: string): X509Certificate {
-  if (label !== 'CERTIFICATE') {
-    throw new MokvError('CONFIG', `${path}:${line}: expected a CERTIFICATE block, got ${label}`);
-  }
-  try {
-    return new X509Certificate(text);
-  } catch (error) {
-    throw unreadable(`${path}:${line}: the certificate is damaged`, error);
-  }
-}
-
-function keyOf(bytes: Buffer, path: string): KeyObject {
-  const blocks = parsePem(bytes.toString('latin1'), path);
-  // openssl writes the curve of an EC key in a block of its own before the key.
-  const block = blocks.find(({ label }) => label.endsWith('PRIVATE KEY'));
-  if (block === undefined) throw new MokvError('CONFIG', `${path} holds no private key`);
-  if (block.label === 'ENCRYPTED PRIVATE KEY' || /^Proc-Type:.*ENCRYPTED/m.test(block.text)) {
-    throw new MokvError('CONFIG', `${path} is encrypted, and a node has nobody to ask`, {
-      hint: `decrypt it with: openssl pkey -in ${path} -out new-key.pem`,
-    });
-  }
-  try {
-    return createPrivateKey(block.text);
-  } catch (error) {
-    throw unreadable(`${path}:${block.line}: the private key is damaged`, error);
-  }
-}
-
-function unreadable(message: string, cause: unknown): MokvError {
-  return new MokvError('CONFIG', message, { cause });
 }

@@ -1,5 +1,6 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { decodeText } from '../../shared/text.ts';
 import { Keyring } from '../transport/gossip/keyring.ts';
 import { replaceFile } from './replace-file.ts';
 
@@ -12,7 +13,7 @@ const limits = { fileBytesMax: 64 * 1024 } as const;
  */
 export async function readKeyFile(path: string): Promise<Keyring> {
   const bytes = await readSecretFile(path, limits.fileBytesMax);
-  const [first, ...others] = keyTexts(bytes.toString(), path).map((text) => {
+  const [first, ...others] = keyTexts(decodeText(bytes, path), path).map((text) => {
     const key = keyOf(text);
     if (key === undefined) throw malformedFile(path, 'a key is not base64');
     return key;

@@ -1,9 +1,10 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect, type KvClient } from 'mokv';
 import { loadAuthority } from '../../../src/pki/authority.ts';
 import { signRevocationList } from '../../../src/pki/sign-revocation-list.ts';
+import { readPemFile } from '../../../src/pki/small-file.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
 import { mokv, NodeProcess } from '../../support/processes/mokv-process.ts';
@@ -132,10 +133,10 @@ export class WatchedCluster implements AsyncDisposable {
   }
 
   async authority(): ReturnType<typeof loadAuthority> {
-    return loadAuthority({
-      certificatePem: await readFile(this.file('ca.pem'), 'utf8'),
-      keyPem: await readFile(this.file('ca-key.pem'), 'utf8'),
-    });
+    return loadAuthority(
+      await readPemFile(this.file('ca.pem')),
+      await readPemFile(this.file('ca-key.pem')),
+    );
   }
 
   /** An empty list, whose successor is due at this time. */

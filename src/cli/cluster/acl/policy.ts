@@ -1,7 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
-import { fileErrorOf } from '../../../shared/file-error.ts';
 import { addConfirmOptions } from '../../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -9,7 +7,7 @@ import {
   withClient,
 } from '../../arguments/connection-options.ts';
 import { everyNode, nodeNamed } from '../../arguments/node-targets.ts';
-import { withSpooledStdin } from '../../arguments/read-input.ts';
+import { readDocument } from '../../arguments/read-input.ts';
 import {
   addSubcommand,
   createGroup,
@@ -251,13 +249,5 @@ async function diffPolicy(
 }
 
 function policyIn(context: CommandContext, file: string): Promise<string> {
-  return file === '-' ? withSpooledStdin(context, readText) : readText(file);
-}
-
-async function readText(path: string): Promise<string> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    throw fileErrorOf(error, 'read', path);
-  }
+  return readDocument(context, file, { isVerbatim: false });
 }

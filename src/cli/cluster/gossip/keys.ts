@@ -8,7 +8,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../../arguments/connection-options.ts';
-import { readValue } from '../../arguments/read-input.ts';
+import { readDocument } from '../../arguments/read-input.ts';
 import {
   addSubcommand,
   createGroup,
@@ -200,12 +200,9 @@ function keyUses(answers: Answers): KeyUse[] {
 
 /** Other users of the machine can see a key on the command line; `-` reads it from stdin. */
 async function readKey(context: CommandContext, argument: string): Promise<Uint8Array> {
-  const text =
-    argument === '-'
-      ? Buffer.from(await readValue(context, { argument, isLiteral: false, isBase64: false }))
-      : Buffer.from(argument);
-  const key = Buffer.from(text.toString().trim(), 'base64');
-  const isKey = key.toString('base64') === text.toString().trim();
+  const text = (argument === '-' ? await readDocument(context, '-') : argument).trim();
+  const key = Buffer.from(text, 'base64');
+  const isKey = key.toString('base64') === text;
   if (isKey && [16, 24, 32].includes(key.length)) return key;
   throw new MokvError('USAGE', 'that is no gossip key: it must be 16, 24 or 32 bytes in Base64', {
     hint: 'make one with: openssl rand -base64 32',

@@ -1,7 +1,9 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { blocksOfFile } from '../../../pki/certificate-files.ts';
 import { type CertificateFacts, readCertificateFile } from '../../../pki/inspect-certificate.ts';
+import { isRevocationList } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
@@ -72,17 +74,12 @@ async function certificatesIn(directory: string): Promise<string[]> {
   });
   const certificates = names.filter((name) => name.endsWith('.pem') && !name.endsWith('-key.pem'));
   const paths = certificates.sort().map((name) => join(directory, name));
-  const isList = await Promise.all(paths.map(isRevocationList));
-  const others = paths.filter((_, at) => isList[at] !== true);
+  const blocks = await Promise.all(paths.map(blocksOfFile));
+  const others = paths.filter((_, at) => !blocks[at]?.some(isRevocationList));
   if (others.length > 0) return others;
   throw new MokvError('NOT_FOUND', `there are no certificates in ${directory}`, {
     hint: "make them with 'mokv cert init'",
   });
-}
-
-async function isRevocationList(path: string): Promise<boolean> {
-  const text = await readFile(path, 'latin1').catch(() => '');
-  return text.includes('BEGIN X509 CRL');
 }
 
 interface InspectedCertificate {

@@ -67,7 +67,7 @@ export function parseAclModel(text: string, file: string): AclModel {
 function parseSections(text: string, file: string): Definitions {
   const definitions = new Map<string, Definition>();
   let expected: string | undefined;
-  for (const [index, raw] of text.split(/\r?\n/).entries()) {
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const at = { value: raw.replace(/[#;].*$/, '').trim(), line: index + 1 };
     if (at.value === '') continue;
     if (at.value.startsWith('[')) {

@@ -58,6 +58,7 @@ describe('parsePolicy', () => {
     ['p, root, *, write', 'unknown action "write"'],
     ['p, root, *, *', 'unknown action "*"'],
     ['p2, root, *, produce', 'unknown section "p2"'],
+    ['p;root;*;produce', 'no commas separate the fields'],
     ['g, alice, staff', 'the model has no [role_definition]'],
     ['p, root, a*b, produce', 'a "*" may only stand once, at the end of the object'],
     ['p, root, **, produce', 'a "*" may only stand once, at the end of the object'],
@@ -69,6 +70,17 @@ describe('parsePolicy', () => {
   ])('refuses the whole file for the line %.40j', (line, reason) => {
     const text = `p, good, a, consume\n${line}\np, good, b, consume`;
     expect(() => parsePolicy(text, 'policy.csv', plain)).toThrow(`policy.csv:2: ${reason}: `);
+  });
+
+  it('takes any line ends and empty rows, and warns of names that are not what they seem', () => {
+    const text = '# mine\rp, a, k\u00A0l, consume\r\n,,,\ng, b, a # new';
+    expect(parsePolicy(text, 'p', withRoles)).toMatchObject({
+      rules: [{ subject: 'a', object: 'k\u00A0l' }],
+      warnings: [
+        'p:2: a name has the character U+00A0, which looks like a space or like nothing',
+        'p:4: the role is "a # new": a comment needs a line of its own',
+      ],
+    });
   });
 
   it('refuses an effect that is neither allow nor deny', () => {

@@ -57,9 +57,10 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
   const roles = new Map<string, string[]>();
   const warnings: string[] = [];
   const seen = new Map<string, number>();
-  for (const [index, raw] of text.split(/\r?\n/).entries()) {
+  for (const [index, raw] of text.split(/\r\n?|\n/).entries()) {
     const line: Line = { file, number: index + 1, text: raw.trim() };
-    if (line.text === '' || line.text.startsWith('#')) continue;
+    // A spreadsheet writes an empty row as commas.
+    if (/^,*$/.test(line.text) || line.text.startsWith('#')) continue;
     const fields = parseFields(line);
     const known = seen.get(fields.join('\0'));
     if (known !== undefined) {
@@ -71,10 +72,29 @@ export function parsePolicy(text: string, file: string, model: AclModel): Policy
     const [section, ...rest] = fields;
     if (section === 'p') rules.push(parseRule(line, rest, model));
     else if (section === 'g') addRole(roles, line, rest, model);
-    else throw refused(line, `unknown section ${quoted(section ?? '')}`);
+    else throw refused(line, sectionDefect(fields));
+    warnings.push(...doubtsAbout(fields).map((doubt) => `${file}:${line.number}: ${doubt}`));
   }
   checkRoles(roles, file);
   return { rules, roles, warnings };
+}
+
+function sectionDefect([section = '', ...rest]: readonly string[]): string {
+  return rest.length === 0 && /^[pg]\W/.test(section)
+    ? 'no commas separate the fields'
+    : `unknown section ${quoted(section)}`;
+}
+
+/** A name is taken as it stands, also where it looks like another one. */
+function doubtsAbout(fields: readonly string[]): string[] {
+  const [section, , role = ''] = fields;
+  if (section === 'g' && /\s#/.test(role)) {
+    return [`the role is ${quoted(role)}: a comment needs a line of its own`];
+  }
+  const hidden = /[\u00A0\u200B\uFEFF]/.exec(fields.join())?.[0];
+  if (hidden === undefined) return [];
+  const code = hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  return [`a name has the character U+${code}, which looks like a space or like nothing`];
 }
 
 const expectedForm =
@@ -210,6 +230,6 @@ function listed(name: string, rules: readonly string[]): AuditObject {
 }
 
 function rulesIn(policy: string): ReadonlySet<string> {
-  const lines = policy.split('\n').map((line) => line.trim());
+  const lines = policy.split(/[\r\n]/).map((line) => line.trim());
   return new Set(lines.filter((line) => line !== '' && !line.startsWith('#')));
 }

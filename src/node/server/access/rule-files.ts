@@ -1,8 +1,8 @@
-import { isUtf8 } from 'node:buffer';
 import { access, constants, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
+import { decodeText } from '../../../shared/text.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { clusterObject } from './policy-file.ts';
 
@@ -53,8 +53,7 @@ export async function readText(file: string): Promise<string> {
   if (bytes.length > limits.fileBytesMax) {
     throw new MokvError('CONFIG', `${file} is larger than ${limits.fileBytesMax} bytes`);
   }
-  if (!isUtf8(bytes)) throw new MokvError('CONFIG', `${file} is not valid UTF-8`);
-  return bytes.toString('utf8').replace(/^\ufeff/, '');
+  return decodeText(bytes, file);
 }
 
 /** Where a node keeps the policy in force, for an operator whose policy file is lost. No start reads it. */

@@ -1,0 +1,95 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
+import { describe, expect, it } from 'vitest';
+import { createAuthority, issueIdentity } from '../pki/authority.ts';
+import { builtInProfiles } from '../pki/profiles.ts';
+import { certificatesIn, keyPairIn, privateKeyIn, tlsPemsOf } from './pem.ts';
+
+const now = new Date();
+const ca = await createAuthority(builtInProfiles.ca, now);
+const user = await issueIdentity(
+  ca.authority,
+  { type: 'client', user: 'alice' },
+  { profile: builtInProfiles.client, now },
+);
+const chain = user.certificatePem + ca.certificatePem;
+const key = createPrivateKey(user.keyPem);
+const file = (content: string | Buffer) => ({ name: 'f', content });
+const pemsIn = (content: string | Buffer) => certificatesIn(file(content)).map(({ pem }) => pem);
+const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+
+describe('a certificate, its CA and its key', () => {
+  it.each<[string, (pem: string) => string | Buffer]>([
+    ['as mokv writes them', (pem) => pem],
+    ['behind byte-order marks', (pem) => Buffer.from(pem.replaceAll('-----BEGIN', '\uFEFF$&'))],
+    ['in UTF-16LE', (pem) => utf16(`\uFEFF${pem}`)],
+    ['in UTF-16BE', (pem) => utf16(`\uFEFF${pem}`).swap16()],
+    ['with CRLF', (pem) => pem.replaceAll('\n', '\r\n')],
+    ['with CR, behind a comment', (pem) => `# mine\n${pem}`.replaceAll('\n', '\r')],
+    ['between text', (pem) => Buffer.from(`Bag Attributes\n  name: café\n${pem}end`, 'latin1')],
+    ['joined without line ends', (pem) => pem.replaceAll('\n-----BEGIN', '-----BEGIN')],
+    ['indented', (pem) => pem.replace(/^/gm, '    ')],
+    ['on one line', (pem) => pem.replaceAll('\n', ' ')],
+    ['with the line breaks of JSON', (pem) => pem.replaceAll('\n', '\\n')],
+  ])('are read from one file %s', (_, written) => {
+    const source = file(written(chain + user.keyPem));
+    const pems = tlsPemsOf(keyPairIn(source, source), certificatesIn(source).slice(1));
+    expect([pems.cert, pems.key, pems.ca].map(String)).toEqual([
+      ...[chain, user.keyPem, ca.certificatePem],
+    ]);
+    createSecureContext(pems);
+  });
+
+  it('are found in any order', () => {
+    const pair = keyPairIn(file(ca.certificatePem + user.certificatePem), file(user.keyPem));
+    expect(pair.chain.map(({ pem }) => pem).join('')).toBe(chain);
+  });
+
+  it('must belong together', () => {
+    expect(() => keyPairIn(file(user.certificatePem), { name: 'k', content: ca.keyPem })).toThrow(
+      'k is not the key of f',
+    );
+  });
+});
+
+describe('certificates', () => {
+  it('are read in DER, and in UTF-16 behind ASCII', () => {
+    expect(pemsIn(new X509Certificate(ca.certificatePem).raw)).toEqual([ca.certificatePem]);
+    const appended = Buffer.concat([Buffer.from(user.certificatePem), utf16(ca.certificatePem)]);
+    expect(pemsIn(appended).join('')).toBe(chain);
+  });
+
+  it('do not count in a comment', () => {
+    const off = ca.certificatePem.replace(/^/gm, '# ');
+    expect(pemsIn(`${off}\n${user.certificatePem}`)).toEqual([user.certificatePem]);
+  });
+
+  const block = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+
+  it.each([
+    ['f holds no certificate: it is empty', '\n'],
+    ['f holds no certificate', 'hello'],
+    ['f holds no certificate, only PRIVATE KEY', user.keyPem],
+    ['f holds no certificate, only PKCS7', block.replaceAll('CERTIFICATE', 'PKCS7')],
+    ['f holds no certificate: it is PEM in Base64, as in a Secret of Kubernetes', btoa(chain)],
+    ['f:2: the certificate is damaged', `\n${block}${chain}`],
+    ['f:1: the CERTIFICATE block has no end', chain.slice(0, 100)],
+    ['f:1: the CERTIFICATE block has no end', `-----BEGIN CERTIFICATE-----\n${chain}`],
+    ['f:3: the CERTIFICATE block has no beginning', block.slice(1) + chain],
+    ['f:1: other text stands before BEGIN CERTIFICATE on its line', chain.replace(/^/gm, '// ')],
+  ])('are refused with: %s', (message, content) => {
+    expect(() => pemsIn(content)).toThrow(expect.objectContaining({ code: 'CONFIG', message }));
+  });
+});
+
+const encrypted = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
+
+it.each([
+  ['f is encrypted', key.export({ type: 'pkcs8', ...encrypted })],
+  ['f is encrypted', key.export({ type: 'sec1', ...encrypted })],
+  ['f holds no private key in PEM: it is binary', key.export({ type: 'pkcs8', format: 'der' })],
+  ['f holds no private key, only CERTIFICATE', chain],
+  ['f:1: the private key is damaged', user.keyPem.replace(/\n.{8}/, '\n')],
+])('a key is refused with: %s', (message, content) => {
+  expect(() => privateKeyIn(file(content))).toThrow(message);
+});
