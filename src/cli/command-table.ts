@@ -26,7 +26,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'get',
-    summary: 'Print the value of a key',
+    summary: 'Print the values of keys',
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/get.ts'),
@@ -55,7 +55,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'exists',
-    summary: 'Tell by the exit code whether a key exists',
+    summary: 'Tell by the exit code whether keys exist',
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/exists.ts'),
@@ -152,6 +152,13 @@ export const commandTable: readonly CommandEntry[] = [
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/diff.ts'),
+  },
+  {
+    name: 'lease',
+    summary: 'Let keys end together, unless somebody keeps them alive',
+    group: 'Keys',
+    readOnly: ['list', 'show'],
+    load: () => import('./keys/lease.ts'),
   },
   {
     name: 'lock',

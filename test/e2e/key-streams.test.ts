@@ -75,7 +75,8 @@ describe('watch and history', () => {
     expect((await run('history w/a')).stdout).toBe(
       `${rev}\tset\tw/a\t1\n${rev + 1}\tset\tw/a\t2\n${rev + 2}\tdelete\tw/a\n`,
     );
-    expect(await run('history none')).toEqual({ code: 0, stdout: '', stderr: '' });
+    const stderr = 'mokv: no change of "none" is known\n';
+    expect(await run('history none')).toEqual({ code: 0, stdout: '', stderr });
   });
 
   it('run a command for each change, and end with its exit code', async () => {

@@ -27,6 +27,7 @@ import {
   summary,
   transactionsOf,
 } from './apply-plan.ts';
+import { samplesMax, samplesText } from './key-selection.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program
@@ -74,9 +75,6 @@ export const schemas: SchemasOf = ({ z, keySchema, revisionSchema }) => {
 interface ApplyOptions extends PlanOptions, ConfirmOptions {
   readonly dryRun?: boolean;
 }
-
-/** How many keys a question or an error names. */
-const samplesMax = 3;
 
 async function apply(context: CommandContext, path: string, options: ApplyOptions): Promise<void> {
   checkPrune(options);
@@ -149,7 +147,6 @@ function conflict(compares: readonly Compare[], done: number): MokvError {
 }
 
 function questionOf(deletions: readonly PlannedChange[]): string {
-  const samples = deletions.slice(0, samplesMax).map(({ key }) => quoted(key));
-  const shown = deletions.length > samples.length ? [...samples, '…'] : samples;
-  return `Delete ${count(deletions.length, 'key')} that are not in the file (${shown.join(', ')})?`;
+  const keys = deletions.map(({ key }) => key);
+  return `Delete ${count(keys.length, 'key')} that are not in the file (${samplesText(keys, keys.length)})?`;
 }

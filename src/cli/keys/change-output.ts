@@ -1,10 +1,10 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import type { OutputStream } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { isJson } from '../output/output.ts';
 import {
   keyFields,
   metaFields,
+  renderKey,
   renderValue,
   type ValueOutputOptions,
   valueFields,
@@ -59,8 +59,7 @@ export function renderChange(
   stdout: OutputStream,
 ): string | Uint8Array {
   if (isJson(options.output)) return `${JSON.stringify(recordOf(change))}\n`;
-  const isExact = !stdout.isTTY || options.output === 'raw';
-  const key = isExact ? keyOf(change) : escapeLine(keyOf(change));
+  const key = renderKey(keyOf(change), options, stdout);
   const head = `${revisionOf(change)}\t${change.type}\t${key}`;
   const end = options.null ? '\0' : '\n';
   if (change.type === 'delete') return `${head}${change.isExpired ? '\texpired' : ''}${end}`;

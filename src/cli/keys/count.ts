@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { MokvError } from '../../shared/errors.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -10,25 +9,39 @@ import {
   type ConsistencyOptions,
   consistencyOf,
 } from '../arguments/consistency-option.ts';
-import { underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, type OutputOptions, write } from '../output/output.ts';
+import { isJson, type OutputOptions, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
+import {
+  addMatchOptions,
+  noneSelected,
+  refusePattern,
+  type SelectionOptions,
+  selectionOf,
+} from './key-selection.ts';
 
-interface CountOptions extends ConnectionOptions, ConsistencyOptions, OutputOptions {
-  readonly prefix?: string;
-}
+interface CountOptions
+  extends ConnectionOptions,
+    ConsistencyOptions,
+    SelectionOptions,
+    OutputOptions {}
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('count').optionsGroup('Command:');
   command.argument('[prefix]', 'only keys that start with this');
   addHelp(command, {
     sentence: 'Print how many keys there are.',
-    examples: ['mokv count', 'mokv count cfg/', 'mokv count --prefix cfg/ -j'],
+    examples: [
+      'mokv count',
+      'mokv count cfg/',
+      'mokv count --prefix cfg/ -j',
+      "mokv count --match '*.json'",
+    ],
     exitCodes: [0, 2, 5, 6],
   });
   command.option('--prefix <prefix>', 'the same as the argument');
+  addMatchOptions(command);
   addConsistencyOption(command);
   addOutputOptions(command);
   addConnectionOptions(command);
@@ -46,14 +59,14 @@ async function countKeys(
   argument: string | undefined,
   options: CountOptions,
 ): Promise<void> {
-  if (argument !== undefined && options.prefix !== undefined) {
-    throw new MokvError('USAGE', 'the prefix is given twice', { hint: 'leave out --prefix' });
-  }
-  const range = underPrefix(argument ?? options.prefix ?? '');
+  const selection = selectionOf(argument, options);
   const read = consistencyOf(options);
-  const { count, revision } = await withClient(context, options, (client, call) =>
-    client.count(range, { ...call, ...read }),
-  );
+  const { count, revision } = await withClient(context, options, async (client, call) => {
+    await refusePattern(client, { ...call, ...read }, { command: 'count', argument });
+    return client.count(selection.range, { ...call, ...read, ...selection.matching });
+  });
   const record = JSON.stringify({ count, rev: revision });
   await write(context.stdout, `${isJson(options.output) ? record : count}\n`);
+  const { message, hint } = noneSelected('count', selection);
+  if (count === 0 && hint !== undefined) await printNote(context, options, message, hint);
 }

@@ -3,6 +3,63 @@ import { commandsForEachTest } from '../../../test/support/cli/command-cluster.t
 
 const cluster = commandsForEachTest();
 
+describe('delete of named keys', () => {
+  it.each([
+    ['a', 'OK rev 3\n', 'mokv: 1 key deleted\n'],
+    ['typo', 'OK rev 2\n', 'mokv: 0 keys deleted; key "typo" not found\n'],
+    ['a a typo b', 'OK rev 4\n', 'mokv: 2 keys deleted; key "typo" not found\n'],
+    ['typo --if-exists', 'OK rev 2\n', 'mokv: 0 keys deleted\n'],
+    ['a typo --dry-run', 'would delete 1 key\n', 'mokv: key "typo" not found\n'],
+    ['typo -q', '', ''],
+    ['typo -j', '{"keys":["typo"],"deleted":0,"rev":2}\n', ''],
+  ])('%s says how many there were', async (words, stdout, stderr) => {
+    cluster.setKeys({ a: '', b: '' });
+    expect(await cluster.run(`delete ${words}`)).toEqual({ exit: 0, stdout, stderr });
+  });
+
+  it('says so in a cluster that was never written to', async () => {
+    expect((await cluster.run('delete a')).stderr).toContain('0 keys deleted');
+  });
+
+  it('checks the revision in a dry run', async () => {
+    cluster.setKeys({ a: '' });
+    expect(await cluster.run('delete a --dry-run --if-rev 7')).toMatchObject({
+      exit: 4,
+      stdout: '',
+    });
+    expect(await cluster.run('delete a --dry-run --if-rev 1')).toMatchObject({ exit: 0 });
+  });
+});
+
+describe('delete of a pattern', () => {
+  it('asks, and deletes more keys than a transaction takes', async () => {
+    for (let index = 0; index < 130; index += 1) cluster.store.put(`s/${index}/tmp`, '');
+    cluster.setKeys({ 's/1/kept': '' });
+    expect((await cluster.run('delete --match s/*/tmp --dry-run')).stdout).toBe(
+      'would delete 130 keys\n',
+    );
+    expect(await cluster.run('delete --match s/*/tmp', { typed: 'n\n' })).toMatchObject({
+      exit: 9,
+      stderr: expect.stringContaining('Delete 130 keys matching "s/*/tmp" ("s/0/tmp", '),
+    });
+    expect((await cluster.run('delete --match s/*/tmp -y')).stdout).toBe(
+      'OK 130 keys deleted, rev 133\n',
+    );
+    expect([...cluster.store.items.keys()]).toEqual(['s/1/kept']);
+  });
+
+  it.each([
+    ['--match a*', ['A1', 'b']],
+    ['--match a* -i', ['b']],
+    ['--match a\\**', ['A1', 'a1', 'b']],
+    ['--match * --prefix b', ['A1', 'a*', 'a1']],
+  ])('%s leaves %j', async (flags, left) => {
+    cluster.setKeys({ A1: '', 'a*': '', a1: '', b: '' });
+    await cluster.run(`delete ${flags} -y`);
+    expect([...cluster.store.items.keys()]).toEqual(left);
+  });
+});
+
 describe('delete of a range', () => {
   it('asks with the number of keys and the first of them', async () => {
     cluster.setKeys({ 'x/1': '', 'x/2': '', 'x/3': '', 'x/4': '', y: '' });
@@ -25,12 +82,12 @@ describe('delete of a range', () => {
     expect(cluster.store.items.size).toBe(3);
   });
 
-  it('does not ask about one key, or none, or when the answer is given', async () => {
+  it('asks about one key, but not about none, or when the answer is given', async () => {
     cluster.setKeys({ 'x/1': '', 'y/1': '', 'y/2': '' });
     const stderr = '';
-    expect(await cluster.run('delete --prefix x/', { typed: '' })).toMatchObject({
+    expect(await cluster.run('delete --prefix x/', { typed: 'y\n' })).toMatchObject({
       exit: 0,
-      stderr,
+      stderr: 'Delete 1 key under "x/" ("x/1")? [y/N] ',
     });
     expect(await cluster.run('delete --prefix none', { typed: '' })).toMatchObject({
       exit: 0,
@@ -51,7 +108,7 @@ describe('delete of a range', () => {
 
   it.each([
     [['delete', '--prefix', '', '-y'], 'mokv: the prefix is empty: every key starts with it'],
-    [['delete'], 'mokv: there is nothing to delete: no key, --prefix, --range or --all'],
+    [['delete'], 'mokv: there is nothing to delete: no key, --prefix, --match, --range or --all'],
     [['delete', '--all', 'a', '-y'], 'mokv: --all goes without keys'],
     [
       ['delete', '--range', 'a', '-y'],

@@ -14,7 +14,7 @@ import { checkKey } from '../arguments/key-argument.ts';
 import { doneText } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { printResult, write } from '../output/output.ts';
+import { printNote, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { runChild } from './run-child.ts';
 
@@ -56,9 +56,13 @@ async function editKey(
   try {
     await writeFile(path, before.value, { mode: 0o600 });
     await runEditor(context, path);
-    const value = await readFile(path);
-    if (value.equals(before.value)) {
-      if (!options.quiet) await write(context.stderr, 'mokv: the value was not changed\n');
+    const saved = await readFile(path);
+    // Without a terminal the editor is a script, whose bytes are meant as they are.
+    const value = context.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
+    if (Buffer.compare(value, before.value) === 0) {
+      const isAbsent = before.condition.type === 'absent';
+      const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
+      if (!options.quiet) await write(context.stderr, `mokv: ${note}\n`);
       return;
     }
     isKept = true;
@@ -66,9 +70,21 @@ async function editKey(
     isKept = false;
     const record = { key, rev: revision, created };
     await printResult(context, options, { text: doneText(revision), record });
+    if (created) await printNote(context, options, `${quoted(key)} is new`);
   } finally {
     if (!isKept) await rm(directory, { recursive: true });
   }
+}
+
+/**
+ * vim and nano end every file with a line end, which would turn the value `5` into `5\n`. It is taken off again if the
+ * value had none, and from a new value of one line.
+ */
+export function withoutAddedLineEnd(before: Uint8Array, after: Uint8Array): Uint8Array {
+  const lineEnd = 0x0a;
+  if (after.at(-1) !== lineEnd || before.at(-1) === lineEnd) return after;
+  const isNewText = before.length === 0 && after.indexOf(lineEnd) < after.length - 1;
+  return isNewText ? after : after.subarray(0, -1);
 }
 
 interface Before {

@@ -8,23 +8,31 @@ import {
   type ClientCommandOptions,
   withTransferClient,
 } from '../arguments/connection-options.ts';
-import { underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { BufferedOutput } from '../output/output.ts';
+import { BufferedOutput, printNote } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';
 import { metaFields, valueFields } from '../output/value-output.ts';
+import {
+  addSelectionOptions,
+  keyTest,
+  noneSelected,
+  refusePattern,
+  type Selection,
+  type SelectionOptions,
+  selectionOf,
+} from './key-selection.ts';
 import { namesNoKeys, readKeyNames, readNamedKeys } from './named-keys.ts';
 
-interface ExportOptions extends ClientCommandOptions {
+interface ExportOptions extends ClientCommandOptions, SelectionOptions {
   readonly keysFrom?: string;
 }
 
 export function register(program: Command, context: CommandContext): void {
   const command = program
     .command('export')
-    .argument('[prefix]', 'only keys that start with this', '')
+    .argument('[prefix]', 'only keys that start with this')
     .optionsGroup('Command:');
   addHelp(command, {
     sentence: 'Print keys with all there is to know about them, one JSON document on each line.',
@@ -36,13 +44,16 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 1, 2, 4, 5, 6],
   });
   command.addHelpText('after', `\n${consistencyHelp}`);
+  addSelectionOptions(command, 'the same as the argument');
   command.option(
     '--keys-from <file>',
     'for a server of mökv: its data directory, or a file with a key on each line',
   );
   addOutputOptions(command, ['json', 'ndjson']);
   addTransferOptions(command);
-  command.action((prefix: string, options: ExportOptions) => exportKeys(context, prefix, options));
+  command.action((prefix: string | undefined, options: ExportOptions) =>
+    exportKeys(context, prefix, options),
+  );
 }
 
 /** One document for each key. */
@@ -55,34 +66,47 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
 
 async function exportKeys(
   context: CommandContext,
-  prefix: string,
+  argument: string | undefined,
   options: ExportOptions,
 ): Promise<void> {
+  const selection = selectionOf(argument, options);
   const { keysFrom } = options;
   const names = keysFrom === undefined ? undefined : await readKeyNames(context, keysFrom);
   const output = new BufferedOutput(context.stdout);
   const progress = createProgress(context, options, { label: 'exporting', unit: 'keys' });
+  let isEmpty = true;
   try {
     await withTransferClient(context, options, async (client, call) => {
+      await refusePattern(client, call, { command: 'export', argument });
       const lines =
         names === undefined
-          ? rangeLines(client, prefix, call)
-          : namedLines(client, prefix, names, call);
+          ? rangeLines(client, selection, call)
+          : namedLines(client, selection, names, call);
       for await (const line of lines) {
         await output.add(line);
         progress.add(1);
+        isEmpty = false;
       }
     });
   } finally {
     progress.end();
     await output.flush();
   }
+  if (!isEmpty) return;
+  // An empty file that passes for a backup is worth a note, although the output is JSON.
+  const { message, hint } = noneSelected('export', selection);
+  await printNote(
+    context,
+    { ...options, output: 'plain' },
+    `${message}; the export is empty`,
+    hint,
+  );
 }
 
-async function* rangeLines(client: KvClient, prefix: string, call: CallOptions) {
+async function* rangeLines(client: KvClient, { range, matching }: Selection, call: CallOptions) {
   try {
-    for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
-      if (entry.type !== 'group') yield exportedLine(entry, Date.now());
+    for await (const entry of client.rangeAll(range, { ...call, ...matching })) {
+      if (entry.type !== 'group') yield exportedLine(entry);
     }
   } catch (error) {
     throw error instanceof MokvError && error.code === 'UNIMPLEMENTED' ? namesNoKeys(error) : error;
@@ -91,20 +115,21 @@ async function* rangeLines(client: KvClient, prefix: string, call: CallOptions) 
 
 async function* namedLines(
   client: KvClient,
-  prefix: string,
+  selection: Selection,
   names: readonly string[],
   call: CallOptions,
 ) {
+  const isSelected = keyTest(selection);
   for await (const item of readNamedKeys(client, names, call)) {
-    if (item.key.startsWith(prefix)) yield exportedLine(item, Date.now());
+    if (isSelected(item.key)) yield exportedLine(item);
   }
 }
 
 /**
  * Formats a line of an export. It contains the remaining TTL, because the expiry time may have passed by the time of
- * the import.
+ * the import. `now` is for an item from a disk, of which no server says what remains.
  */
-export function exportedLine(item: Item, now: number): string {
+export function exportedLine(item: Item, now?: number): string {
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
     throw new MokvError(
@@ -115,6 +140,7 @@ export function exportedLine(item: Item, now: number): string {
       },
     );
   }
-  const ttl = expiresAtMs === undefined ? {} : { ttl_ms: Math.max(expiresAtMs - now, 1) };
+  const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;
+  const ttl = left === undefined ? {} : { ttl_ms: Math.max(left, 1) };
   return `${JSON.stringify({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import type { KvClient } from '../../client/kv-client.ts';
+import type { ItemRead } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -7,11 +8,9 @@ import {
 } from '../arguments/connection-options.ts';
 import {
   addConsistencyOption,
-  ageField,
   type ConsistencyOptions,
   consistencyOf,
 } from '../arguments/consistency-option.ts';
-import { checkKey } from '../arguments/key-argument.ts';
 import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
@@ -22,24 +21,38 @@ import {
   addValueOutputOptions,
   expiryText,
   type ItemMeta,
-  metaFields,
   renderValue,
-  type ValueOutputOptions,
-  valueFields,
 } from '../output/value-output.ts';
+import { type EntryOutputOptions, printEntries } from './entry-output.ts';
+import {
+  addSelectionOptions,
+  keysNotFound,
+  noneSelected,
+  type Selection,
+  type SelectionOptions,
+  selectionInsteadOf,
+} from './key-selection.ts';
+import { listEntries } from './list-entries.ts';
+import { readKeys } from './read-keys.ts';
 
-interface GetOptions extends ConnectionOptions, ConsistencyOptions, ValueOutputOptions {
+interface GetOptions
+  extends ConnectionOptions,
+    ConsistencyOptions,
+    SelectionOptions,
+    EntryOutputOptions {
   readonly default?: string;
   readonly rev?: number;
-  readonly meta?: boolean;
 }
 
 export function register(program: Command, context: CommandContext): void {
-  const command = program.command('get').argument('<key>', 'key to read').optionsGroup('Command:');
+  const command = program.command('get').argument('[keys...]', 'keys to read');
+  command.optionsGroup('Command:');
   addHelp(command, {
-    sentence: 'Print the value of a key, byte for byte.',
+    sentence: 'Print the value of a key, byte for byte, or several keys with their values.',
     examples: [
       'mokv get cfg/a',
+      'mokv get cfg/a cfg/b cfg/c',
+      'mokv get --prefix cfg/',
       'mokv get cfg/a -o json --meta',
       'mokv get cfg/a --default none',
       'mokv get cfg/a --rev 48213',
@@ -47,6 +60,7 @@ export function register(program: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2, 3, 5, 6],
   });
+  addSelectionOptions(command, 'all keys that start with this');
   command.option('--default <value>', 'print this, and succeed, when the key is absent');
   command.option(
     '--rev <n>',
@@ -57,13 +71,64 @@ export function register(program: Command, context: CommandContext): void {
   addConsistencyOption(command);
   addOutputOptions(command, ['plain', 'json', 'ndjson', 'raw']);
   addValueOutputOptions(command);
+  command.option(
+    '-0, --null',
+    'end each of several records with a NUL byte in place of a line end',
+  );
+  command.addHelpText('after', `\n${severalHelp}`);
   addConnectionOptions(command);
-  command.action((key: string, options: GetOptions) => get(context, key, options));
+  command.action((keys: string[], options: GetOptions) => {
+    const selection = selectionInsteadOf(keys, options);
+    return selection ? getSelected(context, selection, options) : getNamed(context, keys, options);
+  });
 }
 
-export const schemas: SchemasOf = ({ keyValueSchema }) => ({ get: { json: keyValueSchema } });
+export const schemas: SchemasOf = ({ keyValueSchema, rawKeyShape }) => ({
+  get: { json: keyValueSchema.extend(rawKeyShape) },
+});
+
+const severalHelp = `Several keys are read at one revision. Each has a line: the key, a tab and the value, or a JSON document.
+When some are absent, the others are printed and the exit code is 3.`;
+
+async function getSelected(
+  context: CommandContext,
+  selection: Selection,
+  options: GetOptions,
+): Promise<void> {
+  if (options.default !== undefined) {
+    throw new MokvError('USAGE', '--default is for keys that are named');
+  }
+  const read = { ...consistencyOf(options), revision: options.rev, keysOnly: false };
+  const printed = await withClient(context, options, (client, call) => {
+    const entries = listEntries(client, selection, { ...call, ...read });
+    return printEntries(context.stdout, { ...options, values: true }, entries);
+  });
+  if (printed === 0) throw noneSelected('get', selection);
+}
+
+async function getNamed(
+  context: CommandContext,
+  keys: readonly string[],
+  options: GetOptions,
+): Promise<void> {
+  const read = { ...consistencyOf(options), revision: options.rev };
+  const items = await withClient(context, options, (client, call) =>
+    readKeys(client, keys, { ...call, ...read }),
+  );
+  const found = keys.map((key, index) => foundOf(key, items[index], options.default));
+  const [only] = found;
+  if (keys.length === 1 && only !== undefined && !isJson(options.output)) {
+    await printAlone(context, options, only);
+  } else {
+    const entries = found.filter((one) => one !== undefined);
+    await printEntries(context.stdout, { ...options, values: true }, entries);
+  }
+  const absent = keys.filter((_, index) => found[index] === undefined);
+  if (absent.length > 0) throw keysNotFound('get', absent);
+}
 
 interface Found {
+  readonly type: 'item';
   readonly key: string;
   readonly value: Uint8Array;
   readonly ageMs: number | undefined;
@@ -71,48 +136,25 @@ interface Found {
   readonly meta: ItemMeta | undefined;
 }
 
-async function get(context: CommandContext, key: string, options: GetOptions): Promise<void> {
-  checkKey(key);
-  const read = { ...consistencyOf(options), revision: options.rev };
-  const found = await withClient(context, options, (client, call) =>
-    find(client, key, { ...call, ...read }, options.default),
-  );
-  await print(context, options, found);
-}
-
-async function find(
-  client: KvClient,
+function foundOf(
   key: string,
-  read: Parameters<KvClient['get']>[1],
+  item: ItemRead | undefined,
   whenAbsent: string | undefined,
-): Promise<Found> {
-  const item = await (whenAbsent === undefined ? client.get(key, read) : client.find(key, read));
-  if (item === undefined) {
-    return { key, value: Buffer.from(whenAbsent ?? ''), ageMs: undefined, meta: undefined };
-  }
-  const { value, ageMs, ...meta } = item;
-  return { key, value, ageMs, meta };
+): Found | undefined {
+  if (item !== undefined)
+    return { type: 'item', key, value: item.value, ageMs: item.ageMs, meta: item };
+  if (whenAbsent === undefined) return undefined;
+  return { type: 'item', key, value: Buffer.from(whenAbsent), ageMs: undefined, meta: undefined };
 }
 
-async function print(
+async function printAlone(
   { stdout }: CommandContext,
   options: GetOptions,
-  { key, value, ageMs, meta }: Found,
+  { value, meta }: Found,
 ): Promise<void> {
-  const shown = options.meta ? meta : undefined;
-  if (isJson(options.output)) {
-    const fields = shown === undefined ? {} : metaFields(shown);
-    const record = { key, ...valueFields(value), ...fields, ...ageField(ageMs) };
-    await write(stdout, `${JSON.stringify(record)}\n`);
-    return;
-  }
-  if (shown !== undefined) {
-    await write(stdout, metaText(shown, value));
-    return;
-  }
+  if (options.meta && meta !== undefined) return write(stdout, metaText(meta, value));
   const rendered = renderValue(value, options, stdout);
-  await write(stdout, rendered);
-  if (typeof rendered === 'string') await write(stdout, '\n');
+  await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
 }
 
 function metaText(meta: ItemMeta, { length }: Uint8Array): string {
@@ -120,7 +162,7 @@ function metaText(meta: ItemMeta, { length }: Uint8Array): string {
     `rev:      ${meta.modRevision}`,
     `created:  rev ${meta.createRevision}`,
     `version:  ${meta.version}`,
-    `expires:  ${expiryText(meta, Date.now())}`,
+    `expires:  ${expiryText(meta)}`,
     `size:     ${formatBytes(length)}\n`,
   ].join('\n');
 }

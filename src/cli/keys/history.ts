@@ -1,65 +1,92 @@
 import type { Command } from 'commander';
+import type { KeyRange } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { checkKey, onlyKey } from '../arguments/key-argument.ts';
+import { onlyKey } from '../arguments/key-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { write } from '../output/output.ts';
+import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
 import {
   type ChangeOutputOptions,
   changesOf,
   type KeyChange,
+  keyOf,
   renderChange,
 } from './change-output.ts';
+import {
+  addSelectionOptions,
+  keyTest,
+  patternHint,
+  type SelectionOptions,
+  selectionInsteadOf,
+  selectionText,
+  watchedRange,
+} from './key-selection.ts';
 
 const limits = {
   /** The shortest interval of progress messages that a server accepts. */
   progressMs: 100,
 } as const;
 
-interface HistoryOptions extends ConnectionOptions, ChangeOutputOptions {}
+interface HistoryOptions extends ConnectionOptions, SelectionOptions, ChangeOutputOptions {}
 
 export function register(program: Command, context: CommandContext): void {
-  const command = program.command('history').argument('<key>', 'key to look at');
+  const command = program.command('history').argument('[key]', 'key to look at');
   command.optionsGroup('Command:');
   addHelp(command, {
     sentence:
       'Print the changes of a key that a server remembers, the oldest first; not all since ever.',
-    examples: ['mokv history cfg/a', 'mokv history cfg/a -j', 'mokv get cfg/a --rev 48213'],
+    examples: ['mokv history cfg/a', 'mokv history --prefix cfg/ -j', 'mokv get cfg/a --rev 48213'],
     exitCodes: [0, 2, 5, 6],
   });
+  addSelectionOptions(command, 'all keys that start with this');
   addOutputOptions(command, ['plain', 'json', 'ndjson', 'raw']);
   addValueOutputOptions(command);
   command.option('-0, --null', 'end each record with a NUL byte in place of a line end');
   addConnectionOptions(command);
-  command.action((key: string, options: HistoryOptions) => history(context, key, options));
+  command.action((key: string | undefined, options: HistoryOptions) =>
+    history(context, key, options),
+  );
 }
 
 export const schemas: SchemasOf = ({ changeSchema }) => ({ history: { json: changeSchema } });
 
 async function history(
   context: CommandContext,
-  key: string,
+  key: string | undefined,
   options: HistoryOptions,
 ): Promise<void> {
-  checkKey(key);
+  const selection = selectionInsteadOf(key === undefined ? [] : [key], options);
+  const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
+  const isSelected = selection ? keyTest(selection) : () => true;
   const { stdout } = context;
-  await withClient(context, options, async (client, call) => {
+  let isEmpty = true;
+  const from = await withClient(context, options, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
-    const { revision } = await client.count(onlyKey(key), call);
+    const { revision } = await client.range(range, { ...call, limit: 1, keysOnly: true });
     const bounds = { until: revision, signal: context.signal };
-    const from = await oldestRevision(client, key, bounds);
-    for await (const change of changesFrom(client, key, { ...bounds, from })) {
+    const oldest = await oldestRevision(client, range, bounds);
+    for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
+      if (!isSelected(keyOf(change))) continue;
       await write(stdout, renderChange(change, options, stdout));
+      isEmpty = false;
     }
+    return oldest;
   });
+  if (isEmpty) {
+    const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
+    const hint = patternHint('history', selection?.range.prefix ?? key ?? '');
+    await printNote(context, options, `no change of ${subject} is known`, hint);
+  }
+  if (from > 1) await printNote(context, options, `changes before revision ${from} are forgotten`);
 }
 
 interface Bounds {
@@ -69,9 +96,9 @@ interface Bounds {
 }
 
 /** Finds the oldest revision that the server still has: its error for revision 1 contains it. */
-async function oldestRevision(client: KvClient, key: string, bounds: Bounds): Promise<number> {
+async function oldestRevision(client: KvClient, range: KeyRange, bounds: Bounds): Promise<number> {
   try {
-    for await (const _ of changesFrom(client, key, { ...bounds, from: 1 })) break;
+    for await (const _ of changesFrom(client, range, { ...bounds, from: 1 })) break;
     return 1;
   } catch (error) {
     const oldest = error instanceof MokvError ? error.metadata.compacted_revision : undefined;
@@ -82,12 +109,12 @@ async function oldestRevision(client: KvClient, key: string, bounds: Bounds): Pr
 
 async function* changesFrom(
   client: KvClient,
-  key: string,
+  range: KeyRange,
   { from, until, signal }: Bounds & { readonly from: number },
 ): AsyncGenerator<KeyChange, void, void> {
   if (from > until) return;
   const watch = { fromRevision: from, progressIntervalMs: limits.progressMs, signal };
-  for await (const message of client.watch(onlyKey(key), watch)) {
+  for await (const message of client.watch(range, watch)) {
     if (message.type === 'changes' && message.revision > until) return;
     yield* changesOf(message);
     if (message.type === 'progress' && message.revision >= until) return;

@@ -41,6 +41,13 @@ describe('copy and rename', () => {
     const expiring = [...cluster.store.items].filter(([, item]) => item.expiresAtMs !== 0);
     expect(expiring.map(([key]) => key)).toEqual(['kept', 'renamed']);
   });
+
+  it('keep the lease on a rename', async () => {
+    await cluster.run('lease grant 1m');
+    await cluster.run('set a 1 --lease 1');
+    await cluster.run('rename a b');
+    expect(cluster.store.items.get('b')?.leaseId).toBe(1);
+  });
 });
 
 describe('a source that changes between the read and the transaction', () => {

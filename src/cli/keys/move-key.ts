@@ -85,8 +85,7 @@ function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
 }
 
 /** A time to live of 0 would mean for ever. */
-function expiryOf({ expiresAtMs, leaseId }: ItemRead) {
-  const remainingMs = expiresAtMs === undefined ? undefined : expiresAtMs - Date.now();
+function expiryOf({ remainingMs, leaseId }: ItemRead) {
   return { leaseId, ttlMs: remainingMs === undefined ? undefined : Math.max(remainingMs, 1) };
 }
 

@@ -1,12 +1,15 @@
+import { fstatSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import type { Condition, Item, SetResult } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
 import { checkKey, checkText } from '../arguments/key-argument.ts';
-import { parseTtl } from '../arguments/parse-argument.ts';
+import { parseTtl, parseWholeNumber } from '../arguments/parse-argument.ts';
 import { readValue } from '../arguments/read-input.ts';
 import {
   addRequestIdOption,
@@ -17,14 +20,16 @@ import {
 } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, printResult, write } from '../output/output.ts';
+import { isJson, printNote, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
+import { shellWord } from '../output/shell-word.ts';
 import { metaFields, renderValue, valueFields } from '../output/value-output.ts';
 
 interface SetOptions extends ClientCommandOptions, RequestIdOptions {
   readonly base64?: boolean;
   readonly ttl?: number;
   readonly keepTtl?: boolean;
+  readonly lease?: number;
   readonly ifAbsent?: boolean;
   readonly ifRev?: number;
   readonly ifValue?: string;
@@ -43,12 +48,14 @@ export function register(program: Command, context: CommandContext): void {
       'mokv set cfg/a 1',
       'mokv set cfg/logo @logo.png',
       'mokv set cfg/dump < dump.bin',
+      "mokv set cfg/empty ''",
       'mokv set cfg/offset -- -5',
       'mokv set session/7 alice --ttl 30m',
+      'mokv set nodes/web-1 up --lease 12',
       'mokv set cfg/a 2 --if-rev 48213',
       'mokv set jobs/42 done --request-id job-42',
     ],
-    exitCodes: [0, 2, 4, 5, 6, 7],
+    exitCodes: [0, 2, 3, 4, 5, 6, 7],
   });
   addOwnOptions(command);
   addOutputOptions(command);
@@ -76,7 +83,12 @@ function addOwnOptions(command: Command): void {
   command.option('--base64', 'the value is given as Base64');
   command.option('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl);
   const keepTtl = new Option('--keep-ttl', 'the key ends when it would have ended');
-  command.addOption(keepTtl.conflicts('ttl'));
+  command.addOption(keepTtl.conflicts(['ttl', 'lease']));
+  command.option(
+    '--lease <lease>',
+    "the key ends with this lease; see 'mokv lease'",
+    parseWholeNumber,
+  );
   const ifAbsent = new Option('--if-absent', 'only when the key does not exist');
   command.addOption(ifAbsent.conflicts(['ifRev', 'ifValue']));
   addRevisionCondition(command);
@@ -97,15 +109,19 @@ async function set(
   options: SetOptions,
 ): Promise<void> {
   checkKey(key);
+  if (argument === undefined && isAssignment(key) && context.stdin.isTTY) throw noValue(key);
   const value = await readValue(context, {
     argument,
     isLiteral: isAfterDashes(context.argv),
     isBase64: options.base64 ?? false,
   });
+  const isEmptyInput = argument === undefined && value.length === 0;
+  if (isEmptyInput && (isAssignment(key) || isDevice(context.stdin))) throw noValue(key);
   const setOptions = {
     ...(options.ttl === undefined ? {} : { ttlMs: options.ttl }),
     ...(options.keepTtl ? { keepTtl: true } : {}),
     ...(options.prev ? { returnPrevious: true } : {}),
+    leaseId: options.lease,
     condition: conditionOf(options),
     requestId: options.requestId,
   };
@@ -113,6 +129,35 @@ async function set(
     client.set(key, value, { ...call, ...setOptions }),
   );
   await print(context, options, key, result);
+  if (isEmptyInput) {
+    const hint = `an empty value that is meant: mokv set ${shellWord(key)} '', or - for stdin`;
+    await printNote(context, options, `stdin was empty, and so is ${quoted(key)} now`, hint);
+  } else if (isAssignment(key) && isAssignment(argument ?? '')) {
+    await printNote(
+      context,
+      options,
+      `one key was set, ${quoted(key)}`,
+      "'mokv batch' sets several",
+    );
+  }
+}
+
+/** Whether the text looks like `name=value`. Base64 may end with =, and a URL has a ? before its first one. */
+function isAssignment(text: string): boolean {
+  return /^[^=?\s]+=[^=]/.test(text);
+}
+
+/** Cron, CI and `ssh -n` give a command /dev/null. A pipe or a file was given on purpose, even an empty one. */
+function isDevice(stdin: CommandContext['stdin']): boolean {
+  return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
+}
+
+function noValue(key: string): MokvError {
+  const equals = key.indexOf('=');
+  const words = isAssignment(key) ? [key.slice(0, equals), key.slice(equals + 1)] : [key, 'VALUE'];
+  return new MokvError('USAGE', `there is no value for the key ${quoted(key)}`, {
+    hint: `mokv set ${words.map(shellWord).join(' ')}; for an empty value: mokv set ${shellWord(key)} ''`,
+  });
 }
 
 function conditionOf({ ifAbsent, ifRev, ifValue }: SetOptions): Condition | undefined {
@@ -129,7 +174,7 @@ async function print(
 ): Promise<void> {
   const { stdout } = context;
   if (options.prev && !isJson(options.output)) {
-    if (previous === undefined) return;
+    if (previous === undefined) return printNote(context, options, `${quoted(key)} is new`);
     const rendered = renderValue(previous.value, {}, stdout);
     await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
     return;

@@ -7,12 +7,12 @@ import {
   type ConnectionOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { underPrefix } from '../arguments/key-argument.ts';
 import { parseDuration, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { write } from '../output/output.ts';
+import { formatContact } from '../output/format-quantity.ts';
+import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
 import {
@@ -23,12 +23,23 @@ import {
   renderChange,
   revisionOf,
 } from './change-output.ts';
+import {
+  addSelectionOptions,
+  hasKey,
+  keyTest,
+  patternAsPrefix,
+  type Selection,
+  type SelectionOptions,
+  selectionOf,
+  selectionText,
+  watchedRange,
+} from './key-selection.ts';
 import { runChild } from './run-child.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program
     .command('watch')
-    .argument('[prefix]', 'only keys that start with this', '')
+    .argument('[prefix]', 'only keys that start with this')
     .optionsGroup('Command:');
   addHelp(command, {
     sentence:
@@ -36,6 +47,7 @@ export function register(program: Command, context: CommandContext): void {
     examples: [
       'mokv watch cfg/',
       'mokv watch cfg/ --initial -j',
+      "mokv watch --match 'user/*/email'",
       'mokv watch --from-rev 48214',
       "mokv watch cfg/ --exec 'echo $MOKV_WATCH_KEY is now $MOKV_WATCH_VALUE'",
       'mokv watch jobs/done --count 1 --idle 30s',
@@ -48,13 +60,16 @@ export function register(program: Command, context: CommandContext): void {
   command.option('-0, --null', 'end each record with a NUL byte in place of a line end');
   command.addHelpText('after', `\n${execHelp}`);
   addConnectionOptions(command);
-  command.action((prefix: string, options: WatchOptions) => watchKeys(context, prefix, options));
+  command.action((prefix: string | undefined, options: WatchOptions) =>
+    watchKeys(context, prefix, options),
+  );
 }
 
 /** One document for each change. */
 export const schemas: SchemasOf = ({ changeSchema }) => ({ watch: { json: changeSchema } });
 
 function addOwnOptions(command: Command): void {
+  addSelectionOptions(command, 'the same as the argument');
   command.option('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber);
   const initial = new Option('--initial', 'print the keys as they are first');
   command.addOption(initial.conflicts('fromRev'));
@@ -67,7 +82,7 @@ const execHelp = `What --exec runs gets MOKV_WATCH_TYPE (set or delete), MOKV_WA
 MOKV_WATCH_EXPIRED (1 for a key whose time was over) and, of text that is not too long,
 MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`;
 
-interface WatchOptions extends ConnectionOptions, ChangeOutputOptions {
+interface WatchOptions extends ConnectionOptions, SelectionOptions, ChangeOutputOptions {
   readonly fromRev?: number;
   readonly initial?: boolean;
   readonly exec?: string;
@@ -83,26 +98,35 @@ const limits = {
 /** Prints changes or runs a command for each, until --count, --idle or a signal ends it. */
 async function watchKeys(
   context: CommandContext,
-  prefix: string,
+  argument: string | undefined,
   options: WatchOptions,
 ): Promise<void> {
+  const selection = selectionOf(argument, options);
   const idle = new IdleTimer(options.idle);
   try {
     await withClient(context, options, async (client, call) => {
       // A watch has no deadline. This read has one, and fails if the cluster does not answer.
-      await client.range(underPrefix(prefix), { ...call, limit: 1, keysOnly: true });
+      const isUsed = await hasKey(client, { range: watchedRange(selection), matching: {} }, call);
+      // Keys that match may be still to come, so it does not matter whether there are any.
+      if (!isUsed && options.match === undefined && argument?.includes('*'))
+        throw patternAsPrefix('watch', argument);
       idle.restart();
-      await follow(context, client, { prefix, idle, options });
+      await follow(context, client, { selection, idle, options });
     });
   } catch (error) {
     if (!idle.signal.aborted || context.signal.aborted) throw error;
+    await printNote(
+      context,
+      options,
+      `nothing has changed for ${formatContact(options.idle ?? 0)}`,
+    );
   } finally {
     idle.stop();
   }
 }
 
 interface Following {
-  readonly prefix: string;
+  readonly selection: Selection;
   readonly idle: IdleTimer;
   readonly options: WatchOptions;
 }
@@ -110,19 +134,23 @@ interface Following {
 async function follow(
   context: CommandContext,
   client: KvClient,
-  { prefix, idle, options }: Following,
+  { selection, idle, options }: Following,
 ): Promise<void> {
-  const messages = client.watch(underPrefix(prefix), {
+  const messages = client.watch(watchedRange(selection), {
     fromRevision: options.fromRev,
     initial: options.initial,
     signal: AbortSignal.any([context.signal, idle.signal]),
   });
+  const isSelected = keyTest(selection);
+  const { range, matching } = selection;
+  const subject =
+    matching.match === undefined ? quoted(range.prefix ?? '') : `keys ${selectionText(selection)}`;
   let remaining = options.count ?? Number.POSITIVE_INFINITY;
   for await (const message of messages) {
     if (message.type === 'created' && !options.quiet) {
-      await write(context.stderr, `watching ${quoted(prefix)} from revision ${message.revision}\n`);
+      await write(context.stderr, `watching ${subject} from revision ${message.revision}\n`);
     }
-    for (const change of changesOf(message)) {
+    for (const change of changesOf(message).filter((one) => isSelected(keyOf(one)))) {
       idle.stop();
       await handleChange(context, change, options);
       remaining -= 1;

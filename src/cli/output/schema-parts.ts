@@ -43,6 +43,7 @@ const metaShape = {
   version: z.number().optional().describe('changes since then, from 1'),
   expires_at_ms: unixMs.optional(),
   lease_id: z.string().optional().describe('the lease that it ends with'),
+  ttl_ms: z.number().optional().describe('how long it had to live, by the clock of the cluster'),
 };
 
 /** A key with its value and, under --meta, its metadata. */
@@ -61,12 +62,7 @@ const keyValueSchema = z.object({
 });
 
 /** A key as `mokv export` prints it and `mokv import` reads it. */
-const exportedKeySchema = z.object({
-  key: keySchema,
-  ...valueShape,
-  ...metaShape,
-  ttl_ms: z.number().optional().describe('how long it had to live when it was exported'),
-});
+const exportedKeySchema = z.object({ key: keySchema, ...valueShape, ...metaShape });
 
 /** What `mokv copy` and `mokv rename` did. */
 const movedKeySchema = z.object({

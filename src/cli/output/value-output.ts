@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { type Command, Option } from 'commander';
 import type { Item } from '../../client/kv-api.ts';
 import type { OutputStream } from '../command-context.ts';
-import { escapeBytes } from './escape-control.ts';
+import { escapeBytes, escapeLine } from './escape-control.ts';
 import { formatContact } from './format-quantity.ts';
 import type { OutputOptions } from './output.ts';
 import { addFormatFlag } from './output-options.ts';
@@ -33,6 +33,11 @@ export function renderValue(
   return isTTY && options.output !== 'raw' ? escapeBytes(value) : value;
 }
 
+/** Renders a key in the same way. */
+export function renderKey(key: string, { output }: OutputOptions, { isTTY }: OutputStream): string {
+  return isTTY && output !== 'raw' ? escapeLine(key) : key;
+}
+
 /** The JSON field of a value: `value`, or `value_b64` if it is not UTF-8. */
 export function valueFields(value: Uint8Array): { value: string } | { value_b64: string } {
   return isUtf8(value)
@@ -52,6 +57,7 @@ export function metaFields({
   createRevision,
   version,
   expiresAtMs,
+  remainingMs,
   leaseId,
 }: ItemMeta): object {
   return {
@@ -60,14 +66,14 @@ export function metaFields({
     version,
     ...(expiresAtMs === undefined ? {} : { expires_at_ms: expiresAtMs }),
     ...(leaseId === 0 ? {} : { lease_id: `${leaseId}` }),
+    ...(remainingMs === undefined ? {} : { ttl_ms: remainingMs }),
   };
 }
 
 /** Formats when a key expires: "never", "in 59.2s" or "with lease 12". */
-export function expiryText({ expiresAtMs, leaseId }: ItemMeta, now: number): string {
+export function expiryText({ remainingMs, leaseId }: ItemMeta): string {
   if (leaseId !== 0) return `with lease ${leaseId}`;
-  if (expiresAtMs === undefined) return 'never';
-  return `in ${formatContact(Math.max(Math.round(expiresAtMs - now), 0))}`;
+  return remainingMs === undefined ? 'never' : `in ${formatContact(remainingMs)}`;
 }
 
 /** The JSON fields of a key. One that is not UTF-8 has its bytes beside its text. */

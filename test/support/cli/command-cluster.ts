@@ -9,6 +9,8 @@ export interface CommandCluster {
   readonly store: ModelStore;
   /** The methods that were called, in order. */
   readonly calls: readonly string[];
+  /** Runs `act` whenever a call reaches the server. */
+  beforeEachCall(act: () => void): void;
   /** Runs a command against it; the words of a line are separated by blanks. */
   run(line: string | readonly string[], options?: CommandRun): Promise<CommandResult>;
   setKeys(values: Readonly<Record<string, string>>): void;
@@ -32,6 +34,12 @@ export function commandsForEachTest(): CommandCluster {
     },
     get calls() {
       return cluster.server(0).calls;
+    },
+    beforeEachCall: (act) => {
+      cluster.server(0).fate = () => {
+        act();
+        return 'answer';
+      };
     },
     run: (line, options) => {
       const words = typeof line === 'string' ? line.split(' ') : line;

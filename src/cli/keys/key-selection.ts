@@ -1,0 +1,181 @@
+import type { Command } from 'commander';
+import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { compilePattern, hasPatternCharacters, literalPrefix } from '../../shared/key-pattern.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
+import type { CommandContext } from '../command-context.ts';
+import { type OutputOptions, printNote } from '../output/output.ts';
+import { shellWord } from '../output/shell-word.ts';
+
+export interface SelectionOptions {
+  /** True for the flag without a value, which makes the argument the prefix, as in etcdctl. */
+  readonly prefix?: string | true;
+  readonly match?: string;
+  readonly ignoreCase?: boolean;
+}
+
+/** The keys that are in the range and match. `matching` holds options of the client. */
+export interface Selection {
+  readonly range: KeyRange;
+  readonly matching: Pick<SelectionOptions, 'match' | 'ignoreCase'>;
+}
+
+/** Adds --prefix, --match and --ignore-case. */
+export function addSelectionOptions(command: Command, prefixMeaning: string): void {
+  command.option('--prefix [prefix]', prefixMeaning);
+  addMatchOptions(command);
+}
+
+export function addMatchOptions(command: Command): void {
+  command.option('--match <pattern>', 'the keys that match as a whole: * ? [a-c], and \\* for a *');
+  command.option('-i, --ignore-case', '--match takes letters in either case');
+}
+
+/** The selection of a command whose argument is a prefix. */
+export function selectionOf(argument: string | undefined, options: SelectionOptions): Selection {
+  const { prefix, match, ignoreCase = false } = options;
+  if (prefix === true && argument === undefined) {
+    throw new MokvError('USAGE', '--prefix needs a prefix', { hint: 'as in --prefix cfg/' });
+  }
+  if (typeof prefix === 'string' && argument !== undefined) {
+    throw new MokvError('USAGE', 'the prefix is given twice', { hint: 'leave out --prefix' });
+  }
+  if (match === undefined && ignoreCase)
+    throw new MokvError('USAGE', '--ignore-case needs --match');
+  if (match === '') throw new MokvError('USAGE', 'the pattern is empty', { hint: '* matches all' });
+  return {
+    range: underPrefix(typeof prefix === 'string' ? prefix : (argument ?? '')),
+    matching: match === undefined ? {} : { match, ignoreCase },
+  };
+}
+
+/** The selection of a command whose arguments are keys. Undefined if they are all that it was given. */
+export function selectionInsteadOf(
+  keys: readonly string[],
+  options: SelectionOptions,
+): Selection | undefined {
+  const { prefix, match, ignoreCase } = options;
+  if (prefix === undefined && match === undefined && !ignoreCase) {
+    for (const key of keys) checkKey(key);
+    if (keys.length > 0) return undefined;
+    throw new MokvError('USAGE', 'there is no key', { hint: 'give one, or --prefix or --match' });
+  }
+  const selection = selectionOf(prefix === true ? keys[0] : undefined, options);
+  if (keys.length <= (prefix === true ? 1 : 0)) return selection;
+  throw new MokvError(
+    'USAGE',
+    `${prefix === undefined ? '--match' : '--prefix'} goes without keys`,
+  );
+}
+
+/** Tests keys where no server does it. */
+export function keyTest({ range: { prefix = '' }, matching }: Selection): (key: string) => boolean {
+  const matches = compilePattern(matching.match ?? '*', matching);
+  return (key) => key.startsWith(prefix) && matches(key);
+}
+
+/** The narrowest range of a watch that has all selected keys. */
+export function watchedRange({ range, matching }: Selection): KeyRange {
+  const literal = literalPrefix(matching.match ?? '*', matching);
+  return literal.startsWith(range.prefix ?? '') ? underPrefix(literal) : range;
+}
+
+/** Describes a selection, as in `under "cfg/" matching "*.json"`. */
+export function selectionText({ range, matching: { match } }: Selection): string {
+  if (match === undefined) return rangeText(range);
+  const where = range.prefix === undefined ? '' : `${rangeText(range)} `;
+  return `${where}matching ${quoted(match)}`;
+}
+
+/** The way on for a key or a prefix that was not found, if it looks like a pattern. */
+export function patternHint(command: string, text: string): string | undefined {
+  if (!hasPatternCharacters(text)) return undefined;
+  return `for a pattern: mokv ${command} --match ${shellWord(text)}`;
+}
+
+/** NOT_FOUND for keys that were named. */
+export function keysNotFound(command: string, keys: readonly string[]): MokvError {
+  const names = `${keys.length === 1 ? 'key' : 'keys'} ${samplesText(keys, keys.length)}`;
+  const hint = keys.map((key) => patternHint(command, key)).find(Boolean);
+  return new MokvError('NOT_FOUND', `${names} not found`, { hint });
+}
+
+/** NOT_FOUND for a selection without keys. */
+export function noneSelected(command: string, selection: Selection): MokvError {
+  const { match } = selection.matching;
+  const hint =
+    match === undefined ? patternHint(command, selection.range.prefix ?? '') : partHint(match);
+  return new MokvError('NOT_FOUND', `there is no key ${selectionText(selection)}`, { hint });
+}
+
+function partHint(match: string): string | undefined {
+  if (hasPatternCharacters(match)) return undefined;
+  return `a pattern is for the whole key; for a part of it: --match ${shellWord(`*${match}*`)}`;
+}
+
+/** Says why the output is empty: to a person at a terminal, and to anybody who may have meant something else. */
+export async function noteNone(
+  context: CommandContext,
+  options: OutputOptions,
+  { message, hint }: MokvError,
+): Promise<void> {
+  if (hint !== undefined || context.stdout.isTTY) await printNote(context, options, message, hint);
+}
+
+/** How many keys a message names. */
+export const samplesMax = 3;
+
+/** Names the first of `total` keys. */
+export function samplesText(keys: readonly string[], total: number): string {
+  const shown = keys.slice(0, samplesMax).map(quoted);
+  return (total > shown.length ? [...shown, '…'] : shown).join(', ');
+}
+
+/** Whether the selection has a key. */
+export async function hasKey(
+  client: KvClient,
+  { range, matching }: Selection,
+  read: ReadOptions,
+): Promise<boolean> {
+  const first = { ...read, ...matching, limit: 1, keysOnly: true };
+  return (await client.range(range, first)).entries.length > 0;
+}
+
+/**
+ * Whether a text with a `*` selects nothing as it stands (`literal`), and something as a pattern. Only then does "there
+ * is no such key" mislead. False if the cluster does not tell, for example to a user who may only write.
+ */
+export async function isMeantAsPattern(
+  client: KvClient,
+  text: string,
+  literal: KeyRange,
+  read: ReadOptions,
+): Promise<boolean> {
+  if (!text.includes('*')) return false;
+  try {
+    if (await hasKey(client, { range: literal, matching: {} }, read)) return false;
+    return await hasKey(client, { range: {}, matching: { match: text } }, read);
+  } catch (error) {
+    if (error instanceof MokvError && error.code !== 'CANCELLED') return false;
+    throw error;
+  }
+}
+
+/** Throws USAGE if the argument of the command is meant as a pattern. The value of --prefix never is. */
+export async function refusePattern(
+  client: KvClient,
+  read: ReadOptions,
+  { command, argument = '' }: { readonly command: string; readonly argument: string | undefined },
+): Promise<void> {
+  if (await isMeantAsPattern(client, argument, { prefix: argument }, read)) {
+    throw patternAsPrefix(command, argument);
+  }
+}
+
+export function patternAsPrefix(command: string, text: string): MokvError {
+  return new MokvError('USAGE', `${quoted(text)} is taken as a prefix, and no key starts with it`, {
+    hint: `${patternHint(command, text)}; as it stands: --prefix ${shellWord(text)}`,
+  });
+}
