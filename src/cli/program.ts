@@ -6,18 +6,19 @@ import type { CommandContext, CommandEntry } from './command-context.ts';
 import { type Environment, variableNames } from './environment.ts';
 import { isOutputFormat, outputFormats } from './output/output.ts';
 
-/** Parses the arguments of a command and runs it. Rejects with USAGE if they are wrong. */
+/** Parses the arguments of a command and runs it. Returns a USAGE error if they cannot be parsed. */
 export async function runCommand(
   entry: CommandEntry,
   rest: readonly string[],
   context: CommandContext,
-): Promise<void> {
+): Promise<MokvError | undefined> {
   const program = await loadProgram(context, [entry]);
   try {
     await program.parseAsync([entry.name, ...rest], { from: 'user' });
+    return undefined;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode !== 0) throw usageError(error, entry.name);
+    return error.exitCode === 0 ? undefined : usageError(error, entry.name);
   }
 }
 

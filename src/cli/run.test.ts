@@ -74,7 +74,7 @@ describe('set', () => {
     ['put k v', {}, 'v'],
     ['set k -', { stdin: Buffer.from([0, 255]) }, '\0\xff'],
     ['set k', { stdin: 'in\n' }, 'in\n'],
-    ['set k', { stdin: '' }, ''],
+    ['set k -', { stdin: '' }, ''],
     ['set k -- -5', {}, '-5'],
     ['set -- k -', { stdin: 'unread' }, '-'],
     ['set k @@x', {}, '@x'],
@@ -212,11 +212,11 @@ describe('wrong usage', () => {
     ],
     ['lits', 'mokv: unknown command "lits"', "hint: did you mean 'mokv list'?"],
     ['gte', 'mokv: unknown command "gte"', "hint: did you mean 'mokv get'?"],
-    ['get', "mokv: missing required argument 'key'", "hint: run 'mokv get --help'"],
+    ['set', "mokv: missing required argument 'key'", "hint: run 'mokv set --help'"],
     [
-      'get a b',
-      "mokv: too many arguments for 'get'. Expected 1 argument but got 2: a, b.",
-      "hint: run 'mokv get --help'",
+      'edit a b',
+      "mokv: too many arguments for 'edit'. Expected 1 argument but got 2: a, b.",
+      "hint: run 'mokv edit --help'",
     ],
     ['get a --ouptut json', "mokv: unknown option '--ouptut'", 'hint: did you mean --output?'],
     ['get a -q -q', "mokv: option '-q, --quiet' is given twice", "hint: run 'mokv get --help'"],
@@ -300,7 +300,7 @@ describe('failures', () => {
   });
 
   it('that show nothing a terminal would obey', async () => {
-    server.behaviour = () => new MokvError('NOT_FOUND', 'evil \x1b[2J\nkey');
+    server.behaviour = () => new MokvError('PERMISSION_DENIED', 'evil \x1b[2J\nkey');
     expect((await mokv('get a')).stderr).toBe('mokv: evil \\x1b[2J\\x0akey\n');
   });
 });

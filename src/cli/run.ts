@@ -1,5 +1,5 @@
 import { MokvError } from '../shared/errors.ts';
-import { splitCommandLine, wantsJson } from './arguments/argv.ts';
+import { foreignUseOf, splitCommandLine, wantsJson } from './arguments/argv.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { findCommand } from './command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './exit-codes.ts';
@@ -38,7 +38,18 @@ async function loadAndRun(
   context: CommandContext,
 ): Promise<void> {
   const { runCommand } = await import('./program.ts');
-  await runCommand(entry, rest, context);
+  const foreign = foreignUseOf(rest);
+  const refusal =
+    foreign === undefined
+      ? await runCommand(entry, rest, context)
+      : new MokvError('USAGE', foreign);
+  if (refusal !== undefined) throw await advised(context, refusal);
+}
+
+/** Only a line that could not be parsed pays for loading what other tools call their commands. */
+async function advised(context: CommandContext, error: MokvError): Promise<MokvError> {
+  const { withAdvice } = await import('./other-tools/advice.ts');
+  return withAdvice(context, error);
 }
 
 /** Runs `mokv help TOPIC`. */
@@ -59,8 +70,10 @@ async function runWithoutCommand(
     await write(stdout, globalHelp(context));
     return 0;
   }
-  if (name !== undefined) throw await unknownCommand(context, name);
-  if (first !== undefined) throw new MokvError('USAGE', 'there is no command', { hint: helpHint });
+  if (name !== undefined) throw await advised(context, await unknownCommand(context, name));
+  if (first !== undefined) {
+    throw await advised(context, new MokvError('USAGE', 'there is no command', { hint: helpHint }));
+  }
   await write(stdout.isTTY ? stdout : stderr, globalHelp(context));
   return stdout.isTTY ? 0 : exitCodeOf('USAGE', 'client');
 }
@@ -69,7 +82,7 @@ const helpHint = "run 'mokv --help' for the commands";
 
 async function unknownCommand(context: CommandContext, name: string): Promise<MokvError> {
   const { nearestCommand } = await import('./arguments/subcommands.ts');
-  const nearest = nearestCommand(context, name);
+  const nearest = nearestCommand(context, name.toLowerCase());
   return new MokvError('USAGE', `unknown command "${name}"`, {
     hint: nearest === undefined ? helpHint : `did you mean 'mokv ${nearest}'?`,
   });

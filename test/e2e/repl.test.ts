@@ -31,7 +31,7 @@ it('runs a thousand sets over one connection, in their order', async () => {
     stderr: '',
   });
   const { stdout } = await repl('get many/0; get many/9');
-  expect(stdout).toBe('990999');
+  expect(stdout).toBe('990\n999');
 });
 
 it('writes output into a file for its owner alone, unless there is one', async () => {
@@ -79,6 +79,13 @@ it('does everything of a transaction, or nothing', async () => {
   expect(await repl('get t/a')).toMatchObject({ stdout: '1' });
 });
 
+it('takes the commands of other tools into a transaction', async () => {
+  const script = 'MSET o/a 1 o/b -2; MULTI; SETEX o/c 90 @x; EXPIRE o/a 3600; MGET o/b o/c; EXEC';
+  expect(await repl(script)).toMatchObject({ code: 0, stdout: 'OK\nOK\nOK\nOK\n-2\n@x\n' });
+  const { stdout } = await repl('.readonly on; TTL o/a; TTL o/b; TTL o/c');
+  expect(stdout).toMatch(/^3\d{3}\nnever\n\d\d?\n$/);
+});
+
 /** Runs the command line with a redirection of bash, in which $gone is a pipe without a reader. */
 function redirected(redirection: string, words: string[], stdin = ''): Promise<CommandResult> {
   const script = `exec {gone}> >(true); wait $!; exec "$@" ${redirection}`;
@@ -88,6 +95,9 @@ function redirected(redirection: string, words: string[], stdin = ''): Promise<C
 it.each<[redirection: string, line: string, code: number, stderr: RegExp, stdin?: string]>([
   ['>/dev/full', 'get --help', 1, /^mokv: cannot write to stdout: ENOSPC.{1,50}\n$/],
   ['2>&$gone', 'get none -v', 3, /^$/],
+  ['>&$gone', 'repl', 0, /^$/, 'member list'],
+  ['>&$gone', 'repl', 1, /^mokv: stdout was closed/, 'member list\nset never 1'],
+  ['>&2', 'repl', 3, /^1\nmokv: key "none"/, 'set -q m 1; get m; get none'],
   ['>&$gone', 'batch', 7, /^mokv: stdout was closed/, '{"op":"delete","key":"none"}'],
 ])('tells what happened with %s in %s', async (...[redirection, line, code, stderr, stdin]) => {
   expect(await redirected(redirection, line.split(' '), stdin)).toMatchObject({

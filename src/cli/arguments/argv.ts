@@ -17,7 +17,17 @@ const leadingFlags = new Set([
   '-w',
   '--write-out',
   '--color',
+  '--consistency',
+  '--max-lag',
 ]);
+
+const switches = new Set(['-j', '--json', '-q', '--quiet', '-v', '--verbose', '--insecure']);
+
+/** How many words a flag and its value have; undefined if only its command knows. */
+export function flagLength(flag: string): 1 | 2 | undefined {
+  if (switches.has(flag) || flag.includes('=')) return 1;
+  return leadingFlags.has(flag) ? 2 : undefined;
+}
 
 /** The flags of mökv that take a value. It has no commands, and always runs a node. */
 const nodeFlag =
@@ -44,9 +54,33 @@ export function splitCommandLine(argv: readonly string[]): CommandLine {
   if (name === 'help' && rest[0] !== undefined) {
     return { name: rest[0], rest: [...rest.slice(1), '--help'] };
   }
-  const literals = rest.indexOf('--');
-  const end = literals < 0 ? rest.length : literals;
-  return { name, rest: [...rest.slice(0, end), ...leading, ...rest.slice(end)] };
+  return { name, rest: withFlags(rest, leading) };
+}
+
+/** Adds flags to the end of a command, but before `--`. */
+export function withFlags(words: readonly string[], flags: readonly string[]): readonly string[] {
+  return words.toSpliced(endOfFlags(words), 0, ...flags);
+}
+
+/** The index of `--`, behind which no word is a flag, or else the number of words. */
+export function endOfFlags(words: readonly string[]): number {
+  return words.includes('--') ? words.indexOf('--') : words.length;
+}
+
+/** Says what is wrong if a flag of mokv is used as in another tool, which commander would not notice. */
+export function foreignUseOf(argv: readonly string[]): string | undefined {
+  if (namesHost(argv)) return '-h asks for help, and -e names a server';
+  const flags = argv.slice(0, endOfFlags(argv));
+  const hasUrl = /(^|\0)(-e\0|--endpoints[\0=])https?:\/\/[^/]/.test(flags.join('\0'));
+  return hasUrl ? 'an endpoint is host:port, and no URL' : undefined;
+}
+
+/** Whether `-h` is meant as in redis-cli, and does not ask for help. */
+export function namesHost(argv: readonly string[]): boolean {
+  const index = argv.indexOf('-h');
+  if (index < 0 || index > endOfFlags(argv)) return false;
+  const [host = '', next] = argv.slice(index + 1);
+  return next === '-p' || /^(localhost|[\w-]+(\.[\w-]+){2,})$/.test(host);
 }
 
 /** `index` is that of the first word that is no flag. */
@@ -57,7 +91,7 @@ function startsNode(argv: readonly string[], index: number): boolean {
 }
 
 /** Returns the index of the command, or the length of `argv` if there is none. */
-function commandIndex(argv: readonly string[]): number {
+export function commandIndex(argv: readonly string[]): number {
   let index = 0;
   while (argv[index]?.startsWith('-')) index += leadingFlags.has(argv[index] ?? '') ? 2 : 1;
   return Math.min(index, argv.length);

@@ -1,6 +1,5 @@
 import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
-import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { CommandContext } from '../command-context.ts';
 import { shownCommands } from '../command-context.ts';
@@ -20,25 +19,18 @@ export function addSubcommand(group: Command, name: string, topic: HelpTopic): C
 
 /** Makes a missing or unknown subcommand an error that names the existing ones. */
 export function refuseUnknownSubcommand(group: Command): void {
-  group.allowExcessArguments().action(() => {
-    throw unknownSubcommand(group);
-  });
+  group.allowExcessArguments().action(() => group.error(unknownSubcommand(group).join('\n')));
 }
 
-function unknownSubcommand(group: Command): MokvError {
+function unknownSubcommand(group: Command): readonly [message: string, hint: string] {
   const names = group.commands.map((command) => command.name());
   const [word] = group.args;
   const path = pathOf(group);
   const helpHint = `run 'mokv ${path} --help'`;
-  if (word === undefined) {
-    return new MokvError('USAGE', `${path} needs one of ${names.join(', ')}`, {
-      hint: helpHint,
-    });
-  }
+  if (word === undefined) return [`${path} needs one of ${names.join(', ')}`, helpHint];
   const nearest = closest(word, names);
-  return new MokvError('USAGE', `unknown command ${quoted(`${path} ${word}`)}`, {
-    hint: distance(word, nearest) < 3 ? `did you mean 'mokv ${path} ${nearest}'?` : helpHint,
-  });
+  const hint = distance(word, nearest) < 3 ? `did you mean 'mokv ${path} ${nearest}'?` : helpHint;
+  return [`unknown command ${quoted(`${path} ${word}`)}`, hint];
 }
 
 /** Returns the words of the command without "mokv". */

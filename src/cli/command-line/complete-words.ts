@@ -59,7 +59,7 @@ async function advance(
   word: string,
 ): Promise<Position> {
   const { pending, given, command } = position;
-  if (pending !== undefined) {
+  if (pending !== undefined && takes(pending, word)) {
     return {
       ...position,
       pending: undefined,
@@ -67,8 +67,10 @@ async function advance(
     };
   }
   if (position.isLiteral) return { ...position, argumentCount: position.argumentCount + 1 };
-  if (word === '--') return { ...position, isLiteral: true };
-  if (word.startsWith('-') && word !== '-') return advanceByFlag(position, word);
+  if (word === '--') return { ...position, pending: undefined, isLiteral: true };
+  if (word.startsWith('-') && word !== '-') {
+    return advanceByFlag({ ...position, pending: undefined }, word);
+  }
   const child = command === undefined ? undefined : await childOf(context, command, word);
   if (child !== undefined) return { ...position, command: child, argumentCount: 0 };
   const isLost = command !== undefined && isGroup(command);
@@ -79,12 +81,17 @@ async function advance(
   };
 }
 
+/** A flag whose value is optional does not take another flag for it. */
+function takes(option: Option, word: string): boolean {
+  return option.required || !word.startsWith('-');
+}
+
 function advanceByFlag(position: Position, word: string): Position {
   const [flag = '', ...rest] = word.split('=');
   const option = position.command?.options.find(
     ({ long, short }) => long === flag || short === flag,
   );
-  if (!option?.required) return position;
+  if (!option?.required && !option?.optional) return position;
   if (rest.length === 0) return { ...position, pending: option };
   return { ...position, given: { ...position.given, [option.attributeName()]: rest.join('=') } };
 }
@@ -120,7 +127,9 @@ async function candidatesAt(
   current: string,
 ): Promise<Completion> {
   if (command === undefined) return { candidates: [], next: 'done' };
-  if (pending !== undefined) return valuesOf(context, given, { ...subjectOf(pending), current });
+  if (pending !== undefined && takes(pending, current)) {
+    return valuesOf(context, given, { ...subjectOf(pending), current });
+  }
   if (current.startsWith('-') && !isLiteral) {
     const [flag = '', ...rest] = current.split('=');
     const option = command.options.find(({ long, short }) => long === flag || short === flag);
@@ -141,7 +150,7 @@ async function candidatesAt(
 
 /** The word in angle brackets names the value of a flag, as in `--cacert <file>`. */
 function subjectOf(option: Option): { readonly name: string; readonly choices: readonly string[] } {
-  const name = /<(?<name>[^>.]+)/.exec(option.flags)?.groups?.name ?? '';
+  const name = /[<[](?<name>[^>\].]+)/.exec(option.flags)?.groups?.name ?? '';
   // As an argument, `<name>` is always a node; as the value of a flag it can be anything.
   return { name: name === 'name' ? '' : name, choices: option.argChoices ?? [] };
 }

@@ -21,7 +21,8 @@ Examples:
 
 ${commands.join('\n')}
 Every command explains itself and its flags: mokv <command> --help
-More: mokv help ${Object.keys(topics).join(', ')}
+More: mokv help TOPIC
+  ${Object.keys(topics).join(', ')}
 `;
 }
 
@@ -32,6 +33,7 @@ export const topics = {
   output: 'formats, JSON and colours',
   consistency: 'what a read may miss, and when a write is done',
   acl: 'who may do what',
+  'other-tools': 'for those who know redis-cli, etcdctl, consul or kubectl',
 } as const;
 
 export type TopicName = keyof typeof topics;

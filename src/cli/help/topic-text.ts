@@ -1,5 +1,6 @@
 import { type VariableKey, variableNames } from '../environment.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
+import { lineInShell, translate } from '../other-tools/translate.ts';
 import { outputFormats } from '../output/output.ts';
 import { type TopicName, topics } from './global-help.ts';
 
@@ -108,6 +109,9 @@ away. A value that is not UTF-8 is Base64 in value_b64 in place of value. Under 
 
     {"error":{"code":"NOT_FOUND","exit":3,"message":"...","hint":"..."}}
 
+Streams (list, watch, history, export, get of several keys) print one document on each line, so that a million
+keys need no memory. Read them with 'jq .key', or with 'jq -s' as an array.
+
 -q prints nothing but data and errors. --color auto|always|never decides on colours, then MOKV_NO_COLOR,
 NO_COLOR, CLICOLOR_FORCE and TERM. Progress is shown on stderr, and only on a terminal.
 `;
@@ -139,6 +143,34 @@ is refused and logged, and the rules before it stay. A denial is exit code 5 and
     mokv get cfg/a --cert ~/.mokv/alice-client.pem --key ~/.mokv/alice-client-key.pem
 `;
 
+const foreignLines = [
+  ...['KEYS a*', 'SCAN 0 MATCH a* COUNT 10', 'DBSIZE', 'MGET a b', 'MSET a 1 b 2'],
+  ...['SET k v EX 10 NX', 'SETEX k 10 v', 'SETNX k v', 'GETSET k v', 'EXPIRE k 10', 'PERSIST k'],
+  ...['RENAMENX a b', 'UNLINK a b', 'FLUSHALL', 'PING', 'INFO', 'MONITOR'],
+  ...['get a --prefix --keys-only', 'del a --prefix', 'watch a --rev 7', 'endpoint health'],
+  ...['endpoint status', 'kv get -recurse a/', 'kv put k v', 'kv delete -recurse a/', 'members'],
+  ...['kubectl get nodes', 'describe k', 'config get-contexts'],
+];
+
+function translated(line: string): readonly [typed: string, meant: string] {
+  const words = line.split(' ');
+  const translation = translate(words) ?? { words };
+  return [`${translation.caveat === undefined ? ' ' : '!'} ${line}`, lineInShell(translation)];
+}
+
+const otherTools = `The shell ('mokv repl') runs a command of another tool that has the same
+meaning here, and shows what it ran. One that differs or destroys (!) is only
+answered with the command of mokv, and so is each outside of the shell.
+
+${twoColumns(foreignLines.map(translated))}
+GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are commands of mokv:
+an absent key is an error, RENAME replaces a key only with --overwrite, WATCH
+prints changes, and 'del a b' deletes two keys and no range.
+
+Flags such as -h HOST, -p PORT, -http-addr and -ca-file are answered in the
+same way. --endpoints, --cacert, --cert, --key and -w are as in etcdctl.
+`;
+
 const bodies: Readonly<Record<TopicName, string>> = {
   'exit-codes': exitCodes,
   environment: variables,
@@ -146,4 +178,5 @@ const bodies: Readonly<Record<TopicName, string>> = {
   output,
   consistency,
   acl,
+  'other-tools': otherTools,
 };

@@ -36,6 +36,13 @@ describe('completeLine', () => {
     ['.complete ', ['keys '], ''],
     ['.complete keys o', ['on ', 'off '], 'o'],
     ['nonsense ', [], ''],
+    ['STATU', ['STATUS '], 'STATU'],
+    ['LEADER SH', ['SHOW '], 'SH'],
+    ['List --consist', ['--consistency '], '--consist'],
+    ['mul', ['multi '], 'mul'],
+    ['se', ['serve ', 'set ', 'servers '], 'se'],
+    ['SETE', ['SETEX '], 'SETE'],
+    ['endpoint he', ['health '], 'he'],
   ])('%j', async (line, candidates, typed) => {
     expect(await completeLine(context(), line)).toEqual({ candidates, typed });
   });
@@ -57,6 +64,9 @@ describe('hintFor', () => {
     ['.mode json', ''],
     ['set "', ''],
     ['nonsense', ''],
+    ['3 SET', ' <key> [value]'],
+    ['SETEX k ', '<seconds> <value>'],
+    ['SETEX k 10 v', ' = set k v --ttl 10s'],
   ])('%j: %j', async (line, hint) => {
     expect(await hintFor(context(), line)).toBe(hint);
   });

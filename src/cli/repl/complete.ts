@@ -1,8 +1,11 @@
-import type { CommandContext } from '../command-context.ts';
+import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { completeWords } from '../command-line/complete-words.ts';
+import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { findForeign, foreignCommands, operandsIn } from '../other-tools/translate.ts';
 import { dotCommandNames } from './dot-commands.ts';
 import { settingChoices, settingNames } from './settings.ts';
-import { quoteWord, splitText } from './shell-words.ts';
+import { quoteWord, splitText, withoutRepeat } from './shell-words.ts';
+import { transactionMarks } from './transaction.ts';
 
 const limits = { candidatesMs: 150 } as const;
 
@@ -30,10 +33,6 @@ export async function completeLine(context: CommandContext, line: string): Promi
   };
 }
 
-function withoutRepeat(words: readonly string[]): readonly string[] {
-  return /^(?:[1-9]\d*|mokv)$/.test(words[0] ?? '') ? words.slice(1) : words;
-}
-
 /**
  * A prefix of keys, or a flag that needs a value, continues; any other candidate ends with a blank.
  */
@@ -46,14 +45,65 @@ async function candidatesFor(
   before: readonly string[],
   current: string,
 ): Promise<readonly string[]> {
-  const [first] = before;
-  if (first === undefined && current.startsWith('.'))
-    return dotCommandNames.map((name) => `.${name}`);
+  const first = before[0]?.toLowerCase();
+  if (first === undefined && current.startsWith('.')) {
+    return inCaseOf(
+      current,
+      dotCommandNames.map((name) => `.${name}`),
+    );
+  }
   if (first === '.help') return commandCandidates(context, ['help', current]);
   if (first === '.context') return commandCandidates(context, ['context', 'use', current]);
   if (first === ':set') return settingCandidates(before.slice(1));
   if (first?.startsWith('.')) return settingCandidates([first.slice(1), ...before.slice(1)]);
-  return commandCandidates(context, [...before, current]);
+  const words = await withLowerCaseNames(context, before);
+  const { foreign, rest = [] } = findForeign(words) ?? {};
+  if (foreign?.usage !== undefined) {
+    const operands = operandsIn(foreign.usage);
+    const operand = operands[rest.length] ?? operands.find((one) => one === '<key...>') ?? '';
+    return /key|prefix|pattern/.test(operand) ? commandCandidates(context, ['get', current]) : [];
+  }
+  const names = await namesAfter(context, words);
+  if (current.startsWith('-') || names === undefined) {
+    return commandCandidates(context, [...words, current]);
+  }
+  const own = inCaseOf(current, names);
+  return own.length > 0 ? own : inCaseOf(current, foreignNamesAfter(words));
+}
+
+/** The names of mokv that may follow; undefined if an argument does. */
+async function namesAfter(
+  context: CommandContext,
+  words: readonly string[],
+): Promise<readonly string[] | undefined> {
+  const [first, ...rest] = words;
+  if (first === undefined) {
+    const commands = shownCommands(context).map(({ name }) => name);
+    return [...commands, ...transactionMarks, 'help', 'clear', 'quit'];
+  }
+  const entry = findCommand(context, first);
+  if (entry === undefined) return foreignNamesAfter(words).length > 0 ? [] : undefined;
+  const below = (await subcommandsOf(context, entry)).filter(
+    (path) => path.slice(0, -1).join(' ') === rest.join(' '),
+  );
+  return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;
+}
+
+/** They are offered only where no name of mokv fits, and only those that lead somewhere. */
+function foreignNamesAfter(words: readonly string[]): readonly string[] {
+  const start = words.map((word) => `${word.toLowerCase()} `).join('');
+  const names = [...foreignCommands].flatMap(([name, { usage }]) =>
+    usage !== undefined && name.startsWith(start) ? name.slice(start.length).split(' ', 1) : [],
+  );
+  return [...new Set(names)];
+}
+
+/** The names that begin like the word, in the letter case in which it was begun. */
+function inCaseOf(current: string, names: readonly string[]): readonly string[] {
+  const isUpper = current !== current.toLowerCase() && current === current.toUpperCase();
+  return names
+    .filter((name) => name.startsWith(current.toLowerCase()))
+    .map((name) => current + (isUpper ? name.toUpperCase() : name).slice(current.length));
 }
 
 async function commandCandidates(

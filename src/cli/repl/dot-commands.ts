@@ -37,7 +37,7 @@ const settingCommands = Object.fromEntries(
     const [word = ''] = name.split(' ');
     const usage = `.${name} ${settingChoices[name].join('|')}`;
     const run = async (shell: Shell, words: readonly string[]): Promise<number> => {
-      applySetting(shell.settings, [word, ...words]);
+      applySetting(shell.settings, [word, ...words.map((one) => one.toLowerCase())]);
       await shell.saveSettings();
       return 0;
     };
@@ -55,12 +55,12 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
   ...settingCommands,
   output: {
     usage: '.output [FILE]',
-    meaning: 'write data to a file; without one back to the terminal',
+    meaning: 'write data to a file, or stop that',
     run: async (shell, words) => done(shell.redirect(atMostOne('output', words))),
   },
   read: {
     usage: '.read FILE',
-    meaning: 'run the commands in a file, up to the first that fails',
+    meaning: 'run a file, up to its first error',
     run: async (shell, words) => shell.readFile(exactlyOne('read', words)),
   },
   context: {
@@ -91,11 +91,13 @@ export function dotCommandArguments(name: string): string | undefined {
   return command?.usage.slice(`.${name}`.length).trim();
 }
 
-/** Recognizes the forms of a dot command: `.mode json`, `:set mode json`, `quit` and `exit`. */
+/** Recognizes the forms of a dot command: `.mode json`, `:set mode json`, `clear`, `quit` and `exit`. */
 export function asDotCommand(words: readonly string[]): readonly string[] | undefined {
-  const [first = '', ...rest] = words;
+  const [typed = '', ...rest] = words;
+  const first = typed.toLowerCase();
   if (first === ':set') return rest;
-  if ((first === 'quit' || first === 'exit') && rest.length === 0) return ['quit'];
+  if (/^(\.?exit|quit)$/.test(first) && rest.length === 0) return ['quit'];
+  if (first === 'clear' && rest.length === 0) return ['clear'];
   return first.startsWith('.') ? [first.slice(1), ...rest] : undefined;
 }
 
@@ -114,15 +116,15 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
   const commands = Object.values(dotCommands);
   const width = Math.max(...commands.map(({ usage }) => usage.length));
   const lines = commands.map(({ usage, meaning }) => `  ${usage.padEnd(width)}  ${meaning}`);
-  await shell.print(`Commands are those of mokv, without the word: 'help' lists them, 'help get' explains one.
-  get a; list b/        one after the other, up to the first that fails
-  3 get a               three times
-  multi                 collects set, get and delete until exec (all or nothing) or discard
-  set k "two\\nlines"    quotes and backslashes as in a shell; # starts a comment
+  await shell.print(`${lines.join('\n')}
 
-${lines.join('\n')}
+  Tab              completes commands, flags, keys and nodes
+  Up, Ctrl-R       recall lines; one that starts with a blank is not saved
+  Ctrl-A, Ctrl-E   go to the start and the end; Ctrl-W and Ctrl-U delete
+  Ctrl-C           stops a command, or drops the line
+  Ctrl-L, Ctrl-D   clear the screen; leave
 
-Tab completes, Ctrl-R searches what was typed, Ctrl-C stops a command, Ctrl-D leaves.
+'help' lists the other commands, transactions (multi, exec) and repeats.
 `);
   return 0;
 }

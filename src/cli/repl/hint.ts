@@ -1,9 +1,13 @@
 import type { Command, Option } from 'commander';
+import { MokvError } from '../../shared/errors.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
+import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { findForeign, lineInShell, operandsIn, translate } from '../other-tools/translate.ts';
+import { escapeLine } from '../output/escape-control.ts';
 import { loadProgram } from '../program.ts';
 import { dotCommandArguments } from './dot-commands.ts';
-import { splitText } from './shell-words.ts';
+import { splitText, withoutRepeat } from './shell-words.ts';
 
 /**
  * The arguments that may follow when the cursor is at the end of a line, such as " <key> [value]".
@@ -11,17 +15,32 @@ import { splitText } from './shell-words.ts';
  */
 export async function hintFor(context: CommandContext, line: string): Promise<string> {
   const { commands, open } = splitText(line);
-  const words = (commands.at(-1) ?? []).map(({ value }) => value);
+  const words = withoutRepeat((commands.at(-1) ?? []).map(({ value }) => value));
   const [first] = words;
   if (first === undefined || open !== undefined) return '';
   const rest = first.startsWith('.')
     ? dotArgumentsAfter(words)
-    : await argumentsAfter(context, words);
+    : (foreignHint(words) ??
+      (await argumentsAfter(context, await withLowerCaseNames(context, words))));
   return rest === '' ? '' : `${/\s$/.test(line) ? '' : ' '}${rest}`;
 }
 
 function dotArgumentsAfter([name = '', ...rest]: readonly string[]): string {
-  return rest.length > 0 ? '' : (dotCommandArguments(name.slice(1)) ?? '');
+  return rest.length > 0 ? '' : (dotCommandArguments(name.slice(1).toLowerCase()) ?? '');
+}
+
+/** For a command of another tool: the operands that it lacks, or else the command of mokv for it. */
+function foreignHint(words: readonly string[]): string | undefined {
+  try {
+    const translation = translate(words);
+    return translation && `= ${escapeLine(lineInShell(translation))}`;
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    const { foreign, rest = [] } = findForeign(words) ?? {};
+    return operandsIn(foreign?.usage ?? '')
+      .slice(rest.length)
+      .join(' ');
+  }
 }
 
 /** The arguments that may follow these words: "<key> [value]", "add|list", or nothing. */

@@ -43,6 +43,8 @@ it.each([
   'acl policy set x',
   'get a; set k v --secret',
   'login --secret=x',
+  'AUTH hunter2',
+  'GOSSIP KEYS USE 9vTT+6eu5Vfm8Vj3dYzQsw==',
   'gossip keys install 9vTT+6eu5Vfm8Vj3dYzQsw==',
   'get a; gossip keys -q use 9vTT+6eu5Vfm8Vj3dYzQsw==',
   'gosip keys remove 9vTT+6eu5Vfm8Vj3dYzQsw==',

@@ -1,7 +1,8 @@
 import { appendFile, chmod, readFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import type { Environment } from '../environment.ts';
 import { joinCommands, splitText } from './shell-words.ts';
 
 const limits = {
@@ -55,6 +56,14 @@ export class History {
   }
 }
 
+/** The file of the history; undefined when none is kept. */
+export function historyPath(environment: Environment): string | undefined {
+  const { historyFile, stateHome, home } = environment;
+  if (historyFile !== undefined) return historyFile === '/dev/null' ? undefined : historyFile;
+  const directory = stateHome ?? (home === undefined ? undefined : join(home, '.local', 'state'));
+  return directory === undefined ? undefined : join(directory, 'mokv', 'history');
+}
+
 /**
  * Returns the oldest entry first. Shortens a file with more than twice the maximum of entries, and
  * removes secrets that older versions of mokv have saved.
@@ -90,10 +99,16 @@ function onOneLine(text: string): string {
 function mayBeSaved(entry: string): boolean {
   if (/^\s/.test(entry) || entry.length > limits.savedEntryChars) return false;
   return splitText(entry).commands.every((command) => {
-    const words = command.map(({ value }) => value);
+    const words = command.map(({ value }) => value.toLowerCase());
     const isPolicy = words.join(' ').includes('acl policy set');
-    return !isPolicy && !hasGossipKey(words) && !words.some((word) => /^--secret(=|$)/.test(word));
+    return !isPolicy && !hasGossipKey(words) && !hasPassword(words);
   });
+}
+
+/** mokv has no passwords, but people type those of other tools. */
+function hasPassword(words: readonly string[]): boolean {
+  const flag = /^(--secret|-a|--user|--pass(word)?|--?token)(=|$)/;
+  return words[0] === 'auth' || words.some((word) => flag.test(word));
 }
 
 /** Also recognizes the command when flags stand between the words or the first word is misspelt. */

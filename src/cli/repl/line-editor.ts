@@ -134,7 +134,8 @@ export class LineEditor {
     if (this.#isSearching || line === '' || !this.#isAtEnd()) return;
     const hint = await this.#events.hint(line);
     const room = (this.#output.columns ?? 80) - this.#server.getCursorPos().cols - 1;
-    const shown = hint.slice(0, Math.max(room, 0));
+    // The cursor goes back by one column for each character, which holds only for ASCII.
+    const shown = hint.replace(/[^ -~]/gu, '?').slice(0, Math.max(room, 0));
     if (shown === '' || turn !== this.#hintTurn) return;
     this.#output.write(`\x1b[2m${shown}\x1b[22m\x1b[${shown.length}D`);
   }

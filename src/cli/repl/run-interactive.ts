@@ -7,7 +7,7 @@ import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
 import { reportError } from '../report-error.ts';
-import { History } from './history.ts';
+import { History, historyPath } from './history.ts';
 import { InteractiveShell, PromptedInput } from './interactive-shell.ts';
 import { readSettings, writeSettings } from './saved-settings.ts';
 import { Session } from './session.ts';
@@ -78,14 +78,6 @@ async function orReport<Value>(
     await report(error);
     return instead();
   }
-}
-
-/** The file of the history; undefined when none is kept. */
-function historyPath(environment: Environment): string | undefined {
-  const { historyFile, stateHome, home } = environment;
-  if (historyFile !== undefined) return historyFile === '/dev/null' ? undefined : historyFile;
-  const directory = stateHome ?? (home === undefined ? undefined : join(home, '.local', 'state'));
-  return directory === undefined ? undefined : join(directory, 'mokv', 'history');
 }
 
 /** The file of the settings; undefined without a home directory. */

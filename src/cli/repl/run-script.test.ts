@@ -1,4 +1,5 @@
 import { rm } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   type CommandResult,
@@ -12,6 +13,8 @@ describe('runScript', () => {
   it.each([
     ['cut anywhere', ['get a\nge', 't b\n', 'get "c', '\nd"\n', 'get e'], []],
     ['with line ends of Windows', ['get a\r\nget b\r\nget "c\nd"\r\nget e'], []],
+    ['with CR, behind a comment', ['get a # mine\rget b\rget "c\nd"\rget e'], []],
+    ['with a backslash before CRLF', ['get \\\r\na\r\nget b\r\nget "c\nd"\r\nget e'], []],
   ])('takes a text %s', async (_, chunks) => {
     expect(await linesRun(chunks)).toEqual([
       [['get', 'a']],
@@ -19,6 +22,11 @@ describe('runScript', () => {
       [['get', 'c\nd']],
       [['get', 'e']],
     ]);
+  });
+
+  it('takes UTF-16, and keeps the line ends in quotes', async () => {
+    const bytes = Buffer.from("\uFEFFset é '1\r2\r\n3'\r\n", 'utf16le');
+    expect(await linesRun(Readable.from([bytes]))).toEqual([[['set', 'é', '1\r2\r\n3']]]);
   });
 
   it('takes bytes that are cut within a character', async () => {
@@ -69,8 +77,8 @@ describe('a script', () => {
     ['', { exit: 0, stdout: '', stderr: '' }],
     ['# nothing\n\n', { exit: 0, stdout: '', stderr: '' }],
     ['get a', { exit: 0, stdout: '1', stderr: '' }],
-    ['set -q b "two\nlines"\nget b; get a', { exit: 0, stdout: 'two\nlines1', stderr: '' }],
-    ['mokv get a\n2 get a', { exit: 0, stdout: '111', stderr: '' }],
+    ['set -q b "two\nlines"\nget b; get a', { exit: 0, stdout: 'two\nlines\n1', stderr: '' }],
+    ['mokv get a\n2 get a', { exit: 0, stdout: '1\n1\n1', stderr: '' }],
     ['get a\nquit\nget a', { exit: 0, stdout: '1', stderr: '' }],
     ['.mode json\nget a', { exit: 0, stdout: '{"key":"a","value":"1"}\n', stderr: '' }],
     [
@@ -125,10 +133,65 @@ describe('a script', () => {
     expect(await repl([], { stdin })).toEqual(result);
   });
 
+  it.each<[script: string, stdout: string, stderr: string]>([
+    ['SET -q K V; Get K; .MODE JSON; GET a; QUIT; get a', 'V\n{"key":"a","value":"1"}\n', ''],
+    ['2 kv get a', '1\n1', '= get a\n'],
+    ['kv put k @@x -q; get k', '@x', '= set k @@x -q\n'],
+    ['.readonly on; kv get a; multi; discard', '1', '= get a\n'],
+    ['list a -0; get a', 'a\u00001', ''],
+  ])('runs %j', async (stdin, stdout, stderr) => {
+    expect(await repl([], { stdin })).toEqual({ exit: 0, stdout, stderr });
+  });
+
+  it.each<[script: string, stderr: string]>([
+    ['FLUSHALL', 'hint: write it as: delete --all\n'],
+    ['DEL a --prefix -y', 'hint: write it as: delete --prefix a -y\n'],
+    ['getdel a', 'hint: write it as: multi; get a; delete a; exec\n'],
+    ['.readonly on; SETEX a 1 2', 'read-only'],
+    ['.readonly on; MSET a 2', 'read-only'],
+    ['.readonly on; persist a', 'read-only'],
+    ['.readonly on; set a -- -h', 'read-only'],
+    ['.readonly on; set a 2 --request-id -h', 'read-only'],
+    ['.readonly on; --server-name get set a 2', 'read-only'],
+    ['multi; set a 2; .readonly on; EXEC', 'read-only'],
+    ['multi\nset a 2\nSETNX b 1\nexec', 'the transaction is discarded'],
+    ['mset a 2 --dry-run', 'cannot stand in a transaction'],
+  ])('refuses %j and sends nothing', async (stdin, stderr) => {
+    expect(await repl(['--continue'], { stdin })).toEqual({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringContaining(stderr),
+    });
+    expect(server.calls).toEqual([]);
+  });
+
+  it('answers exists in words at a terminal only', async () => {
+    const stdin = 'exists a; EXISTS none';
+    expect(await repl([], { stdin, isTerminal: true })).toMatchObject({
+      exit: 3,
+      stderr: 'yes\nno\nstopped at line 1\n',
+    });
+    expect((await repl([], { stdin })).stderr).toBe('stopped at line 1\n');
+  });
+
+  it('fails the command whose output does not fit into its file', async () => {
+    expect(await repl(['--continue'], { stdin: '.output /dev/full\nget a\nget a' })).toEqual({
+      exit: 1,
+      stdout: '1',
+      stderr: expect.stringMatching(/^mokv: cannot write \/dev\/full: ENOSPC.*\n$/),
+    });
+  });
+
+  it.each(['help', '.help'])('has a %s that fits one screen', async (stdin) => {
+    const { stdout } = await repl([], { stdin });
+    expect(stdout).toMatch(/^(.{0,79}\n){10,23}$/);
+    for (const word of ['multi', 'exec', '.readonly', 'Ctrl-R']) expect(stdout).toContain(word);
+  });
+
   it('goes on behind errors with --continue and ends with the first of them', async () => {
     expect(await repl(['--continue'], { stdin: 'get none\nget a\nnonsense\nget a' })).toEqual({
       exit: 3,
-      stdout: '11',
+      stdout: '1\n1',
       stderr:
         'mokv: key "none" not found\n' +
         'mokv: unknown command "nonsense"\n' +
@@ -140,7 +203,7 @@ describe('a script', () => {
     const script = ['set b 1', 'get none', 'get a', 'set b 2', 'get b'].join('\n');
     expect(await repl(['--continue'], { stdin: script })).toEqual({
       exit: 3,
-      stdout: expect.stringMatching(/^OK.*\n1OK.*\n2$/),
+      stdout: expect.stringMatching(/^OK.*\n1\nOK.*\n2$/),
       stderr: 'mokv: key "none" not found\n',
     });
   });

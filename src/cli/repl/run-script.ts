@@ -1,4 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
+import { decodeLines } from '../../shared/text.ts';
 import { type SplitText, splitText, wordsOf } from './shell-words.ts';
 
 /** The text of a script in pieces that may end anywhere. */
@@ -35,13 +36,19 @@ interface ScriptRun {
  */
 export async function runScript(chunks: ScriptText, script: ScriptRun): Promise<number> {
   let exit = 0;
-  for await (const entries of stepsOf(chunks, script)) {
-    const code = await runStep(entries, script);
-    if (exit === 0) exit = code;
-    if (script.isOver()) break;
-    if (code === 0 || script.continues) continue;
-    await script.stopped(entries[0].line);
-    break;
+  try {
+    for await (const entries of stepsOf(chunks, script)) {
+      const code = await runStep(entries, script);
+      exit ||= code;
+      if (script.isOver()) break;
+      if (code === 0 || script.continues) continue;
+      await script.stopped(entries[0].line);
+      break;
+    }
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    const code = await script.report(error);
+    exit ||= code;
   }
   return exit;
 }
@@ -95,15 +102,19 @@ interface ScriptEntry {
 /** Yields the entries that each piece of the text completes. */
 async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEntry[], void, void> {
   let pending: string[] = [];
+  let isInQuotes = false;
   let line = 0;
-  for await (const lines of linesOf(chunks)) {
+  for await (const lines of decodeLines(chunks, { name: 'script', code: 'USAGE' })) {
     const entries: ScriptEntry[] = [];
     for (const text of lines) {
       line += 1;
       pending.push(text);
       // Only a line with a quote or a backslash can close an open quote.
-      if (pending.length > 1 && !/['"\\]/.test(text)) continue;
-      const { commands, open } = splitText(pending.join('\n'));
+      if (isInQuotes && !/['"\\]/.test(text)) continue;
+      const { commands, open } = splitLines(pending);
+      isInQuotes = open === '"' || open === "'";
+      // A line end in quotes stays as it is. After a backslash, CRLF and CR mean what LF does.
+      if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
       entries.push({ commands: wordsOf(commands), open, line: line - pending.length + 1 });
       pending = [];
@@ -111,22 +122,14 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
     yield entries;
   }
   if (pending.length === 0) return;
-  const { commands, open } = splitText(pending.join('\n'));
+  const { commands, open } = splitLines(pending);
   yield [{ commands: wordsOf(commands), open, line: line - pending.length + 1 }];
 }
 
-/** Yields the lines that each piece of the text completes. */
-async function* linesOf(chunks: ScriptText): AsyncGenerator<readonly string[], void, void> {
-  const decoder = new TextDecoder();
-  let rest = '';
-  for await (const chunk of chunks) {
-    rest += typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true });
-    const lines = rest.split('\n');
-    rest = lines.pop() ?? '';
-    yield lines;
-  }
-  rest += decoder.decode();
-  if (rest !== '') yield [rest];
+const lineEnd = /\r?\n$|\r$/;
+
+function splitLines(lines: readonly string[]): SplitText {
+  return splitText(lines.join('').replace(lineEnd, ''));
 }
 
 function unclosed(open: NonNullable<SplitText['open']>): MokvError {

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { decodeText } from '../../shared/text.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
 import { splitText, wordsOf } from './shell-words.ts';
@@ -32,10 +33,10 @@ function withPath(error: unknown, path: string | undefined): unknown {
 async function textOf(path: string | undefined): Promise<string> {
   if (path === undefined) return '';
   try {
-    return await readFile(path, 'utf8');
+    return decodeText(await readFile(path), path);
   } catch (error) {
     if (errnoCodeOf(error) === 'ENOENT') return '';
-    throw fileErrorOf(error, 'read', path);
+    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
   }
 }
 

@@ -1,7 +1,5 @@
-import { once } from 'node:events';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
-import { Writable } from 'node:stream';
 import {
   type ResolvedConnection,
   resolveConnection,
@@ -10,26 +8,34 @@ import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
-import type { CommandContext, OutputStream } from '../command-context.ts';
-import { findCommand, isReadOnly } from '../command-context.ts';
+import { type CommandContext, findCommand } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
+import { exitCodeOfSignal } from '../exit-codes.ts';
+import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
 import { escapeLine } from '../output/escape-control.ts';
 import { formatContact, formatRtt } from '../output/format-quantity.ts';
 import { write } from '../output/output.ts';
 import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
+import { HeldOutput, type OutputFile, openOutputFile, SeparatedOutput } from './command-output.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
+import { asksForHelp, mayChange } from './read-only.ts';
 import { runScript, type ScriptText } from './run-script.ts';
 import type { Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
-import { ShellTransaction } from './transaction.ts';
+import { shellHelp } from './shell-help.ts';
+import { Transactions } from './transaction.ts';
 
 const limits = {
   /** The duration of a slower command is printed. */
   slowMs: 500,
   repeatsMax: 1_000_000,
 } as const;
+
+const existsAnswers: Readonly<Record<number, string>> = { 0: 'yes\n', 3: 'no\n' };
 
 interface SessionOptions {
   readonly context: CommandContext;
@@ -57,10 +63,10 @@ export class Session implements Shell {
   readonly #options: SessionOptions;
   #environment: Environment;
   #connection: ResolvedConnection;
-  #output: { readonly path: string; readonly stream: OutputStream } | undefined;
+  readonly #screen: SeparatedOutput;
+  #file: OutputFile | undefined;
   #signal: AbortSignal;
-  /** The operations since `multi`; undefined outside of a transaction. */
-  #transaction: ShellTransaction | undefined;
+  readonly #transactions: Transactions;
   #isOver = false;
 
   constructor(options: SessionOptions) {
@@ -70,6 +76,8 @@ export class Session implements Shell {
     this.#environment = options.environment;
     this.#connection = options.connection;
     this.#signal = options.context.signal;
+    this.#screen = new SeparatedOutput(options.context);
+    this.#transactions = new Transactions(options.isInteractive);
   }
 
   get connection(): ResolvedConnection {
@@ -77,7 +85,7 @@ export class Session implements Shell {
   }
 
   get isInTransaction(): boolean {
-    return this.#transaction !== undefined;
+    return this.#transactions.isOpen;
   }
 
   /** Whether the shell was asked to end. */
@@ -85,7 +93,7 @@ export class Session implements Shell {
     return this.#isOver;
   }
 
-  /** The context in which commands run. */
+  /** The context for one command. */
   get context(): CommandContext {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
@@ -100,8 +108,7 @@ export class Session implements Shell {
       argv: [],
       commands: context.commands.filter(({ ownsTerminal }) => !ownsTerminal),
       environment,
-      stdout: this.#output?.stream ?? context.stdout,
-      signal: this.#signal,
+      ...(this.#file?.output ?? this.#screen).forCommand(this.#signal),
       clients: this.clients,
     };
   }
@@ -112,19 +119,20 @@ export class Session implements Shell {
     signal: AbortSignal = this.#options.context.signal,
   ): Promise<number> {
     this.#signal = signal;
+    let exit = 0;
     for (const words of commands) {
-      const exit = await this.#runWords(words);
-      if (exit !== 0) return exit;
-      if (this.#isOver) break;
+      exit = await this.#runWords(words);
+      if (exit !== 0 || this.#isOver) break;
     }
-    return 0;
+    if (this.#options.isInteractive) await this.#screen.endLine();
+    return exit;
   }
 
   /** Runs the commands of a script as its text arrives. */
   async runScript(chunks: ScriptText, continues: boolean): Promise<number> {
     return runScript(chunks, {
       run: (commands) => this.run(commands, this.#signal),
-      runTogether: (commands) => this.#runTogether(commands),
+      runTogether: (commands) => this.#attempt(() => this.#runTogether(commands)),
       keyOf: (words) => this.#keyOf(words),
       report: (error) => this.#report(error),
       stopped: (line) => write(this.context.stderr, `stopped at line ${line}\n`),
@@ -135,36 +143,37 @@ export class Session implements Shell {
 
   async #runTogether(commands: readonly (readonly string[])[]): Promise<number> {
     const { context } = this;
-    const runs = commands.map((words) => {
+    const runs = commands.map(async ([name = '', ...rest]) => {
       const output = new HeldOutput(context);
-      return { output, exit: run({ ...context, ...output, argv: words }) };
+      const { stdout, stderr } = output;
+      const argv = [name.toLowerCase(), ...rest];
+      return { output, exit: await run({ ...context, stdout, stderr, argv }) };
     });
-    let first = 0;
-    for (const { output, exit } of runs) {
-      const code = await exit;
-      if (first === 0) first = code;
-      await output.flush();
-    }
-    return first;
+    const ended = await Promise.all(runs);
+    for (const { output } of ended) await output.flush(this.context);
+    return ended.find(({ exit }) => exit !== 0)?.exit ?? 0;
   }
 
   /** The key of a `set KEY VALUE` or `get KEY`; undefined for any other command. */
   #keyOf(words: readonly string[]): string | undefined {
     const { timing, readonly } = this.settings;
-    if (this.#transaction !== undefined || timing === 'on' || readonly === 'on') return undefined;
+    if (this.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
     const [first = '', key, ...rest] = words;
-    const name = findCommand(this.context, first)?.name;
+    const name = findCommand(this.#options.context, first.toLowerCase())?.name;
     const isSimple = words.every((word) => !word.startsWith('-'));
     const isOne = (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
     return isSimple && isOne ? key : undefined;
   }
 
-  async #runWords(words: readonly string[]): Promise<number> {
+  async #runWords(words: readonly string[], isRepeated = false): Promise<number> {
     const [first = '', ...rest] = words;
-    if (first === 'mokv' && rest.length > 0) return this.#runWords(rest);
+    if (first === 'mokv' && rest.length > 0) return this.#runWords(rest, isRepeated);
     if (/^[1-9]\d*$/.test(first) && rest.length > 0) return this.#repeat(Number(first), rest);
     const startedAt = performance.now();
-    const exit = await this.#runOnce(words);
+    const dotWords = asDotCommand(words);
+    const exit = await this.#attempt(() =>
+      dotWords === undefined ? this.runCommand(words, isRepeated) : runDotCommand(this, dotWords),
+    );
     const elapsedMs = performance.now() - startedAt;
     const isSlow = this.#options.isInteractive && elapsedMs >= limits.slowMs;
     if (isSlow || this.settings.timing === 'on') {
@@ -179,62 +188,78 @@ export class Session implements Shell {
       return this.#report(new MokvError('USAGE', `${count} is too often`, { hint }));
     }
     for (let turn = 0; turn < count; turn += 1) {
-      const exit = await this.#runWords(words);
+      const exit = await this.#runWords(words, turn > 0);
       if (exit !== 0) return exit;
     }
     return 0;
   }
 
-  async #runOnce(words: readonly string[]): Promise<number> {
+  /** Runs a command, and reports its error or that of its output. */
+  async #attempt(command: () => Promise<number>): Promise<number> {
     try {
-      const dotWords = asDotCommand(words);
-      if (dotWords !== undefined) return await runDotCommand(this, dotWords);
-      return await this.runCommand(words);
+      if (this.#screen.failure !== undefined) {
+        this.leave();
+        throw new MokvError('CANCELLED', 'stdout was closed: the remaining commands did not run');
+      }
+      const exit = await command();
+      const file = this.#file;
+      if (file?.output.failure !== undefined) {
+        await this.redirect(undefined);
+        throw fileErrorOf(file.output.failure, 'write', file.path);
+      }
+      // A reader that has enough, such as head, stops the command as a signal would. That is no failure.
+      const isCutOff = this.#screen.failure !== undefined && exit === exitCodeOfSignal('SIGINT');
+      return isCutOff ? 0 : exit;
     } catch (error) {
+      this.#transactions.noteFailure();
       return this.#report(error);
     }
   }
 
-  async runCommand(words: readonly string[]): Promise<number> {
-    const [name = ''] = words;
-    const { ownsTerminal } = findCommand(this.#options.context, name) ?? {};
-    if (ownsTerminal && !words.includes('--help')) {
+  /** Runs a command of mokv or of another tool. `isRepeated`: its translation has been shown. */
+  async runCommand(typed: readonly string[], isRepeated = false): Promise<number> {
+    const words = await withLowerCaseNames(this.#options.context, typed);
+    const start = commandIndex(words);
+    const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
+    if (translation === undefined) return this.#runOwn(words);
+    const line = lineInShell(translation);
+    if (translation.caveat !== undefined) throw writeItAs(line, translation.caveat);
+    if (!isRepeated) await write(this.context.stderr, `= ${escapeLine(line)}\n`);
+    if (translation.operations === undefined) return this.#runOwn(translation.words);
+    this.#refuseIfReadOnly(words[start] ?? '');
+    await this.#transactions.run(this.context, translation.operations);
+    return 0;
+  }
+
+  async #runOwn(words: readonly string[]): Promise<number> {
+    const { context } = this;
+    const { commands } = this.#options.context;
+    if (/^(help|\?|--help|-h|help (multi|exec|discard))$/i.test(words.join(' '))) {
+      await this.print(shellHelp(context));
+      return 0;
+    }
+    if (asksForHelp(words)) return run({ ...context, commands, argv: words });
+    const { name = '' } = splitCommandLine(words);
+    if (findCommand({ commands }, name)?.ownsTerminal) {
       throw new MokvError('USAGE', `${quoted(name)} is no command of the shell`, {
         hint: `run 'mokv ${name}' outside of it`,
       });
     }
-    if (this.settings.readonly === 'on' && !isReadOnly(this.context, words)) {
-      throw new MokvError(
-        'USAGE',
-        `the shell is read-only, and ${quoted(name)} may change something`,
-        { hint: this.#options.readOnlyHint ?? "'.readonly off' lets it" },
-      );
-    }
-    if (await this.#takeForTransaction(words)) return 0;
-    return run({ ...this.context, argv: words });
+    const isChange = this.#transactions.commitsChanges(words) || mayChange(context, words);
+    if (isChange) this.#refuseIfReadOnly(name);
+    if (await this.#transactions.take(context, words)) return 0;
+    const exit = await run({ ...context, argv: words });
+    // Nobody sees the exit code of a command in a shell, and that is all the answer of exists.
+    const answer = name === 'exists' && context.stdout.isTTY ? existsAnswers[exit] : undefined;
+    await write(context.stderr, answer ?? '');
+    return exit;
   }
 
-  /**
-   * Handles `multi`, `exec`, `discard` and the operations between them. @returns whether the words
-   * were one of these.
-   */
-  async #takeForTransaction(words: readonly string[]): Promise<boolean> {
-    const [name = ''] = words;
-    const transaction = this.#transaction;
-    const isMark = ['multi', 'exec', 'discard'].includes(name) && words.length === 1;
-    if (transaction === undefined) {
-      if (!isMark) return false;
-      if (name !== 'multi') throw notInTransaction(name);
-      this.#transaction = new ShellTransaction();
-      return true;
-    }
-    if (name === 'help') return false;
-    if (!isMark || name === 'multi') await transaction.add(this.context, words);
-    else {
-      this.#transaction = undefined;
-      if (name === 'exec') await transaction.execute(this.context);
-    }
-    return true;
+  #refuseIfReadOnly(name: string): void {
+    if (this.settings.readonly === 'off') return;
+    const message = `the shell is read-only, and ${quoted(name)} may change something`;
+    const { readOnlyHint: hint = "'.readonly off' lets it" } = this.#options;
+    throw new MokvError('USAGE', message, { hint });
   }
 
   #report(error: unknown): Promise<number> {
@@ -250,9 +275,10 @@ export class Session implements Shell {
   }
 
   async redirect(path: string | undefined): Promise<void> {
-    const before = this.#output;
-    this.#output = path === undefined ? undefined : await openOutput(resolve(path));
-    before?.stream.end();
+    const before = this.#file;
+    const { stderr } = this.#options.context;
+    this.#file = path === undefined ? undefined : await openOutputFile(resolve(path), stderr);
+    before?.close();
   }
 
   async readFile(path: string): Promise<number> {
@@ -278,7 +304,7 @@ export class Session implements Shell {
       ['endpoints', endpoints.value.join(',')],
       ['certificate', escapeLine(certificate)],
       ['production', production ? 'yes' : 'no'],
-      ['output', escapeLine(this.#output?.path ?? 'terminal')],
+      ['output', escapeLine(this.#file?.path ?? 'terminal')],
     ];
   }
 
@@ -297,53 +323,6 @@ export class Session implements Shell {
   }
 }
 
-function notInTransaction(name: string): MokvError {
-  return new MokvError('USAGE', `there is no transaction to ${name}`, {
-    hint: "'multi' begins one",
-  });
-}
-
 function elapsedText(ms: number): string {
   return ms < 1000 ? formatRtt(ms) : formatContact(ms);
-}
-
-/**
- * Creates a file that only its owner can read, because the output may have secret values. An
- * existing file keeps its mode.
- */
-async function openOutput(path: string): Promise<{ path: string; stream: OutputStream }> {
-  const stream = createWriteStream(path, { mode: 0o600 });
-  try {
-    await once(stream, 'open');
-    return { path, stream };
-  } catch (error) {
-    throw fileErrorOf(error, 'write', path);
-  }
-}
-
-/** Keeps the output of a command until the previous commands have printed theirs. */
-class HeldOutput {
-  readonly stdout: OutputStream;
-  readonly stderr: OutputStream;
-  readonly #pieces: (readonly [target: OutputStream, chunk: Buffer])[] = [];
-
-  constructor({ stdout, stderr }: Pick<CommandContext, 'stdout' | 'stderr'>) {
-    this.stdout = this.#keptFor(stdout);
-    this.stderr = this.#keptFor(stderr);
-  }
-
-  async flush(): Promise<void> {
-    for (const [target, chunk] of this.#pieces) await write(target, chunk);
-  }
-
-  #keptFor(target: OutputStream): OutputStream {
-    const stream = new Writable({
-      write: (chunk: Buffer, _encoding, done) => {
-        this.#pieces.push([target, chunk]);
-        done();
-      },
-    });
-    const { isTTY = false, columns = 80 } = target;
-    return Object.assign(stream, { isTTY, columns });
-  }
 }

@@ -17,10 +17,10 @@ export type Settings = { [Name in SettingName]: (typeof settingChoices)[Name][nu
 /** The meaning of each setting, for `.help`. */
 export const settingMeanings: Readonly<Record<SettingName, string>> = {
   mode: 'how commands print; auto lets each choose',
-  consistency: 'of reads; stale reads what the connected node has in memory',
-  timing: 'show how long each command took; slow ones show it anyway',
-  'complete keys': 'complete the names of keys, which asks the cluster',
-  hints: 'show behind the cursor what a command takes',
+  consistency: 'stale: read the memory of the node',
+  timing: 'show the time of fast commands, too',
+  'complete keys': 'complete keys, which asks the cluster',
+  hints: 'show what a command takes as you type',
   readonly: 'refuse commands that change something',
 };
 

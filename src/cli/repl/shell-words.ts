@@ -102,6 +102,11 @@ export function wordsOf(commands: SplitText['commands']): string[][] {
     .map((words) => words.map(({ value }) => value));
 }
 
+/** The words of a command without the count and the `mokv` before it. */
+export function withoutRepeat(words: readonly string[]): readonly string[] {
+  return /^(?:[1-9]\d*|mokv)$/.test(words[0] ?? '') ? withoutRepeat(words.slice(1)) : words;
+}
+
 /** Quotes a word on one line, so that splitText returns it unchanged. */
 export function quoteWord(word: string): string {
   if (/^[^\s;#'"\\][^\s;'"\\]*$/.test(word)) return word;

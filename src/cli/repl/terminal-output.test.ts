@@ -13,5 +13,5 @@ it('knows what stands on the last line, whoever wrote it', () => {
   screen.freshLine();
   screen.freshLine();
   expect(screen.lastLine).toBe('');
-  expect(terminal.read().toString()).toBe('one\ntwo three\rfour\n');
+  expect(terminal.read().toString()).toBe(`one\ntwo three\rfour\n${' '.repeat(80)}\r`);
 });

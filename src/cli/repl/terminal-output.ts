@@ -19,7 +19,9 @@ export class TerminalOutput {
 
   /** Starts a new line unless the cursor is already on one. */
   freshLine(): void {
-    if (this.#lastLine !== '') this.stdout.write('\n');
+    // What `watch --exec` runs writes unseen. A row of blanks wraps only if that has left text before the cursor.
+    const blanks = `${' '.repeat(this.stdout.columns ?? 80)}\r`;
+    this.stdout.write(this.#lastLine === '' ? blanks : '\n');
   }
 
   /** Called when the line editor has drawn and ended the last line. */

@@ -1,12 +1,15 @@
-import type { Operation, OperationResult, TxnResult } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
+import type { Operation, OperationResult } from '../../client/kv-api.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { checkKey } from '../arguments/key-argument.ts';
+import { parseTtl } from '../arguments/parse-argument.ts';
 import { readValue } from '../arguments/read-input.ts';
+import { sortArguments } from '../arguments/sort-arguments.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
+import { escapeLine } from '../output/escape-control.ts';
 import { isJson, isOutputFormat, write } from '../output/output.ts';
 import { renderValue, valueFields } from '../output/value-output.ts';
 
@@ -14,64 +17,143 @@ const limits = {
   timeoutMs: 5000,
 } as const;
 
-/** The operations between `multi` and `exec`, which are done at one revision or not at all. */
-export class ShellTransaction {
-  readonly #operations: KeyOperation[] = [];
+export const transactionMarks: readonly string[] = ['multi', 'exec', 'discard'];
 
-  /** Adds a `set KEY VALUE`, `get KEY` or `delete KEY...`. Throws USAGE for any other command. */
-  async add(context: CommandContext, words: readonly string[]): Promise<void> {
-    const operations = await operationsOf(context, words);
-    if (this.#operations.length + operations.length > sharedLimits.txnListMax) {
-      throw new MokvError(
-        'USAGE',
-        `a transaction has at most ${sharedLimits.txnListMax} operations`,
-        {
-          hint: "'exec' sends what there is, 'discard' forgets it",
-        },
-      );
-    }
-    this.#operations.push(...operations);
+/** Collects the operations between `multi` and `exec`, which are done at one revision or not at all. */
+export class Transactions {
+  readonly #isInteractive: boolean;
+  /** Undefined outside of a transaction. */
+  #operations: KeyOperation[] | undefined;
+  #hasFailure = false;
+
+  constructor(isInteractive: boolean) {
+    this.#isInteractive = isInteractive;
   }
 
-  /** Sends the operations and prints the result of each. */
-  async execute(context: CommandContext): Promise<void> {
-    if (this.#operations.length === 0) return;
-    const { results } = await send(context, this.#operations);
-    for (const [index, result] of results.entries()) {
-      await print(context, this.#operations[index]?.key ?? '', result);
+  get isOpen(): boolean {
+    return this.#operations !== undefined;
+  }
+
+  /** Whether the words are the `exec` of a transaction that changes keys. */
+  commitsChanges(words: readonly string[]): boolean {
+    return markOf(words) === 'exec' && (this.#operations ?? []).some(({ type }) => type !== 'get');
+  }
+
+  /** A user sees that a command was refused and can type it again. A script that goes on would commit the rest. */
+  noteFailure(): void {
+    this.#hasFailure = !this.#isInteractive;
+  }
+
+  /** Handles `multi`, `exec`, `discard` and the commands between them. @returns whether the words were one of these. */
+  async take(context: CommandContext, words: readonly string[]): Promise<boolean> {
+    const mark = markOf(words);
+    const operations = this.#operations;
+    if (operations === undefined) {
+      if (mark === undefined) return false;
+      if (mark !== 'multi') throw notInTransaction(mark);
+      this.#operations = [];
+      this.#hasFailure = false;
+    } else if (mark === undefined || mark === 'multi') await this.run(context, [words]);
+    else {
+      this.#operations = undefined;
+      if (mark === 'exec' && this.#hasFailure) throw incomplete();
+      if (mark === 'exec') await execute(context, operations);
     }
+    return true;
+  }
+
+  /** Adds all commands to the open transaction, or none. Outside of one they are a transaction of their own. */
+  async run(context: CommandContext, commands: readonly (readonly string[])[]): Promise<void> {
+    const operations = [...(this.#operations ?? [])];
+    for (const words of commands) operations.push(...(await operationsOf(context, words)));
+    if (operations.length > sharedLimits.txnListMax) {
+      const message = `a transaction has at most ${sharedLimits.txnListMax} operations`;
+      throw new MokvError('USAGE', message, { hint: "'batch' does any number, each on its own" });
+    }
+    if (!this.isOpen) return execute(context, operations);
+    this.#operations = operations;
+    if (this.#isInteractive) await write(context.stderr, 'queued\n');
   }
 }
 
+function markOf(words: readonly string[]): string | undefined {
+  return transactionMarks.find((mark) => words.length === 1 && mark === words[0]?.toLowerCase());
+}
+
+function notInTransaction(mark: string): MokvError {
+  return new MokvError('USAGE', `there is no transaction to ${mark}`, {
+    hint: "'multi' begins one",
+  });
+}
+
+function incomplete(): MokvError {
+  return new MokvError(
+    'USAGE',
+    'the transaction is discarded, because a command in it was refused',
+  );
+}
+
 type KeyOperation = Extract<Operation, { readonly key: string }>;
+
+const flagsOf: Readonly<Record<string, readonly string[]>> = {
+  set: ['--ttl=', '--keep-ttl'],
+  ttl: ['--set=', '--clear'],
+};
 
 async function operationsOf(
   context: CommandContext,
   words: readonly string[],
 ): Promise<readonly KeyOperation[]> {
-  const [first = '', ...operands] = words;
-  const name = findCommand(context, first)?.name;
-  const isPlain = operands.every((word) => !word.startsWith('-'));
+  const [first = '', ...rest] = words;
+  const name = findCommand(context, first)?.name ?? '';
+  const { operands, flags, others } = sortArguments(rest, flagsOf[name] ?? []);
   const [key = '', argument] = operands;
-  if (isPlain && name === 'get' && operands.length === 1) {
-    return [{ type: 'get', key: checkKey(key) }];
+  if (others.length > 0 || flags.size > 1) throw noOperation(words);
+  if ((name === 'get' || name === 'delete') && operands.length > 0) {
+    return operands.map((one) => ({ type: name, key: checkKey(one) }));
   }
-  if (isPlain && name === 'delete' && operands.length > 0) {
-    return operands.map((one) => ({ type: 'delete', key: checkKey(one) }));
+  const ttlMs = ttlOf(flags.get('--ttl') ?? flags.get('--set'));
+  if (name === 'ttl' && operands.length === 1 && flags.size === 1) {
+    return [{ type: 'touch', key: checkKey(key), ttlMs: ttlMs ?? 0 }];
   }
-  if (isPlain && name === 'set' && operands.length === 2) {
-    const value = await readValue(context, { argument, isLiteral: false, isBase64: false });
-    return [{ type: 'set', key: checkKey(key), value }];
+  const isLiteral = rest.includes('--');
+  if (name !== 'set' || operands.length !== 2 || (argument === '-' && !isLiteral)) {
+    throw noOperation(words);
   }
-  throw new MokvError('USAGE', `${quoted(words.join(' '))} cannot stand in a transaction`, {
-    hint: 'set KEY VALUE, get KEY and delete KEY... can, without flags',
+  const value = await readValue(context, { argument, isLiteral, isBase64: false });
+  return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
+}
+
+function ttlOf(text: string | undefined): number | undefined {
+  try {
+    return text === undefined ? undefined : parseTtl(text);
+  } catch (error) {
+    throw noTtl(text ?? '', error);
+  }
+}
+
+function noTtl(text: string, cause: unknown): MokvError {
+  return new MokvError('USAGE', `${quoted(text)} is no time to live`, {
+    hint: messageOf(cause),
+    cause,
   });
 }
 
-function send(context: CommandContext, operations: readonly Operation[]): Promise<TxnResult> {
-  return withClient(context, { timeout: limits.timeoutMs }, (client, call) =>
-    client.txn({ compares: [], success: operations, failure: [] }, call),
+function noOperation(words: readonly string[]): MokvError {
+  return new MokvError('USAGE', `${quoted(words.join(' '))} cannot stand in a transaction`, {
+    hint: 'get, set, delete and ttl --set can; conditions need txn',
+  });
+}
+
+/** Sends the operations and prints the result of each. */
+async function execute(context: CommandContext, success: readonly KeyOperation[]): Promise<void> {
+  if (success.length === 0) return;
+  const { results } = await withClient(context, { timeout: limits.timeoutMs }, (client, call) =>
+    client.txn({ compares: [], success, failure: [] }, call),
   );
+  for (const [index, result] of results.entries()) {
+    await print(context, success[index]?.key ?? '', result);
+  }
 }
 
 async function print(context: CommandContext, key: string, result: OperationResult): Promise<void> {
@@ -86,9 +168,11 @@ async function print(context: CommandContext, key: string, result: OperationResu
       await write(stdout, renderValue(result.value, {}, stdout));
       return write(stdout, '\n');
     case 'failure':
-      return write(stderr, `mokv: ${result.error.message}\n`);
-    case 'set':
+      return write(stderr, `mokv: ${escapeLine(result.error.message)}\n`);
     case 'delete':
+      await write(stdout, 'OK\n');
+      return write(stderr, result.deleted ? '' : `mokv: key ${quoted(key)} did not exist\n`);
+    case 'set':
     case 'deleteRange':
     case 'touch':
       return write(stdout, 'OK\n');

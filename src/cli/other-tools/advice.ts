@@ -1,0 +1,81 @@
+import { MokvError } from '../../shared/errors.ts';
+import { commandIndex, flagLength, namesHost, withFlags } from '../arguments/argv.ts';
+import { type CommandContext, findCommand } from '../command-context.ts';
+import { commandPaths, loadProgram } from '../program.ts';
+import type { Translation } from './foreign-command.ts';
+import { translateFlags, translateValues } from './foreign-flags.ts';
+import { withLowerCaseNames } from './letter-case.ts';
+import { findForeign, lineOf, overviewHint, translate, writeItAs } from './translate.ts';
+
+const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
+
+/**
+ * Takes the error of a line that mokv could not parse. If the line is written as for another tool, it returns an error
+ * that shows the same line for mokv; otherwise the given one.
+ */
+export async function withAdvice(context: CommandContext, error: MokvError): Promise<MokvError> {
+  try {
+    return (await adviceFor(context, error.message)) ?? error;
+  } catch (refusal) {
+    if (refusal instanceof MokvError) return refusal;
+    throw refusal;
+  }
+}
+
+async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {
+  const tool = tools.find((name) => name === context.argv[0]);
+  const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1)).map(scanAsCommand);
+  const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
+  const start = startOf(context, words);
+  // Without a command, redis-cli opens its shell.
+  const typed = start < words.length ? words.slice(start) : ['repl'];
+  const named = await withLowerCaseNames(context, typed);
+  const line = withFlags(named, [...words.slice(0, start), ...flags]);
+  const translation = translationOf(tool, line);
+  if (translation !== undefined) {
+    return writeItAs(`mokv ${lineOf(translation.words)}`, translation.caveat ?? reason ?? message);
+  }
+  const [name = ''] = line;
+  if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
+    return tool === undefined ? undefined : new MokvError('USAGE', message, { hint: overviewHint });
+  }
+  const why = start > commandIndex(words) ? 'the flags of a command must follow its name' : message;
+  const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
+  if (isSame && reason === undefined && why === message) return undefined;
+  return writeItAs(`mokv ${lineOf(line)}`, reason ?? why);
+}
+
+/** redis-cli has `--scan` in place of a command. */
+function scanAsCommand(word: string): string {
+  return word === '--scan' ? 'scan' : word;
+}
+
+function translationOf(tool: string | undefined, line: readonly string[]): Translation | undefined {
+  if (line[0] === 'help') return translate([...line.slice(1), '--help']);
+  return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
+}
+
+/** The index of the command. A word behind a flag is taken for its value, unless it names a command. */
+function startOf(context: CommandContext, words: readonly string[]): number {
+  const index = commandIndex(words);
+  const rest = words.slice(index);
+  const isCommand = findCommand(context, rest[0]?.toLowerCase() ?? '') ?? findForeign(rest);
+  if (isCommand || index === 0 || rest.length < 2 || isComplete(words[index - 1] ?? ''))
+    return index;
+  return index + 1 + startOf(context, rest.slice(1));
+}
+
+/** Whether a word leaves no value open. */
+function isComplete(word: string): boolean {
+  return !word.startsWith('-') || flagLength(word) === 1;
+}
+
+/** The flags of the command, which keep their meaning even if another tool has them, too. */
+async function ownFlags(context: CommandContext, argv: readonly string[]): Promise<string[]> {
+  const entries = argv.flatMap((word) => findCommand(context, word) ?? []).slice(0, 1);
+  const commands = commandPaths(await loadProgram(context, entries));
+  const options = commands.flatMap(([, command]) => command.options);
+  const isHost = namesHost(argv) || argv.indexOf('-h') === commandIndex(argv) - 1;
+  const help = isHost ? [] : ['-h'];
+  return [...help, ...options.flatMap(({ short = '', long = '' }) => [short, long])];
+}

@@ -1,0 +1,73 @@
+import {
+  command,
+  deleteAllUnder,
+  type ForeignCommands,
+  flagWith,
+  renamed,
+  type Translation,
+} from './foreign-command.ts';
+
+type Flags = ReadonlyMap<string, string>;
+
+export const consulCommands: ForeignCommands = {
+  'kv get': {
+    usage: '[key]',
+    flags: ['-recurse', '-keys', '-separator=', '-detailed', '-base64', '-stale'],
+    translate: get,
+  },
+  'kv put': {
+    usage: '<key> [value]',
+    flags: ['-base64', '-cas', '-modify-index='],
+    // `@file` and `-` mean the same in both, and a missing value is an empty one.
+    translate: ([key = '', value = ''], flags) => {
+      const own = [...(flags.has('-base64') ? ['--base64'] : []), ...conditionOf(flags)];
+      const isLiteral = key.startsWith('-') || /^-./.test(value);
+      return isLiteral ? command('set', [key, value], own) : { words: ['set', key, value, ...own] };
+    },
+  },
+  'kv delete': {
+    usage: '[key]',
+    flags: ['-recurse', '-cas', '-modify-index='],
+    translate: (key, flags) =>
+      flags.has('-recurse')
+        ? deleteAllUnder(key[0] ?? '')
+        : { ...command('delete', key, conditionOf(flags)), caveat: 'this deletes the key' },
+  },
+  'kv export': {
+    usage: '[prefix]',
+    translate: (prefix) => ({ ...command('export', prefix), caveat: ownFormat }),
+  },
+  'kv import': {
+    usage: '[file]',
+    translate: (files) => ({
+      words: ['import', ...files.map((file) => file.replace(/^@/, ''))],
+      caveat: ownFormat,
+    }),
+  },
+  members: renamed('gossip members'),
+  'operator raft list-peers': renamed('member list'),
+};
+
+const ownFormat = 'the exports of mokv have a format of their own';
+
+function get(key: readonly string[], flags: Flags): Translation {
+  const shared = [
+    ...(flags.has('-base64') ? ['--base64'] : []),
+    ...(flags.has('-stale') ? ['--consistency', 'stale'] : []),
+  ];
+  if (flags.has('-keys')) {
+    const separator = flags.get('-separator') ?? '/';
+    return command('list', key, [...flagWith('--delimiter', separator || undefined), ...shared]);
+  }
+  const meta = flags.has('-detailed') ? ['--meta'] : undefined;
+  return flags.has('-recurse')
+    ? command('list', key, [...(meta ?? ['--values']), ...shared])
+    : command('get', key, [...(meta ?? []), ...shared]);
+}
+
+/** Check-and-set with the index 0, which is its default, asks for a key that does not exist. */
+function conditionOf(flags: Flags): readonly string[] {
+  if (!flags.has('-cas')) return [];
+  const index = flags.get('-modify-index') ?? '0';
+  return index === '0' ? ['--if-absent'] : ['--if-rev', index];
+}

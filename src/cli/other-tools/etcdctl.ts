@@ -1,0 +1,102 @@
+import {
+  command,
+  deleteAllUnder,
+  type ForeignCommand,
+  type ForeignCommands,
+  flagWith,
+  missing,
+  renamed,
+  similar,
+  type Translation,
+  usersHint,
+} from './foreign-command.ts';
+
+const isRange = 'two keys are a range for etcdctl, and just these two keys for mokv';
+
+const listFlags = ['--keys-only', '--count-only', '--from-key', '--limit=', '--order='];
+
+const get: ForeignCommand = {
+  flags: [...listFlags, '--prefix', '--print-value-only'],
+  translate: ([key = '', end], flags) => {
+    if (flags.size === (flags.has('--prefix') ? 1 : 0)) return undefined;
+    if (flags.has('--prefix')) return listed(key === '' ? [] : ['--prefix', key], flags);
+    if (end !== undefined) return listed(['--from', key, '--to', end], flags);
+    if (flags.has('--from-key')) return listed(key === '' ? [] : ['--from', key], flags);
+    return flags.has('--print-value-only') ? command('get', [key]) : undefined;
+  },
+};
+
+/** mokv takes the prefix behind its flag, and etcdctl anywhere. */
+const deletePrefix: ForeignCommand = {
+  flags: ['--prefix='],
+  translate: ([prefix, ...others], flags) => {
+    if (flags.get('--prefix') !== '' || prefix === undefined || others.length > 0) return undefined;
+    return deleteAllUnder(prefix);
+  },
+};
+
+export const etcdctlCommands: ForeignCommands = {
+  get,
+  del: deletePrefix,
+  delete: deletePrefix,
+  rm: deletePrefix,
+  put: {
+    flags: ['--prev-kv'],
+    translate: (pair, flags) =>
+      flags.has('--prev-kv') ? command('set', pair, ['--prev']) : undefined,
+  },
+  watch: {
+    flags: ['--rev='],
+    translate: (key, flags) =>
+      flags.has('--rev')
+        ? command('watch', key, flagWith('--from-rev', flags.get('--rev')))
+        : undefined,
+  },
+  'etcdctl get': {
+    flags: listFlags,
+    translate: ([from = '', to], flags) =>
+      to === undefined
+        ? undefined
+        : { ...listed(['--from', from, '--to', to], flags), caveat: isRange },
+  },
+  'etcdctl del': {
+    translate: (keys) =>
+      keys.length === 2 ? { ...command('delete', keys, ['--range']), caveat: isRange } : undefined,
+  },
+  'endpoint health': {
+    usage: '',
+    flags: ['--cluster'],
+    translate: (_, flags) => command('health', [], flags.has('--cluster') ? ['--all'] : []),
+  },
+  'endpoint status': { ...renamed('member list'), flags: ['--cluster'] },
+  'endpoint hashkv': { ...renamed('hash'), flags: ['--cluster'] },
+  'alarm list': renamed('doctor'),
+  'snapshot status': renamed('snapshot inspect', '<file>'),
+  'move-leader': {
+    usage: '<name>',
+    translate: (name) => ({
+      ...command('leader transfer', name),
+      caveat: 'this changes the leader, and takes the name of a node',
+    }),
+  },
+  ...missing(
+    'compaction, defrag',
+    'nodes drop old revisions and free their space by themselves',
+    "'mokv raft compact' shortens the log of a node at once",
+  ),
+  ...missing('user', 'a certificate names the user, and there are no passwords', usersHint),
+  'check perf': similar('bench', 'this puts the cluster under load'),
+};
+
+function listed(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
+  if (flags.has('--count-only')) return { words: ['count', ...range] };
+  const words = [
+    ...['list', ...range],
+    ...(flags.has('--keys-only') ? [] : ['--values']),
+    ...flagWith('--limit', flags.get('--limit')),
+    ...(flags.get('--order')?.toLowerCase() === 'descend' ? ['--reverse'] : []),
+  ];
+  return flags.has('--print-value-only')
+    ? { words, caveat: 'a list has the key and a tab before each value' }
+    : { words };
+}

@@ -1,0 +1,117 @@
+import { defaultEndpoints } from '../../client/contexts/resolve-connection.ts';
+import { endOfFlags } from '../arguments/argv.ts';
+
+/** A command line whose flags of other tools are taken out and translated. */
+export interface TranslatedFlags {
+  readonly words: readonly string[];
+  /** The flags of mokv for them. */
+  readonly flags: readonly string[];
+  /** What is wrong with the line; undefined if it has no such flag. */
+  readonly reason: string | undefined;
+}
+
+interface ForeignFlag {
+  readonly hasValue: boolean;
+  readonly translate: (value: string) => readonly string[];
+  /** Why it is left out. */
+  readonly loss?: string;
+}
+
+const hostFlags = ['-h', '--host', '--hostname'];
+const portFlags = ['-p', '--port'];
+
+const foreignFlags = new Map<string, ForeignFlag>([
+  ...valued([...hostFlags, ...portFlags, '--dial-timeout'], () => []),
+  ...valued(['-u', '--url', '-s', '--server', '--endpoint', '-http-addr'], (urls) => [
+    '-e',
+    addressesIn(urls),
+  ]),
+  ...renamed(['--ca', '--ca-file', '-ca-file', '--certificate-authority'], '--cacert'),
+  ...renamed(['--cert-file', '-client-cert', '--client-certificate'], '--cert'),
+  ...renamed(['--key-file', '-client-key', '--client-key'], '--key'),
+  ...renamed(['--sni', '-tls-server-name', '--tls-server-name'], '--server-name'),
+  ...renamed(['--command-timeout', '--request-timeout'], '--timeout'),
+  ...renamed(['--pattern'], '--match'),
+  ...valued(['-t'], (seconds) => ['--timeout', `${seconds}s`]),
+  ...lost(
+    ['-a', '--user', '--pass', '--password', '-token', '--token'],
+    'the certificate names the user',
+  ),
+  ...lost(['-n', '--namespace'], 'there is one space of keys'),
+  ['--tls', { hasValue: false, translate: () => [], loss: 'TLS is the default' }],
+  ['-stale', { hasValue: false, translate: () => ['--consistency', 'stale'] }],
+  [
+    '--insecure-skip-tls-verify',
+    { hasValue: false, translate: () => [], loss: 'servers are always verified, by --cacert' },
+  ],
+]);
+
+/** `own` are the flags that the command has itself. */
+export function translateFlags(argv: readonly string[], own: readonly string[]): TranslatedFlags {
+  const rest = [...argv];
+  const words: string[] = [];
+  const given = new Map<string, readonly [flag: ForeignFlag, value: string]>();
+  while (rest.length > 0 && rest[0] !== '--') {
+    const word = rest.shift() ?? '';
+    const [name = '', value] = word.split(/=(.*)/s);
+    const flag = own.includes(name) ? undefined : foreignFlags.get(name);
+    if (flag === undefined) words.push(word);
+    else given.set(name, [flag, value ?? (flag.hasValue ? rest.shift() : '') ?? '']);
+  }
+  const givenFor = (names: readonly string[]) =>
+    names.map((name) => given.get(name)?.[1]).find(Boolean);
+  const flags = [...given.values()].flatMap(([{ translate }, value]) => translate(value));
+  const losses = new Set([...given.values()].flatMap(([{ loss }]) => loss ?? []));
+  const names = [...given.keys()].join(', ');
+  return {
+    words: [...words, ...rest],
+    flags: [...endpointFlag(givenFor(hostFlags), givenFor(portFlags)), ...flags],
+    reason: given.size === 0 ? undefined : [`unknown option ${names}`, ...losses].join('; '),
+  };
+}
+
+/** Flags that mokv has, too, but with other values. */
+export function translateValues(argv: readonly string[]): readonly string[] {
+  const end = endOfFlags(argv);
+  const words = argv
+    .slice(0, end)
+    .flatMap((word) => /^(--endpoints|--consistency)=(.*)/s.exec(word)?.slice(1) ?? word);
+  const translated = words.map((word, index) => {
+    if (words[index - 1] === '--consistency') return consistencies.get(word) ?? word;
+    return ['-e', '--endpoints'].includes(words[index - 1] ?? '') ? addressesIn(word) : word;
+  });
+  return translated.join() === words.join() ? argv : [...translated, ...argv.slice(end)];
+}
+
+const consistencies = new Map([
+  ['l', 'linearizable'],
+  ['s', 'stale'],
+]);
+
+/** Takes the scheme, the password and the path from each URL of a list. */
+function addressesIn(urls: string): string {
+  return urls.replaceAll(/(?<=^|,)\w+:\/\/(?:[^,]*@)?([^,/]+)[^,]*/g, '$1');
+}
+
+function endpointFlag(host: string | undefined, port: string | undefined): readonly string[] {
+  if (host === undefined && port === undefined) return [];
+  const [defaultHost = '', defaultPort] = defaultEndpoints.split(':');
+  const name = host ?? defaultHost;
+  if (port === undefined && /^([^:]+|\[.*\]):\d+$/.test(name)) return ['-e', name];
+  return ['-e', `${/^[^[].*:|^:/.test(name) ? `[${name}]` : name}:${port ?? defaultPort}`];
+}
+
+function valued(
+  names: readonly string[],
+  translate: ForeignFlag['translate'],
+): [string, ForeignFlag][] {
+  return names.map((name) => [name, { hasValue: true, translate }]);
+}
+
+function renamed(names: readonly string[], flag: string): [string, ForeignFlag][] {
+  return valued(names, (value) => [flag, value]);
+}
+
+function lost(names: readonly string[], loss: string): [string, ForeignFlag][] {
+  return names.map((name) => [name, { hasValue: true, translate: () => [], loss }]);
+}

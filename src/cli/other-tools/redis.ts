@@ -1,0 +1,188 @@
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { joinCommands } from '../repl/shell-words.ts';
+import {
+  command,
+  deleteAllUnder,
+  type ForeignCommand,
+  type ForeignCommands,
+  flagWith,
+  missing,
+  renamed,
+  similar,
+  type Translation,
+  usersHint,
+} from './foreign-command.ts';
+
+type Unit = 's' | 'ms';
+
+const flush: ForeignCommand = { translate: () => deleteAllUnder('') };
+const save = similar('snapshot save backup.snap', 'every write is on disk; a backup needs a file');
+const noChannels = 'there are no channels, only changes of keys';
+
+export const redisCommands: ForeignCommands = {
+  keys: {
+    usage: '<pattern>',
+    translate: ([pattern = '']) => command('list', [], ['--match', pattern]),
+  },
+  scan: { usage: '[cursor] [MATCH|COUNT...]', translate: scan },
+  dbsize: renamed('count'),
+  mget: renamed('get', '<key...>'),
+  strlen: aboutKey('get', '--meta', 'the size is one line of what is known about a key'),
+  type: aboutKey('get', '--meta', 'every value is a string of bytes'),
+  pttl: aboutKey('ttl', '-j', 'the milliseconds are the field ttl_ms'),
+
+  set: { translate: setWithOptions },
+  setnx: { usage: '<key> <value>', translate: (pair) => command('set', pair, ['--if-absent']) },
+  getset: { usage: '<key> <value>', translate: (pair) => command('set', pair, ['--prev']) },
+  setex: setWithTtl('s'),
+  psetex: setWithTtl('ms'),
+  mset: { usage: '<key> <value> [key value...]', translate: setTogether },
+  expire: expire('s'),
+  pexpire: expire('ms'),
+  persist: renamed('ttl', '<key>', ['--clear']),
+  renamenx: renamed('rename', '<key> <new-key>'),
+  copy: {
+    translate: ([from = '', to = '', ...options]) =>
+      options.join(' ').toLowerCase() === 'replace'
+        ? command('copy', [from, to], ['--keep-ttl', '--overwrite'])
+        : undefined,
+  },
+
+  unlink: {
+    usage: '<key...>',
+    translate: (keys) => ({ ...command('delete', keys), caveat: 'this deletes keys' }),
+  },
+  getdel: {
+    usage: '<key>',
+    translate: (key) => ({
+      ...transaction([command('get', key), command('delete', key)]),
+      caveat: 'this deletes the key',
+    }),
+  },
+  flushall: flush,
+  flushdb: flush,
+
+  ping: renamed('health'),
+  info: { usage: '[section...]', translate: () => command('status') },
+  role: renamed('servers'),
+  'cluster info': renamed('status'),
+  'cluster nodes': renamed('member list'),
+  'config get': similar('node info', 'a node shows all of its configuration at once'),
+  monitor: similar('watch', 'changes of keys can be watched, and reads cannot'),
+  subscribe: {
+    usage: '<prefix>',
+    translate: (prefix) => ({ ...command('watch', prefix), caveat: noChannels }),
+  },
+  psubscribe: {
+    usage: '<pattern>',
+    translate: ([pattern = '']) => ({ words: ['watch', '--match', pattern], caveat: noChannels }),
+  },
+  publish: {
+    usage: '<key> <value>',
+    translate: (pair) => ({ ...command('set', pair), caveat: noChannels }),
+  },
+  save,
+  bgsave: save,
+
+  ...missing(
+    'incr, incrby, decr, decrby, append',
+    'servers do not compute with values',
+    "read with 'get KEY --meta -j', then write with 'set KEY VALUE --if-rev N'",
+  ),
+  ...missing(
+    'hset, hget, hgetall, hdel, lpush, rpush, lpop, rpop, lrange, sadd, smembers, zadd, zrange',
+    'there are no hashes, lists or sets: every value is a string of bytes',
+    "give each field a key, as in 'set user/7/name Ada' and 'list user/7/ --values'",
+  ),
+  ...missing(
+    'expireat, pexpireat',
+    'a key ends after a time, not at one',
+    "give the time that is left, as in 'ttl KEY --set 30m'",
+  ),
+  ...missing('msetnx', 'conditions on several keys need a transaction', "see 'mokv txn --help'"),
+  ...missing('select', 'there is one space of keys', 'keep keys apart by a prefix, as in app1/'),
+  ...missing('auth', 'a certificate names the user, and there are no passwords', usersHint),
+};
+
+function aboutKey(name: string, flag: string, caveat: string): ForeignCommand {
+  return { usage: '<key>', translate: (key) => ({ ...command(name, key, [flag]), caveat }) };
+}
+
+function scan(operands: readonly string[]): Translation {
+  const after = (name: string): string | undefined =>
+    operands.find((_, index) => operands[index - 1]?.toLowerCase() === name);
+  return {
+    words: ['list', ...flagWith('--match', after('match')), ...flagWith('--limit', after('count'))],
+    caveat: 'there are no cursors: list prints every key, or goes on with --after KEY',
+  };
+}
+
+function setWithTtl(unit: Unit): ForeignCommand {
+  return {
+    usage: `<key> <${nameOf(unit)}> <value>`,
+    translate: ([key = '', time, value = '']) =>
+      command('set', [key, value], ['--ttl', durationOf(time, unit)]),
+  };
+}
+
+function expire(unit: Unit): ForeignCommand {
+  return {
+    usage: `<key> <${nameOf(unit)}>`,
+    translate: ([key = '', time = '']) =>
+      /^(0+|-\d+)$/.test(time)
+        ? { ...command('delete', [key]), caveat: 'a time that is over deletes the key' }
+        : command('ttl', [key], ['--set', durationOf(time, unit)]),
+  };
+}
+
+/** The flags for the options of SET. `next` takes the word after the option. */
+const setOptions = new Map<string, (next: () => string | undefined) => readonly string[]>([
+  ['ex', (next) => ['--ttl', durationOf(next(), 's')]],
+  ['px', (next) => ['--ttl', durationOf(next(), 'ms')]],
+  ['keepttl', () => ['--keep-ttl']],
+  ['nx', () => ['--if-absent']],
+  ['ifeq', (next) => ['--if-value', next() ?? refuseOption('IFEQ without a value')]],
+  ['get', () => ['--prev']],
+]);
+
+function setWithOptions([key = '', value = '', ...options]: readonly string[]):
+  | Translation
+  | undefined {
+  if (!/^([ep]x(at)?|[nx]x|keepttl|ifeq|get)$/i.test(options[0] ?? '')) return undefined;
+  const flags: string[] = [];
+  for (let option = options.shift(); option !== undefined; option = options.shift()) {
+    const flagsOf = setOptions.get(option.toLowerCase()) ?? refuseOption(quoted(option));
+    flags.push(...flagsOf(() => options.shift()));
+  }
+  return command('set', [key, value], flags);
+}
+
+function refuseOption(option: string): never {
+  throw new MokvError('USAGE', `set has nothing for ${option}`, {
+    hint: 'it takes EX, PX, NX, IFEQ, GET and KEEPTTL; --if-rev N writes only a key that exists',
+  });
+}
+
+function setTogether(operands: readonly string[]): Translation {
+  if (operands.length % 2 !== 0) {
+    throw new MokvError('USAGE', `the key ${quoted(operands.at(-1) ?? '')} has no value`);
+  }
+  const starts = [...operands.keys()].filter((index) => index % 2 === 0);
+  return transaction(starts.map((start) => command('set', operands.slice(start, start + 2))));
+}
+
+function transaction(commands: readonly Translation[]): Translation {
+  const operations = commands.map(({ words }) => words);
+  return { words: ['repl', '-c', joinCommands([['multi'], ...operations, ['exec']])], operations };
+}
+
+function durationOf(count: string | undefined, unit: Unit): string {
+  if (/^[1-9]\d*$/.test(count ?? '')) return `${count}${unit}`;
+  const given = count === undefined ? 'none is given' : `is ${quoted(count)}`;
+  throw new MokvError('USAGE', `the time must be a number of ${nameOf(unit)} from 1, and ${given}`);
+}
+
+function nameOf(unit: Unit): string {
+  return unit === 's' ? 'seconds' : 'milliseconds';
+}

@@ -1,0 +1,135 @@
+import { describe, expect, it } from 'vitest';
+import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
+import { findCommand, shownCommands } from '../command-context.ts';
+import { commandPaths, loadProgram } from '../program.ts';
+import { splitText, wordsOf } from '../repl/shell-words.ts';
+import { foreignCommands, lineInShell, operandsIn, translate } from './translate.ts';
+
+const context = commandContext();
+
+function split(line: string): string[] {
+  return wordsOf(splitText(line).commands)[0] ?? [];
+}
+
+/** The line for the shell, with `!` before one that is only shown. */
+function shown(line: string): string | undefined {
+  const translation = translate(split(line));
+  return translation && `${translation.caveat ? '! ' : ''}${lineInShell(translation)}`;
+}
+
+const translations = [
+  ['keys a* --limit 5', "list --match 'a*' --limit 5"],
+  ['mget -o json a b', 'get a b -o json'],
+  ['set k v px 1500 GET', 'set k v --ttl 1500ms --prev'],
+  ['set k v IFEQ nx KEEPTTL', 'set k v --if-value nx --keep-ttl'],
+  ['setex k 10 -5 -q', 'set --ttl 10s -q -- k -5'],
+  ['setnx k @x', 'set --if-absent -- k @x'],
+  ['expire k 0', '! delete k'],
+  ['copy a b REPLACE', 'copy a b --keep-ttl --overwrite'],
+  ['get --prefix a --keys-only --limit=3', 'list --prefix a --limit 3'],
+  ['get a --prefix --count-only', 'count --prefix a'],
+  ['get "" --from-key --order DESCEND', 'list --values --reverse'],
+  ['get a --print-value-only', 'get a'],
+  ['del "" --prefix', '! delete --all'],
+  ['put k v --prev-kv', 'set k v --prev'],
+  ['endpoint health --cluster -w json', 'health --all -w json'],
+  ['kv get -keys -stale a/', 'list a/ --delimiter / --consistency stale'],
+  ['kv put -cas k @file', 'set k @file --if-absent'],
+  ['kv put k', "set k ''"],
+  ['kv delete -cas -modify-index=7 k', '! delete k --if-rev 7'],
+  ['apply -f keys.yaml', '! apply keys.yaml'],
+] as const;
+
+describe('translate', () => {
+  it.each(translations)('%s is %s', (line, meant) => {
+    expect(shown(line)).toBe(meant);
+  });
+
+  it.each([
+    'get nodes',
+    'get a --prefix',
+    'set nx ex',
+    'set k v --if-value NX',
+    'set --request-id x k NX',
+    'del a b',
+    'del --prefix a',
+    'copy a replace',
+    'watch a --from-rev 7',
+  ])('leaves %s to mokv', (line) => {
+    expect(shown(line)).toBeUndefined();
+  });
+
+  it.each([
+    ['setex k 10', 'setex takes <key> <seconds> <value>'],
+    ['expire k 10 NX', 'expire takes <key> <seconds>'],
+    ['setex k 1.5 v', 'the time must be a number of seconds from 1, and is "1.5"'],
+    ['set k v EX', 'the time must be a number of seconds from 1, and none is given'],
+    ['set k v EX 10 XX', 'set has nothing for "XX"'],
+    ['mset a 1 b', 'the key "b" has no value'],
+    ['hset h f v', 'there are no hashes'],
+  ])('refuses %s', (line, message) => {
+    expect(() => shown(line)).toThrow(message);
+  });
+
+  it('leads only to commands and flags that exist, and hides no command of mokv', async () => {
+    const withUsage = [...foreignCommands].filter(([, { usage }]) => usage !== undefined);
+    const samples = withUsage.map(([name, { usage = '' }]) => {
+      const required = operandsIn(usage).filter((operand) => operand.startsWith('<'));
+      return [name, ...required.map(() => '1')].join(' ');
+    });
+    const lines = [...samples, ...translations.map(([line]) => line)];
+    const meant = lines.map((line) => translate(split(line))?.words ?? []);
+    const entries = shownCommands(context).filter(({ name }) =>
+      meant.some(([one]) => one === name),
+    );
+    const commands = commandPaths(await loadProgram(context, entries));
+    const flaws = meant.filter((words) => {
+      const named = commands.findLast(([path]) => `${words.join(' ')} `.startsWith(`${path} `));
+      const known = named?.[1].options.map(({ long }) => long);
+      return !known || words.some((word) => /^--./.test(word) && !known.includes(word));
+    });
+    expect(flaws).toEqual([]);
+    const hidden = withUsage.filter(([name]) => !name.includes(' ') && findCommand(context, name));
+    expect(hidden).toEqual([]);
+  });
+});
+
+describe('outside of the shell', () => {
+  it.each([
+    ['GET K', 'get K'],
+    ['MEMBER LIST', 'member list'],
+    ['-q keys a*', "list --match 'a*' -q"],
+    ['SET k v EX 10 NX', 'set k v --ttl 10s --if-absent'],
+    ['mset a 1 b 2', "repl -c 'multi; set a 1; set b 2; exec'"],
+    ['del a --prefix', 'delete --prefix a'],
+    ['--host x get k', 'get k -e x:8400'],
+    ['-h x -p 1 -a secret --tls GET k', 'get k -e x:1'],
+    ['get k -h localhost', 'get k -e localhost:8400'],
+    ['set --host ::1 -- k -p', "set -e '[::1]:8400' -- k -p"],
+    ['-p 1', 'repl -e 127.0.0.1:1'],
+    ['--limit 5 list a', 'list a --limit 5'],
+    ['--endpoints=https://a:1,https://b:2 get k', 'get k --endpoints a:1,b:2'],
+    ['get k --consistency=s', 'get k --consistency stale'],
+    ['consul kv get -http-addr=https://u:secret@x:1/ -ca-file ca k', 'get k -e x:1 --cacert ca'],
+    ['redis-cli --scan --pattern a', 'list --match a'],
+    ['etcdctl del a b', 'delete a b --range'],
+    ['etcdctl member list', 'member list'],
+  ])('mokv %s shows mokv %s', async (line, meant) => {
+    const { exit, stdout, stderr } = await runCommand(split(line));
+    expect({ exit, stdout, hint: stderr.split('\n')[1] }).toEqual({
+      exit: 2,
+      stdout: '',
+      hint: `hint: write it as: mokv ${meant}`,
+    });
+    expect(stderr).not.toContain('secret');
+  });
+
+  it.each(['kubectl delete pod x', 'raft log tail -n x', 'dev --port x', '-q gte list'])(
+    'mokv %s is not rewritten',
+    async (line) => {
+      const { exit, stderr } = await runCommand(split(line));
+      expect(exit).toBe(2);
+      expect(stderr).not.toContain('write it as');
+    },
+  );
+});

@@ -1,0 +1,117 @@
+import { once } from 'node:events';
+import { createWriteStream, fstatSync } from 'node:fs';
+import { Writable } from 'node:stream';
+import { fileErrorOf } from '../../shared/file-error.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
+import { write } from '../output/output.ts';
+
+type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
+
+/** The bytes that end a record: the line end, and NUL under -0. */
+const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
+
+/**
+ * Keeps the outputs of commands apart. A value has no line end of its own, so one is written when something else
+ * follows. The last value of all stays byte for byte what it is.
+ */
+export class SeparatedOutput {
+  readonly #streams: Streams;
+  /** Whether messages appear among the data, as on a terminal and under `2>&1`. */
+  readonly #isMixed: boolean;
+  /** The stream of the command whose last line has no end. */
+  #unfinished: OutputStream | undefined;
+  readonly #failed = new AbortController();
+  #joined: readonly [given: AbortSignal, joined: AbortSignal] | undefined;
+
+  constructor({ stdout, stderr }: Streams) {
+    this.#streams = { stdout, stderr };
+    this.#isMixed = stdout.isTTY === true || (fileOf(stdout) ?? 1) === (fileOf(stderr) ?? 2);
+  }
+
+  /** Why stdout takes no more; undefined while it does. */
+  get failure(): unknown {
+    return this.#failed.signal.reason;
+  }
+
+  /** The streams of one command, and a signal that also stops it when stdout takes no more. */
+  forCommand(signal: AbortSignal): Pick<CommandContext, 'stdout' | 'stderr' | 'signal'> {
+    const { stdout, stderr } = this.#streams;
+    const data: OutputStream = streamLike(stdout, async (chunk) => {
+      if (this.#unfinished !== data) await this.endLine();
+      this.#unfinished = recordEnds.includes(chunk.at(-1)) ? undefined : data;
+      await this.#write(chunk);
+    });
+    const messages = streamLike(stderr, async (chunk) => {
+      if (this.#isMixed) await this.endLine();
+      await write(stderr, chunk);
+    });
+    // A script has one signal, which would keep a record of each signal that is made from it.
+    if (this.#joined?.[0] !== signal) {
+      this.#joined = [signal, AbortSignal.any([signal, this.#failed.signal])];
+    }
+    return { stdout: data, stderr: messages, signal: this.#joined[1] };
+  }
+
+  async endLine(): Promise<void> {
+    if (this.#unfinished === undefined) return;
+    this.#unfinished = undefined;
+    await this.#write('\n');
+  }
+
+  async #write(chunk: string | Buffer): Promise<void> {
+    if (this.#failed.signal.aborted) return;
+    await write(this.#streams.stdout, chunk).catch((error) => this.#failed.abort(error));
+  }
+}
+
+/** The file of `.output`. */
+export interface OutputFile {
+  readonly path: string;
+  readonly output: SeparatedOutput;
+  close(): void;
+}
+
+/** Creates a file that only its owner can read, because values may be secret. An existing file keeps its mode. */
+export async function openOutputFile(path: string, stderr: OutputStream): Promise<OutputFile> {
+  // Without a buffer, the command whose output does not fit is the one that fails.
+  const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
+  try {
+    await once(stdout, 'open');
+  } catch (error) {
+    throw fileErrorOf(error, 'write', path);
+  }
+  return { path, output: new SeparatedOutput({ stdout, stderr }), close: () => stdout.end() };
+}
+
+/** Keeps the output of a command until the previous commands have printed theirs. */
+export class HeldOutput {
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
+  readonly #pieces: (readonly [target: keyof Streams, chunk: Buffer])[] = [];
+
+  constructor({ stdout, stderr }: Streams) {
+    this.stdout = streamLike(stdout, async (chunk) => void this.#pieces.push(['stdout', chunk]));
+    this.stderr = streamLike(stderr, async (chunk) => void this.#pieces.push(['stderr', chunk]));
+  }
+
+  async flush(streams: Streams): Promise<void> {
+    for (const [target, chunk] of this.#pieces) await write(streams[target], chunk);
+  }
+}
+
+/** A stream that looks to a command like `target`. It has no buffer, so a write that is awaited has arrived. */
+function streamLike(target: OutputStream, take: (chunk: Buffer) => Promise<void>): OutputStream {
+  const stream = new Writable({
+    highWaterMark: 0,
+    write: (chunk: Buffer, _encoding, done) => void take(chunk).then(() => done(), done),
+  });
+  const { isTTY = false, columns = 80 } = target;
+  return Object.assign(stream, { isTTY, columns });
+}
+
+/** Names the file or pipe behind a stream of the process. */
+function fileOf(stream: OutputStream): string | undefined {
+  if (!('fd' in stream) || typeof stream.fd !== 'number') return undefined;
+  const { dev, ino } = fstatSync(stream.fd);
+  return `${dev}:${ino}`;
+}
