@@ -196,6 +196,15 @@ describe('a replica among three', () => {
     harness.settle();
   }
 
+  it('lets time go on from a batch of its leader that is ahead of its wall clock', () => {
+    const aheadMs = harness.replica.timeMs + 3_600_000;
+    const entry = { index: 2, term: 2, type: entryTypes.command, data: encodeBatch(aheadMs, []) };
+    append(1, [{ ...entry, extensions: noBytes, appendedAt: noBytes }], 2);
+    harness.tick(10);
+    harness.tick(100);
+    expect(harness.replica.timeMs).toBe(aheadMs + 100);
+  });
+
   it.each([
     ['', { ttlMs: 0 }],
     [' that not all members may read, as far as it knows', { ttlMs: 1000 }],

@@ -78,6 +78,8 @@ export class ModelServer {
   streamMessagesMax = Number.POSITIVE_INFINITY;
   /** It behaves as mökv: it has no service of mokv.v1, and ignores fields that it does not know. */
   isMoekv = false;
+  /** It behaves as the first release: it ignores the pattern of a range. */
+  isReleased = false;
   readonly #cluster: ModelCluster;
   readonly #home: string;
   readonly #sockets = new Set<{ destroy(): void }>();
@@ -222,6 +224,16 @@ export class ModelServer {
     path: string,
     codec: MessageCodec<Request, Response>,
   ): MessageCodec<Request, Response> {
+    if (path === keysService.range.path) {
+      return {
+        ...codec,
+        deserialize: (bytes) =>
+          Object.assign(
+            codec.deserialize(bytes) as Request & object,
+            this.isReleased && { match: null },
+          ),
+      };
+    }
     if (path !== keysService.pipeline.path) return codec;
     return {
       ...codec,

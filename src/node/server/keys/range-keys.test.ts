@@ -1,11 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { type ListStream, listKeys } from './range-keys.ts';
+import { boundsOf } from '../access/key-bounds.ts';
+import { readRightIn } from './check-rights.ts';
+import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -50,6 +53,26 @@ describe('Range', () => {
     [{ range: { prefix: 'app/x/1/and/more' } }, []],
   ])('gives the keys of %j', async (request, expected) => {
     expect(await keysOf(request)).toEqual(expected);
+  });
+
+  it('matches only keys that the user may read', async () => {
+    expect(await keysOf({ match: '[ab]' })).toEqual(['a', 'b']);
+    const { response } = await range({ match: '[ab]', limit: 1 }, 'reader');
+    expect(response).toMatchObject([{ items: [], count: 0, more: false, matched: true }]);
+  });
+
+  it('gives no further key once the right to the whole range is gone', async () => {
+    const allows = readRightIn(server.authorization, 'reader', boundsOf({ prefix: 'app/' }));
+    expect(allows('app/1')).toBe(true);
+    await server.replacePolicy('p, reader, app/x/*, consume\n');
+    expect(['app/2', 'app/x/1'].filter(allows)).toEqual(['app/x/1']);
+  });
+
+  it('refuses a pattern that is too long', async () => {
+    expect(await range({ match: 'ä'.repeat(513) })).toMatchObject({
+      code: 'INVALID_ARGUMENT',
+      details: 'the pattern has 1026 bytes, at most 1024 are allowed',
+    });
   });
 
   it('says of each key all that the store knows, and of the whole its revision and count', async () => {
@@ -237,6 +260,30 @@ describe('listKeys', () => {
     };
     await listKeys({ view: viewOf(5), age: {}, clock, allows }, sink);
     expect(sink.keys).toEqual(['key 0', 'key 1']);
+  });
+});
+
+describe('a search', () => {
+  /** The keys that the search looks at. Its caller is gone as soon as the event loop turns. */
+  async function visited(view: StoreView, match: string): Promise<string[]> {
+    const keys: string[] = [];
+    const stream = { cancelled: false, write: () => true, drained: async () => undefined };
+    setImmediate(() => {
+      stream.cancelled = true;
+    });
+    const allows = (key: string) => keys.push(key) > 0;
+    await rangeKeys({ request: { match }, view, age: {}, clock: { timeMs: 0 }, allows }, stream);
+    return keys;
+  }
+
+  it('looks only at the keys that begin as its pattern does', async () => {
+    const node = new FakeNode();
+    node.putAll(['a', 'b/1', 'b/2', 'c'].map((key) => [key, '']));
+    expect(await visited(node.view(), 'b/*x')).toEqual(['b/1', 'b/2']);
+  });
+
+  it('lets others in though it finds nothing, and ends when its caller is gone', async () => {
+    expect((await visited(viewOf(1_000_000), '*none*')).length).toBeLessThan(1_000_000);
   });
 });
 

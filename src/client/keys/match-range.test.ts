@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest';
+import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import type { KeyRange, RangeEntry, RangeOptions } from '../kv-api.ts';
+
+const context = clusterForEachTest(3);
+
+/** A server sends a message when it has reached 64 KiB. */
+const twoInAMessage = 'v'.repeat(40_000);
+const keys = [
+  'Cfg',
+  'app/a/cfg1',
+  'app/a/cfg2',
+  'app/a/x',
+  'app/b/x',
+  'app/c/cfg',
+  'app/cfg',
+  'z*',
+];
+
+const searches: [KeyRange, RangeOptions, string[], more?: true][] = [
+  [{}, { match: '*cfg?' }, ['app/a/cfg1', 'app/a/cfg2']],
+  [{}, { match: '*cfg', ignoreCase: true }, ['Cfg', 'app/c/cfg', 'app/cfg']],
+  [{}, { match: 'APP/B*', ignoreCase: true }, ['app/b/x']],
+  [{}, { match: 'z\\*' }, ['z*']],
+  [{}, { match: '' }, []],
+  [{}, { match: '*x', limit: 1 }, ['app/a/x'], true],
+  [{}, { match: '*x', limit: 2 }, ['app/a/x', 'app/b/x']],
+  [{}, { match: 'app/*cfg*', limit: 2, reverse: true }, ['app/cfg', 'app/c/cfg'], true],
+  [{ start: 'app/a/cfg2', end: 'app/cfg' }, { match: 'app*cfg*' }, ['app/a/cfg2', 'app/c/cfg']],
+  [{ prefix: 'app/' }, { match: 'z*' }, []],
+  [{ prefix: 'app/b' }, { match: 'a*x' }, ['app/b/x']],
+  [{}, { match: 'app/a/*', delimiter: '/' }, ['3 in app/']],
+  [
+    { prefix: 'app/' },
+    { match: '*cfg*', delimiter: '/' },
+    ['2 in app/a/', '1 in app/c/', 'app/cfg'],
+  ],
+  [{ prefix: 'app/' }, { match: '*cfg*', delimiter: '/', limit: 1 }, ['2 in app/a/'], true],
+];
+
+describe.each([
+  ['servers that know patterns', false],
+  ['servers that ignore them', true],
+])('a search at %s', (_, isReleased) => {
+  function filled() {
+    context.cluster.store.putAll(keys.map((key) => [key, twoInAMessage]));
+    for (const server of context.cluster.servers) server.isReleased = isReleased;
+    return context.client();
+  }
+
+  it('limits, orders and groups the keys that match', async () => {
+    const client = filled();
+    for (const [range, options, expected, more = false] of searches) {
+      const page = await client.range(range, options);
+      const all = (await allOf(client.rangeAll(range, options))).map(nameOf);
+      const found = { page: page.entries.map(nameOf), more: page.more, all };
+      expect(found, JSON.stringify([range, options])).toEqual({
+        page: expected,
+        more,
+        all: expected,
+      });
+    }
+  });
+
+  it('counts them, and takes the pattern of a view for its names', async () => {
+    const client = filled();
+    expect(await client.count({}, { match: '*cfg*' })).toEqual({ count: 4, revision: 8 });
+    const entries = client.text('app/').entries({ match: '?/x' });
+    expect((await allOf(entries)).map(([name]) => name)).toEqual(['a/x', 'b/x']);
+  });
+
+  it('goes on at a server of the other kind', async () => {
+    const client = filled();
+    for (const server of context.cluster.servers) server.streamMessagesMax = 1;
+    const found: string[] = [];
+    for await (const entry of client.rangeAll({}, { match: 'app/*cfg*' })) {
+      found.push(nameOf(entry));
+      for (const server of context.cluster.servers) {
+        Object.assign(server, { isReleased: !isReleased, streamMessagesMax: 100 });
+      }
+    }
+    expect(found).toEqual(['app/a/cfg1', 'app/a/cfg2', 'app/c/cfg', 'app/cfg']);
+  });
+});
+
+async function allOf<Entry>(entries: AsyncIterable<Entry>): Promise<Entry[]> {
+  const all: Entry[] = [];
+  for await (const entry of entries) all.push(entry);
+  return all;
+}
+
+function nameOf(entry: RangeEntry): string {
+  return entry.type === 'item' ? entry.key : `${entry.keys} in ${entry.prefix}`;
+}

@@ -1,0 +1,50 @@
+import { describe, expect, it, vi } from 'vitest';
+import { clusterForEachTest } from '../../test/support/client/client-cluster.ts';
+import { itemOf, leaseOf } from './keys/kv-messages.ts';
+
+// The clock of this cluster stands still, far from that of the machine.
+const context = clusterForEachTest(1);
+
+describe('the remaining time', () => {
+  it('of a key is by the clock of the cluster, in every kind of answer', async () => {
+    const client = context.client();
+    await client.set('a', '1');
+    const { revision, remainingMs } = await client.touch('a', 5000);
+    expect(remainingMs).toBe(5000);
+    context.cluster.store.timeMs += 1500;
+    const item = { remainingMs: 3500 };
+    expect(await client.get('a')).toMatchObject(item);
+    expect(await client.range({}, { keysOnly: true })).toMatchObject({ entries: [item] });
+    expect(await client.batch([{ type: 'get', key: 'a' }])).toMatchObject([item]);
+    expect(await client.txn({ success: [{ type: 'get', key: 'a' }] })).toMatchObject({
+      results: [item],
+    });
+    const watch = client.watch({}, { fromRevision: revision });
+    await watch.next();
+    expect((await watch.next()).value).toMatchObject({ events: [{ item }] });
+    await watch.return();
+    expect(await client.set('a', '2', { returnPrevious: true })).toMatchObject({ previous: item });
+    expect((await client.get('a')).remainingMs).toBeUndefined();
+  });
+
+  it('of a lease is by the time that has elapsed, whatever the wall clock does', async () => {
+    const client = context.client();
+    const { store } = context.cluster;
+    await client.grantLease(5000);
+    await client.grantLease(9000);
+    store.timeMs += 1000;
+    expect(await client.leases({ limit: 1 })).toMatchObject([{ remainingMs: 4000 }]);
+    // From this cluster version on, leases have their own clock, which goes on from the last batch.
+    store.apply({ type: 'firstRevision' });
+    store.timeMs += 3_600_000;
+    store.elapsedMs = 500;
+    expect(await client.leases()).toMatchObject([{ remainingMs: 4500 }, { remainingMs: 8500 }]);
+  });
+
+  it('is by the clock of this machine when the server does not say it', () => {
+    using _now = vi.spyOn(Date, 'now').mockReturnValue(10_000);
+    expect(itemOf({ expiresAtMs: 12_000 }).remainingMs).toBe(2000);
+    expect(itemOf({ expiresAtMs: 9000 }).remainingMs).toBe(0);
+    expect(leaseOf({ expiresAtMs: 99_000, ttlMs: 5000 }).remainingMs).toBe(5000);
+  });
+});
