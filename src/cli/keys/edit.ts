@@ -71,9 +71,21 @@ async function editKey(
     const record = { key, rev: revision, created };
     await printResult(context, options, { text: doneText(revision), record });
     if (created) await printNote(context, options, `${quoted(key)} is new`);
+  } catch (error) {
+    // Ctrl-C reaches mokv, too, when it is meant for a program that the editor runs.
+    if (context.signal.aborted && (await isChanged(path, before.value))) {
+      isKept = true;
+      await printNote(context, {}, 'interrupted', `what you wrote is in ${path}`);
+    }
+    throw error;
   } finally {
     if (!isKept) await rm(directory, { recursive: true });
   }
+}
+
+async function isChanged(path: string, before: Uint8Array): Promise<boolean> {
+  const saved = await readFile(path).catch(() => before);
+  return Buffer.compare(saved, before) !== 0;
 }
 
 /**

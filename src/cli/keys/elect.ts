@@ -12,7 +12,7 @@ import { checkKey, checkText } from '../arguments/key-argument.ts';
 import { parseDuration, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, write } from '../output/output.ts';
+import { isJson, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { renderValue, valueFields } from '../output/value-output.ts';
 
@@ -39,8 +39,14 @@ export function register(program: Command, context: CommandContext): void {
   command.option('--ttl <duration>', ttl, parseDuration, 10_000);
   addOutputOptions(command);
   addConnectionOptions(command);
-  command.action((name: string, value: string | undefined, options: ElectOptions) => {
+  command.action(async (name: string, value: string | undefined, options: ElectOptions) => {
     checkKey(name);
+    if (options.observe ? value !== undefined : options.count !== undefined) {
+      const note = options.observe
+        ? 'the value has no effect with'
+        : '--count has no effect without';
+      await printNote(context, options, `${note} --observe`);
+    }
     if (options.observe) return observeLeaders(context, name, options);
     const shown = Buffer.from(checkText('the value', value ?? hostname()));
     return lead(context, { name, value: shown }, options);

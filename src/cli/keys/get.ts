@@ -98,7 +98,8 @@ async function getSelected(
   if (options.default !== undefined) {
     throw new MokvError('USAGE', '--default is for keys that are named');
   }
-  const read = { ...consistencyOf(options), revision: options.rev, keysOnly: false };
+  const keysOnly = Boolean(options.meta) && !isJson(options.output);
+  const read = { ...consistencyOf(options), revision: options.rev, keysOnly };
   const printed = await withClient(context, options, (client, call) => {
     const entries = listEntries(client, selection, { ...call, ...read });
     return printEntries(context.stdout, { ...options, values: true }, entries);

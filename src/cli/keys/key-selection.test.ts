@@ -86,6 +86,7 @@ describe('a pattern in place of a key or a prefix', () => {
       'list --prefix a*',
       'count --prefix a*',
       'history a*',
+      'watch a/? --idle 1ms',
     ];
     await expectOfEach(lines, { exit: 0, stderr });
     await expectOfEach(['delete a* --if-exists', 'watch --prefix z* --idle 1ms'], { exit: 0 });

@@ -37,6 +37,14 @@ it('keep-alive goes on until a signal, and leaves the lease', async () => {
   expect((await cluster.run('lease list -o name')).stdout).toBe('1\n');
 });
 
+it('a lock names a key without a lease that is in its way', async () => {
+  cluster.setKeys({ 'cfg/a': '' });
+  expect(await cluster.run('lock cfg --wait 0 -- true')).toMatchObject({
+    exit: 4,
+    stderr: expect.stringContaining('"cfg/a" is in its queue and has no lease'),
+  });
+});
+
 it('ttl tells the earlier of the time of a key and that of its lease', async () => {
   await cluster.run('lease grant 10m');
   await cluster.run('set a 1 --lease 1');

@@ -11,7 +11,7 @@ import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../argument
 import { addRequestIdOption, type RequestIdOptions } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
-import { count, formatContact } from '../output/format-quantity.ts';
+import { count, formatTtl } from '../output/format-quantity.ts';
 import { listFormats, printListing, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 
@@ -95,7 +95,7 @@ function addGrant(lease: Command, context: CommandContext): Command {
       await printNote(
         context,
         options,
-        `lease ${id} ends in ${formatContact(ttlMs)} unless it is kept alive`,
+        `lease ${id} ends in ${formatTtl(ttlMs)} unless it is kept alive`,
       );
     }
   });
@@ -116,8 +116,8 @@ function addList(lease: Command, context: CommandContext): Command {
       cells: ({ id, owner, ttlMs, remainingMs, keysCount }) => [
         `${id}`,
         owner,
-        formatContact(ttlMs),
-        formatContact(remainingMs),
+        formatTtl(ttlMs),
+        formatTtl(remainingMs),
         `${keysCount}`,
       ],
       name: ({ id }) => `${id}`,
@@ -158,7 +158,7 @@ function addKeepAlive(lease: Command, context: CommandContext): Command {
   return addOutputOptions(command).action((id: number, options: LeaseOptions) =>
     withClient(context, options, async (client, call) => {
       const ttlMs = await client.keepLease(id, call);
-      const text = `OK lease ${id} ${options.once ? `ends in ${formatContact(ttlMs)}` : 'is kept alive'}`;
+      const text = `OK lease ${id} ${options.once ? `ends in ${formatTtl(ttlMs)}` : 'is kept alive'}`;
       await printResult(context, options, { text, record: termOf(id, ttlMs) });
       if (options.once) return;
       await client.keepLeaseAlive(id, context.signal);
@@ -205,8 +205,8 @@ function leaseText({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo
   return [
     `lease:    ${id}`,
     `owner:    ${escapeLine(owner)}`,
-    `granted:  ${formatContact(ttlMs)}`,
-    `expires:  in ${formatContact(remainingMs)}`,
+    `granted:  ${formatTtl(ttlMs)}`,
+    `expires:  in ${formatTtl(remainingMs)}`,
     `keys:     ${keysCount}${keys.length < keysCount ? `, ${keys.length} of them shown` : ''}`,
     ...keys.map((key) => `  ${escapeLine(key)}`),
   ].join('\n');

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { HeldLock } from '../../client/keys/lock.ts';
+import type { Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
@@ -14,6 +15,7 @@ import { parseDuration } from '../arguments/parse-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
+import { printNote } from '../output/output.ts';
 import { runChild } from './run-child.ts';
 
 export function register(program: Command, context: CommandContext): void {
@@ -128,6 +130,7 @@ async function acquire(
   // This read also fails within --timeout if the cluster cannot give out a lock.
   const first = await holderOf(client, name, call);
   if (options.wait === 0 && first !== undefined) throw alreadyHeld(name, first);
+  if (first?.leaseId === 0) await printNote(context, {}, 'waiting for the lock', strayHint(first));
   const waitMs = options.wait === 0 ? limits.freeWaitMs : options.wait;
   const timer = new AbortController();
   const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
@@ -142,24 +145,30 @@ async function acquire(
   }
 }
 
-/** Returns the key of the holder: the first one in the queue. */
+/** Returns the first key in the queue. */
 async function holderOf(
   client: KvClient,
   name: string,
   call: CallLimits,
-): Promise<string | undefined> {
+): Promise<Item | undefined> {
   const { entries } = await client.range(
     { prefix: `${name}/` },
     { ...call, limit: 1, keysOnly: true },
   );
   const [first] = entries;
-  return first?.type === 'item' ? first.key : undefined;
+  return first?.type === 'item' ? first : undefined;
 }
 
-function alreadyHeld(name: string, holder: string | undefined): MokvError {
+function alreadyHeld(name: string, holder: Item | undefined): MokvError {
+  const since = holder && `mokv get ${holder.key} --meta tells since when`;
   return new MokvError('CONDITION_FAILED', `somebody else holds the lock ${quoted(name)}`, {
-    hint: holder === undefined ? undefined : `mokv get ${holder} --meta tells since when`,
+    hint: holder?.leaseId === 0 ? strayHint(holder) : since,
   });
+}
+
+/** Every key under the name of a lock is in its queue, also one that nobody will release. */
+function strayHint({ key }: Item): string {
+  return `${quoted(key)} is in its queue and has no lease: delete it, or give the lock another name`;
 }
 
 function lost(name: string, reason: unknown): MokvError {

@@ -10,7 +10,8 @@ import {
 import { parseRequestId } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { printResult } from '../output/output.ts';
+import { count } from '../output/format-quantity.ts';
+import { printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { outcomeFields, textOfResult } from './operation-output.ts';
 
@@ -56,4 +57,7 @@ async function outcome(
   if (result.type === 'failure') throw result.error;
   const text = result.type === 'get' ? 'OK' : textOfResult(result);
   await printResult(context, options, { text, record: { id: name, ...outcomeFields(result) } });
+  if (result.type === 'delete' || result.type === 'deleteRange') {
+    await printNote(context, options, `${count(Number(result.deleted), 'key')} deleted`);
+  }
 }

@@ -22,10 +22,10 @@ it('every command counts the time to live by the clock of the cluster', async ()
 
 it('changes the keys under a prefix after a yes', async () => {
   cluster.setKeys({ 'a/1': '', 'a/2': '', b: '' });
-  expect(await cluster.run('ttl --prefix a/ --set 5m', { typed: 'y\n' })).toEqual({
+  expect(await cluster.run('ttl --prefix a/ --set 90s', { typed: 'y\n' })).toEqual({
     exit: 0,
     stdout: 'OK 2 keys changed, rev 4\n',
-    stderr: 'Let 2 keys under "a/" ("a/1", "a/2") end in 5m? [y/N] ',
+    stderr: 'Let 2 keys under "a/" ("a/1", "a/2") end in 1m30s? [y/N] ',
   });
   const expiring = [...cluster.store.items].filter(([, item]) => item.expiresAtMs !== 0);
   expect(expiring.map(([key]) => key)).toEqual(['a/1', 'a/2']);

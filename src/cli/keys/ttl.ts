@@ -18,7 +18,7 @@ import {
 } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count, formatContact } from '../output/format-quantity.ts';
+import { count, formatTtl } from '../output/format-quantity.ts';
 import { BufferedOutput, isJson, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { renderKey } from '../output/value-output.ts';
@@ -143,7 +143,7 @@ async function changeAll(
     });
   }
   requireAnswer(context, options, 'changing a range');
-  const fate = ttlMs === 0 ? 'stay for ever' : `end in ${formatContact(ttlMs)}`;
+  const fate = ttlMs === 0 ? 'stay for ever' : `end in ${formatTtl(ttlMs)}`;
   const { changed, revision } = await changeSelected(context, options, {
     selection,
     questionOf: (keys) => `Let ${keys} ${fate}?`,

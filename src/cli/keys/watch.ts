@@ -11,7 +11,7 @@ import { parseDuration, parseWholeNumber } from '../arguments/parse-argument.ts'
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { formatContact } from '../output/format-quantity.ts';
+import { formatTtl } from '../output/format-quantity.ts';
 import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
@@ -28,6 +28,7 @@ import {
   hasKey,
   keyTest,
   patternAsPrefix,
+  patternHint,
   type Selection,
   type SelectionOptions,
   selectionOf,
@@ -107,22 +108,27 @@ async function watchKeys(
     await withClient(context, options, async (client, call) => {
       // A watch has no deadline. This read has one, and fails if the cluster does not answer.
       const isUsed = await hasKey(client, { range: watchedRange(selection), matching: {} }, call);
-      // Keys that match may be still to come, so it does not matter whether there are any.
-      if (!isUsed && options.match === undefined && argument?.includes('*'))
-        throw patternAsPrefix('watch', argument);
+      if (!isUsed && options.match === undefined) await checkPrefix(context, options, argument);
       idle.restart();
       await follow(context, client, { selection, idle, options });
     });
   } catch (error) {
     if (!idle.signal.aborted || context.signal.aborted) throw error;
-    await printNote(
-      context,
-      options,
-      `nothing has changed for ${formatContact(options.idle ?? 0)}`,
-    );
+    await printNote(context, options, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
   } finally {
     idle.stop();
   }
+}
+
+/** For a prefix that no key has. Keys that match it as a pattern may be still to come, so none need exist. */
+async function checkPrefix(
+  context: CommandContext,
+  options: WatchOptions,
+  argument = '',
+): Promise<void> {
+  if (argument.includes('*')) throw patternAsPrefix('watch', argument);
+  const hint = patternHint('watch', argument);
+  if (hint) await printNote(context, options, `${quoted(argument)} is taken as a prefix`, hint);
 }
 
 interface Following {

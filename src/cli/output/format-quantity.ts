@@ -13,6 +13,13 @@ export function formatContact(ms: number): string {
   return ms < 60_000 ? `${(ms / 1000).toFixed(1)}s` : formatAge(ms);
 }
 
+/** Formats a time to live, of which the seconds matter, as in "9.4s", "1m30s" or "2h0m". */
+export function formatTtl(ms: number): string {
+  const seconds = Math.floor(ms / 1000) % 60;
+  const hasSeconds = ms > 60_000 && ms < 3_600_000 && seconds > 0;
+  return `${formatContact(ms)}${hasSeconds ? `${seconds}s` : ''}`;
+}
+
 /** Formats a round-trip time, as in "0.4ms" or "87ms". */
 export function formatRtt(ms: number): string {
   return ms < 10 ? `${ms.toFixed(1)}ms` : `${Math.round(ms)}ms`;

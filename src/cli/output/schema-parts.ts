@@ -43,7 +43,7 @@ const metaShape = {
   version: z.number().optional().describe('changes since then, from 1'),
   expires_at_ms: unixMs.optional(),
   lease_id: z.string().optional().describe('the lease that it ends with'),
-  ttl_ms: z.number().optional().describe('how long it had to live, by the clock of the cluster'),
+  ttl_ms: z.number().optional().describe('how long it had left to live when it was read'),
 };
 
 /** A key with its value and, under --meta, its metadata. */
