@@ -20,6 +20,15 @@ export async function readCertificates(
   return [first.certificate, ...rest.map(({ certificate }) => certificate)];
 }
 
+/** Reads the certificate of a node or user, and then the CAs of its file, in whichever order it has them. */
+export async function readChain(
+  path: string,
+): Promise<readonly [X509Certificate, ...X509Certificate[]]> {
+  const all = await readCertificates(path);
+  const own = all.find(({ ca }) => !ca) ?? all[0];
+  return [own, ...all.filter((one) => one !== own)];
+}
+
 export interface CertificateFacts {
   readonly kind: 'ca' | 'server' | 'peer' | 'client' | 'other';
   /** Certificates from mokv have exactly one; others may have none or several. */

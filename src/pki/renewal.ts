@@ -15,7 +15,7 @@ import {
 } from './certificate-files.ts';
 import { keyOwnerOf, readRotation } from './directory-authority.ts';
 import { readLists } from './directory-lists.ts';
-import { readCertificates } from './inspect-certificate.ts';
+import { readChain } from './inspect-certificate.ts';
 import { nodeFolders } from './node-folders.ts';
 import { builtInProfiles } from './profiles.ts';
 import { isRevocationList, isRevokedBy, type RevocationList } from './revocation-list.ts';
@@ -81,7 +81,7 @@ async function renew(
   const chain = issuer?.raw.equals(authority.certificate.raw) ? intermediates.join('') : '';
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
   await writeKeyedCertificate(placeOf(path), pair, 'replace');
-  const [renewed] = await readCertificates(path);
+  const [renewed] = await readChain(path);
   return renewed.validToDate;
 }
 
@@ -107,7 +107,7 @@ export async function findCandidates(request: RenewalRequest): Promise<Candidate
   const judge = { request, signer, lists: await readLists(directory) };
   const candidates: Candidate[] = [];
   for (const path of files.length > 0 ? new Set(files) : await certificateFilesIn(directory)) {
-    const [certificate, ...intermediates] = await readCertificates(path);
+    const [certificate, ...intermediates] = await readChain(path);
     const issuer = issuerOf(certificate, own);
     if (files.length > 0) refuseNamed(path, certificate, issuer);
     if (certificate.ca) continue;

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { decodeLines, decodeText } from './text.ts';
@@ -41,6 +42,7 @@ it('drops the marks of files that were joined, and takes the shortest files', ()
 });
 
 it.each([
+  ['gzip', gzipSync('a'), 'f:1: this is compressed with gzip'],
   ['Latin-1', latin1('a\r\nb: café\n'), 'f:2: the line is not valid UTF-8'],
   [
     'UTF-8 that is cut off',
@@ -69,7 +71,7 @@ it('takes a comment in any encoding, unless it may be part of a value', async ()
 });
 
 it('names the limit of a line', async () => {
-  await expect(linesOf([Buffer.from('a\n'), Buffer.alloc(11 * 2 ** 20, 'x')])).rejects.toThrow(
-    'f:2: the line is longer than 10485760 characters',
+  await expect(linesOf([Buffer.from('a\n'), Buffer.alloc(33 * 2 ** 20, 'x')])).rejects.toThrow(
+    'f:2: the line is longer than 33554432 characters',
   );
 });

@@ -2,8 +2,8 @@ import { TextDecoder } from 'node:util';
 import { MokvError } from './errors.ts';
 
 const limits = {
-  /** Fits a value of 1.5 MiB in JSON even if every byte is escaped. */
-  lineCharsMax: 10 * 1024 * 1024,
+  /** A whole document of JSON may be one line. */
+  lineCharsMax: 32 * 1024 * 1024,
 } as const;
 
 export interface TextSource {
@@ -73,8 +73,9 @@ class LineDecoder {
   *lines(chunk: Uint8Array, isLast: boolean): Generator<string, void, void> {
     const text = this.#decode(chunk, isLast);
     this.#rest += text;
-    for (const line of (/[\r\n]/.test(text) || isLast ? this.#rest.match(wholeLines) : null) ??
-      []) {
+    // A long line is not searched again for each of its chunks.
+    const lines = isLast || /[\r\n]/.test(text) ? this.#rest.match(wholeLines) : null;
+    for (const line of lines ?? []) {
       this.#rest = this.#rest.slice(line.length);
       yield this.#checked(line);
     }
@@ -91,6 +92,9 @@ class LineDecoder {
       if (bytes.length < 2 && !isLast) {
         this.#head = bytes;
         return '';
+      }
+      if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
+        throw this.#wrong('this is compressed with gzip', "unpack it with 'gunzip' or 'zcat'");
       }
       const encoding = encodingOf(bytes);
       const strict = new TextDecoder(encoding, { fatal: true });

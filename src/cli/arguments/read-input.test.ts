@@ -112,6 +112,13 @@ describe('readValue', () => {
     expect(await readValue(sourceOf(''), inputOf({}))).toHaveLength(0);
   });
 
+  it('takes Base64 in UTF-16, and leaves any other value in UTF-16 as it is', async () => {
+    const bytes = Buffer.from('\uFEFFaGk=\r\n', 'utf16le');
+    const read = (isBase64: boolean) =>
+      readValue({ stdin: Readable.from([bytes]), signal }, inputOf({ isBase64 }));
+    expect([await read(true), await read(false)]).toEqual([Buffer.from('hi'), bytes]);
+  });
+
   it('takes the bytes of a file', async () => {
     const value = await readValue(sourceOf(''), inputOf({ argument: `@${join(directory, 'f')}` }));
     expect([...value]).toEqual([0, 255, 10]);

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
-import { decodeLines, withLineFeeds } from '../../shared/text.ts';
+import { decodeLines, decodeText, withLineFeeds } from '../../shared/text.ts';
 import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
@@ -182,14 +182,23 @@ async function collect(stream: Readable, signal: AbortSignal): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-function decodeBase64(text: Buffer): Buffer {
-  const compact = text.toString('latin1').replace(/\s/g, '');
+function decodeBase64(bytes: Buffer): Buffer {
+  const compact = textOf(bytes).replace(/\s/g, '');
   if (/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}(?:==)?|[A-Za-z0-9+/]{3}=?)?$/.test(compact)) {
     return Buffer.from(compact, 'base64');
   }
   throw new MokvError('USAGE', 'the value is not Base64', {
     hint: 'leave out --base64 for plain text',
   });
+}
+
+/** Bytes that are no text give one that is no Base64. */
+function textOf(bytes: Buffer): string {
+  try {
+    return decodeText(bytes, 'the value');
+  } catch {
+    return '\uFFFD';
+  }
 }
 
 function valueTooLong(): MokvError {

@@ -24,6 +24,7 @@ it.each([
   ['{"key":"\\uDE00","value":""}', 'line 3: key: \\ude00 is half of a character'],
   ['{"key":"a","value":"","ttl":"30s"}', 'line 3: "ttl" is not known: the time to live is ttl_ms'],
   ['[{"key":"a","value":""}]', 'line 3: each key must be one JSON object on one line'],
+  ['mokv snapshot 1', 'line 3: this is a snapshot, not an export'],
   ['x', 'line 3: Unexpected token'],
   ['{"value":"1"}', 'line 3: key: '],
   ['{"key":"","value":"1"}', 'line 3: the key is empty'],

@@ -159,6 +159,11 @@ export function parseExported({ number, text }: InputLine): ImportedItem | undef
 }
 
 function fieldsIn(text: string): unknown {
+  if (text.startsWith('mokv snapshot ')) {
+    throw new MokvError('USAGE', 'this is a snapshot, not an export', {
+      hint: "'mokv snapshot restore' takes it",
+    });
+  }
   if (/^\s*(\[|\{\s*$)/.test(text)) {
     throw new MokvError('USAGE', 'each key must be one JSON object on one line', {
       hint: "jq -c '.[]' makes such lines of an array, and jq -c . of objects",

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { TxnResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { limits } from '../../shared/size-limits.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -65,6 +66,7 @@ async function txn(
   options: TxnOptions,
 ): Promise<void> {
   const transaction = await transactionOf(await readDocument(context, file));
+  checkSize(transaction);
   const { requestId } = options;
   const result = await withClient(context, options, (client, call) =>
     client.txn(transaction, { ...call, requestId }),
@@ -87,6 +89,20 @@ async function transactionOf(text: string): Promise<ParsedTransaction> {
   } catch (error) {
     throw error instanceof MokvError ? malformedDocument('the transaction', error) : error;
   }
+}
+
+/** Of a request that is far too large, a server can only name the limit of all its messages. */
+function checkSize({ success, failure }: ParsedTransaction): void {
+  const sizes = [...success, ...failure].map((one) => (one.type === 'set' ? one.value.length : 0));
+  const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
+  if (sizeBytes <= limits.txnBytesMax) return;
+  throw new MokvError(
+    'RESOURCE_EXHAUSTED',
+    `the values of the transaction have ${sizeBytes} bytes`,
+    {
+      hint: `a transaction has at most ${limits.txnBytesMax} bytes, and a value ${limits.valueBytesMax}`,
+    },
+  );
 }
 
 async function print(

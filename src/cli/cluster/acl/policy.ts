@@ -29,6 +29,11 @@ import {
 } from './node-policies.ts';
 import { type SyncPolicyOptions, syncPolicy } from './sync-policy.ts';
 
+const limits = {
+  /** What a node takes in one message. */
+  policyBytesMax: 4 * 1024 * 1024 + 64 * 1024,
+} as const;
+
 export function registerPolicy(acl: Command, context: CommandContext): void {
   const policy = createGroup(acl, 'policy', {
     sentence: 'Show and change the rules; each node has a file of its own.',
@@ -248,6 +253,15 @@ async function diffPolicy(
   });
 }
 
-function policyIn(context: CommandContext, file: string): Promise<string> {
-  return readDocument(context, file, { isVerbatim: false });
+async function policyIn(context: CommandContext, file: string): Promise<string> {
+  const policy = await readDocument(context, file, { isVerbatim: false });
+  const sizeBytes = Buffer.byteLength(policy);
+  if (sizeBytes <= limits.policyBytesMax) return policy;
+  throw new MokvError(
+    'RESOURCE_EXHAUSTED',
+    `the policy has ${sizeBytes} bytes, more than a call carries`,
+    {
+      hint: 'copy it to the policy file of each node',
+    },
+  );
 }

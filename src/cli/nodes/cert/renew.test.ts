@@ -65,6 +65,13 @@ describe('mokv cert renew', () => {
     expect(daysOf(await read('nodes/n1/peer.pem'))).toBe(21 + 30);
   });
 
+  it('finds a certificate behind its CA, in UTF-16', async () => {
+    const bundle = `\uFEFF${await read('ca.pem')}${await read('alice-client.pem')}`;
+    await writeFile(path('alice-client.pem'), bundle, 'utf16le');
+    expect(await statesAfter(80)).toMatchObject({ 'alice-client.pem': 'renewed' });
+    expect(await isPair('alice-client')).toBe(true);
+  });
+
   it('keeps subject, names and purposes, and changes the key', async () => {
     const old = await read('nodes/n1/peer.pem');
     await cert('renew', '--force', path('nodes/n1/peer.pem'), '--days', '7');

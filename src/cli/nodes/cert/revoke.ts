@@ -5,7 +5,7 @@ import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
 import { authorityPaths, readOtherAuthority } from '../../../pki/directory-authority.ts';
 import { publishLists, readLists, signNextList } from '../../../pki/directory-lists.ts';
-import { readCertificates } from '../../../pki/inspect-certificate.ts';
+import { readChain } from '../../../pki/inspect-certificate.ts';
 import { crlName } from '../../../pki/node-folders.ts';
 import { normalSerial } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
@@ -121,7 +121,7 @@ async function predecessorOf(
 ): Promise<string[]> {
   const path = `${word}.old`;
   if (!(await isPresent(word)) || !(await isPresent(path))) return [];
-  const [[present], [old]] = await Promise.all([readCertificates(word), readCertificates(path)]);
+  const [[present], [old]] = await Promise.all([readChain(word), readChain(path)]);
   const isOurs = authorities.some(({ certificate }) => old.verify(certificate.publicKey));
   return isOurs && old.subject === present.subject && old.validToDate > new Date() ? [path] : [];
 }
@@ -146,7 +146,7 @@ async function revokedBy(
       hint: "'mokv cert inspect' shows the serial numbers of certificates",
     });
   }
-  const [certificate] = isFile ? await readCertificates(word) : [];
+  const [certificate] = isFile ? await readChain(word) : [];
   const issuers = authorities.filter(
     (one) => certificate?.verify(one.certificate.publicKey) ?? true,
   );

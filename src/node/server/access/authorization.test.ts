@@ -207,6 +207,11 @@ describe('openAuthorization', () => {
     expect(opened.policy.mayCluster('alice', 'admin')).toBe(false);
   });
 
+  it('does not blame its file for a mistake in a policy that it is given', async () => {
+    const opened = await open();
+    await expect(opened.compile({ policy: 'p, al' })).rejects.toThrow(/^the new policy:1: /);
+  });
+
   it('tells of a policy that somebody else has put there, once, and not of one that it puts there', async () => {
     const opened = await open();
     await opened.reload();

@@ -127,9 +127,10 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     });
   const compile = async ({ policy, model, isToBeWritten }: NewRules): Promise<Rules> => {
     const text = { ...files, policy, model: model ?? (await readText(files.modelFile)) };
-    const next = await compileRules(text, rules.text.policy);
+    // A mistake is not in the file of this node.
+    const next = await compileRules({ ...text, policyFile: 'the new policy' }, rules.text.policy);
     if (isToBeWritten) await plannedChanges(text);
-    return next;
+    return { ...next, text };
   };
   return {
     get policy() {
