@@ -38,7 +38,7 @@ function takeValue(rest: string[]): string {
   return isFlag(rest[0] ?? '') ? '' : (rest.shift() ?? '');
 }
 
-/** A negative number is no flag. */
+/** A negative number is no flag, but -0 is one. */
 function isFlag(word: string): boolean {
-  return /^-(?!\d+(\.\d+)?$)./.test(word);
+  return word === '-0' || /^-(?!\d+(\.\d+)?$)./.test(word);
 }

@@ -5,7 +5,7 @@ import { commandPaths, loadProgram } from '../program.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';
 import { withLowerCaseNames } from './letter-case.ts';
-import { findForeign, lineOf, overviewHint, translate, writeItAs } from './translate.ts';
+import { findForeign, foreignCommands, lineOf, overviewHint, translate, writeItAs } from './translate.ts';
 
 const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
 
@@ -24,30 +24,28 @@ export async function withAdvice(context: CommandContext, error: MokvError): Pro
 
 async function adviceFor(context: CommandContext, message: string): Promise<MokvError | undefined> {
   const tool = tools.find((name) => name === context.argv[0]);
-  const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1)).map(scanAsCommand);
+  const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1));
   const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
   const start = startOf(context, words);
-  // Without a command, redis-cli opens its shell.
-  const typed = start < words.length ? words.slice(start) : ['repl'];
+  // Without a command, redis-cli scans under --scan, and else opens its shell.
+  const implied = words.includes('--scan') ? 'scan' : 'repl';
+  const typed = start < words.length ? words.slice(start) : [implied];
+  const leading = words.slice(0, start).filter((word) => word !== '--scan');
   const named = await withLowerCaseNames(context, typed);
-  const line = withFlags(named, [...words.slice(0, start), ...flags]);
+  const line = withFlags(named, [...leading, ...flags]);
   const translation = translationOf(tool, line);
   if (translation !== undefined) {
     return writeItAs(`mokv ${lineOf(translation.words)}`, translation.caveat ?? reason ?? message);
   }
   const [name = ''] = line;
   if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
-    return tool === undefined ? undefined : new MokvError('USAGE', message, { hint: overviewHint });
+    const isGroup = [...foreignCommands.keys()].some((one) => one.startsWith(`${name} `));
+    return tool || isGroup ? new MokvError('USAGE', message, { hint: overviewHint }) : undefined;
   }
   const why = start > commandIndex(words) ? 'the flags of a command must follow its name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
   return writeItAs(`mokv ${lineOf(line)}`, reason ?? why);
-}
-
-/** redis-cli has `--scan` in place of a command. */
-function scanAsCommand(word: string): string {
-  return word === '--scan' ? 'scan' : word;
 }
 
 function translationOf(tool: string | undefined, line: readonly string[]): Translation | undefined {

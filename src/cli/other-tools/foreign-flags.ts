@@ -1,5 +1,5 @@
 import { defaultEndpoints } from '../../client/contexts/resolve-connection.ts';
-import { endOfFlags } from '../arguments/argv.ts';
+import { commandIndex, endOfFlags } from '../arguments/argv.ts';
 
 /** A command line whose flags of other tools are taken out and translated. */
 export interface TranslatedFlags {
@@ -54,9 +54,11 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
   while (rest.length > 0 && rest[0] !== '--') {
     const word = rest.shift() ?? '';
     const [name = '', value] = word.split(/=(.*)/s);
-    const flag = own.includes(name) ? undefined : foreignFlags.get(name);
-    if (flag === undefined) words.push(word);
-    else given.set(name, [flag, value ?? (flag.hasValue ? rest.shift() : '') ?? '']);
+    const isOwn = own.includes(name) || isAmbiguous([word, ...rest], words);
+    const flag = isOwn ? undefined : foreignFlags.get(name);
+    const text = value ?? (flag?.hasValue ? rest.shift() : '');
+    if (flag === undefined || text === undefined) words.push(word);
+    else given.set(name, [flag, text]);
   }
   const givenFor = (names: readonly string[]) =>
     names.map((name) => given.get(name)?.[1]).find(Boolean);
@@ -68,6 +70,12 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
     flags: [...endpointFlag(givenFor(hostFlags), givenFor(portFlags)), ...flags],
     reason: given.size === 0 ? undefined : [`unknown option ${names}`, ...losses].join('; '),
   };
+}
+
+/** Behind the command, a flag of one letter may be meant for anything: `-n 5` as a limit, `-p a/` as a prefix. */
+function isAmbiguous([flag = '', value = '']: readonly string[], before: readonly string[]): boolean {
+  const isAddress = flag === '-h' || (flag === '-p' && /^\d+$/.test(value));
+  return /^-\w$/.test(flag) && !isAddress && commandIndex(before) < before.length;
 }
 
 /** Flags that mokv has, too, but with other values. */

@@ -19,6 +19,7 @@ function shown(line: string): string | undefined {
 
 const translations = [
   ['keys a* --limit 5', "list --match 'a*' --limit 5"],
+  ['keys a -0', 'list --match a -0'],
   ['mget -o json a b', 'get a b -o json'],
   ['set k v px 1500 GET', 'set k v --ttl 1500ms --prev'],
   ['set k v IFEQ nx KEEPTTL', 'set k v --if-value nx --keep-ttl'],
@@ -124,7 +125,7 @@ describe('outside of the shell', () => {
     expect(stderr).not.toContain('secret');
   });
 
-  it.each(['kubectl delete pod x', 'raft log tail -n x', 'dev --port x', '-q gte list'])(
+  it.each(['kubectl delete pod x', 'list -n 5', 'list -p a/', 'set k --scan', 'set k --user', 'raft log tail -n x', 'dev --port x', '-q gte list'])(
     'mokv %s is not rewritten',
     async (line) => {
       const { exit, stderr } = await runCommand(split(line));
