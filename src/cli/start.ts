@@ -89,7 +89,9 @@ function endOnUncaughtError({ argv, commands, environment, stderr }: CommandCont
     const json = wantsJson(argv, environment);
     const { text, exit } = errorReport(error, environment, { kind, json });
     // The dashboard leaves its screen on exit, and would take an earlier message with it.
-    process.once('exit', () => stderr.write(text));
+    process.emit('exit', exit);
+    process.removeAllListeners('exit');
+    stderr.write(text);
     process.exit(exit);
   });
 }
