@@ -5,7 +5,14 @@ import { commandPaths, loadProgram } from '../program.ts';
 import type { Translation } from './foreign-command.ts';
 import { translateFlags, translateValues } from './foreign-flags.ts';
 import { withLowerCaseNames } from './letter-case.ts';
-import { findForeign, foreignCommands, lineOf, overviewHint, translate, writeItAs } from './translate.ts';
+import {
+  findForeign,
+  foreignCommands,
+  lineOf,
+  overviewHint,
+  translate,
+  writeItAs,
+} from './translate.ts';
 
 const tools = ['redis-cli', 'valkey-cli', 'etcdctl', 'consul', 'kubectl'];
 
@@ -27,9 +34,7 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   const argv = translateValues(context.argv.slice(tool === undefined ? 0 : 1));
   const { words, flags, reason } = translateFlags(argv, await ownFlags(context, argv));
   const start = startOf(context, words);
-  // Without a command, redis-cli scans under --scan, and else opens its shell.
-  const implied = words.includes('--scan') ? 'scan' : 'repl';
-  const typed = start < words.length ? words.slice(start) : [implied];
+  const typed = start < words.length ? words.slice(start) : [impliedCommand(words)];
   const leading = words.slice(0, start).filter((word) => word !== '--scan');
   const named = await withLowerCaseNames(context, typed);
   const line = withFlags(named, [...leading, ...flags]);
@@ -39,13 +44,24 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   }
   const [name = ''] = line;
   if (tool === 'kubectl' || (name !== 'help' && findCommand(context, name) === undefined)) {
-    const isGroup = [...foreignCommands.keys()].some((one) => one.startsWith(`${name} `));
-    return tool || isGroup ? new MokvError('USAGE', message, { hint: overviewHint }) : undefined;
+    return tool || isForeignGroup(name)
+      ? new MokvError('USAGE', message, { hint: overviewHint })
+      : undefined;
   }
   const why = start > commandIndex(words) ? 'the flags of a command must follow its name' : message;
   const isSame = argv.join() === context.argv.join() && named.join() === typed.join();
   if (isSame && reason === undefined && why === message) return undefined;
   return writeItAs(`mokv ${lineOf(line)}`, reason ?? why);
+}
+
+/** Without a command, redis-cli scans under --scan, and else opens its shell. */
+function impliedCommand(flags: readonly string[]): string {
+  return flags.includes('--scan') ? 'scan' : 'repl';
+}
+
+/** Whether commands of another tool begin with this word, as with `kv`. */
+function isForeignGroup(word: string): boolean {
+  return [...foreignCommands.keys()].some((name) => name.startsWith(`${word} `));
 }
 
 function translationOf(tool: string | undefined, line: readonly string[]): Translation | undefined {

@@ -73,7 +73,10 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
 }
 
 /** Behind the command, a flag of one letter may be meant for anything: `-n 5` as a limit, `-p a/` as a prefix. */
-function isAmbiguous([flag = '', value = '']: readonly string[], before: readonly string[]): boolean {
+function isAmbiguous(
+  [flag = '', value = '']: readonly string[],
+  before: readonly string[],
+): boolean {
   const isAddress = flag === '-h' || (flag === '-p' && /^\d+$/.test(value));
   return /^-\w$/.test(flag) && !isAddress && commandIndex(before) < before.length;
 }

@@ -125,12 +125,18 @@ describe('outside of the shell', () => {
     expect(stderr).not.toContain('secret');
   });
 
-  it.each(['kubectl delete pod x', 'list -n 5', 'list -p a/', 'set k --scan', 'set k --user', 'raft log tail -n x', 'dev --port x', '-q gte list'])(
-    'mokv %s is not rewritten',
-    async (line) => {
-      const { exit, stderr } = await runCommand(split(line));
-      expect(exit).toBe(2);
-      expect(stderr).not.toContain('write it as');
-    },
-  );
+  it.each([
+    'kubectl delete pod x',
+    'list -n 5',
+    'list -p a/',
+    'set k --scan',
+    'set k --user',
+    'raft log tail -n x',
+    'dev --port x',
+    '-q gte list',
+  ])('mokv %s is not rewritten', async (line) => {
+    const { exit, stderr } = await runCommand(split(line));
+    expect(exit).toBe(2);
+    expect(stderr).not.toContain('write it as');
+  });
 });
