@@ -78,6 +78,11 @@ export class BatchClock {
     return storeMs;
   }
 
+  /** On a follower time goes on from each new batch, so that its clock cannot drift away from that of the leader. */
+  follow(times: Pick<Times, 'storeMs' | 'now'>): void {
+    if (times.storeMs !== this.#origin?.storeMs) this.#origin = times;
+  }
+
   #timeSinceOrigin(now: number): number {
     const origin = this.#origin;
     return origin === undefined ? 0 : Math.floor(origin.storeMs + now - origin.now);

@@ -198,11 +198,14 @@ describe('a replica among three', () => {
 
   it('lets time go on from a batch of its leader that is ahead of its wall clock', () => {
     const aheadMs = harness.replica.timeMs + 3_600_000;
-    const entry = { index: 2, term: 2, type: entryTypes.command, data: encodeBatch(aheadMs, []) };
-    append(1, [{ ...entry, extensions: noBytes, appendedAt: noBytes }], 2);
-    harness.tick(10);
-    harness.tick(100);
-    expect(harness.replica.timeMs).toBe(aheadMs + 100);
+    const entry = { term: 2, type: entryTypes.command, extensions: noBytes, appendedAt: noBytes };
+    // By the second batch the clock of the leader has run more slowly.
+    for (const index of [2, 3]) {
+      append(index - 1, [{ ...entry, index, data: encodeBatch(aheadMs + index, []) }], index);
+      harness.tick(10);
+      harness.tick(100);
+      expect(harness.replica.timeMs).toBe(aheadMs + index + 100);
+    }
   });
 
   it.each([

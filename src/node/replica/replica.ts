@@ -245,6 +245,7 @@ export class Replica {
         this.#raft.stepDown('its disk has not finished a write', now);
       }
       this.#raft.tick(now);
+      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.#store.timeMs, now });
       this.#expire();
       this.#pump();
     });
@@ -317,10 +318,8 @@ export class Replica {
   }
 
   #expire(): void {
-    // A follower looks at the clock, too: when the last batch was ahead of it, time goes on from that batch.
-    const { timeMs } = this;
     if (!this.#raft.isLeader) return;
-    const command = this.#expiry.due(this.#store, timeMs, this.elapsedMs);
+    const command = this.#expiry.due(this.#store, this.timeMs, this.elapsedMs);
     if (command !== undefined) this.propose(command, () => this.#expiry.settled());
   }
 
