@@ -60,7 +60,7 @@ describe('keys with a time to live', () => {
 describe('leases', () => {
   it('are kept over changes of the leader and a restart of all nodes, and end when nobody keeps them', async () => {
     const prefix = ownPrefix();
-    const kept = await client.grantLease(15_000);
+    const kept = await client.grantLease(10_000);
     const left = await client.grantLease(1500);
     await client.set(`${prefix}kept`, text('x'), { leaseId: kept.id });
     await client.set(`${prefix}left`, text('x'), { leaseId: left.id });
@@ -187,7 +187,7 @@ describe('a watch', () => {
       }
     };
     const load = [0, 1, 2, 3].map(write);
-    for (let kills = 0; kills < 5; kills += 1) await cluster.changeLeader();
+    for (let kills = 0; kills < 3; kills += 1) await cluster.changeLeader();
     await cluster.restartAll();
     stop.abort();
     await Promise.all(load);

@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { diceOf } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
@@ -7,7 +6,7 @@ import { blockedWays } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
 import { explain } from './report.ts';
 import { run } from './run.ts';
-import { runSeeds } from './run-seeds.ts';
+import { runInWorkers } from './run-seeds.ts';
 import { Scheduler } from './scheduler.ts';
 
 const minutes = 0.25;
@@ -17,8 +16,9 @@ describe('the simulator', () => {
     const marks = new Marks();
     const problems: string[] = [];
     const seedsWithoutWrites: number[] = [];
-    const range = { first: 1, count: 200, minutes, jobs: availableParallelism() };
-    await runSeeds(range, (result) => {
+    // One process, to leave the other processors to the tests that run meanwhile. `npm run simulate` runs more seeds.
+    const range = { first: 1, count: 40, minutes, jobs: 1 };
+    await runInWorkers(new URL('./seed-worker.ts', import.meta.url), range, (result) => {
       const profile = profileOf(result.seed, minutes);
       if (result.violation) problems.push(explain(result, profile, scheduleOf(profile)));
       if (result.acknowledged === 0) seedsWithoutWrites.push(result.seed);

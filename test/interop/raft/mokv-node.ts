@@ -2,6 +2,7 @@
 // like the Go node beside it. It keeps so little of its log that a test can make snapshots necessary.
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { flushCompileCache } from 'node:module';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
@@ -259,4 +260,6 @@ function fail(error: unknown): void {
   process.exit(70);
 }
 
+// Node would write the cache at the exit, but tests kill this process.
+flushCompileCache();
 await main(await parseOptions());

@@ -1,5 +1,6 @@
 // A member of mokv's gossip without a node around it, steered by a test (control-protocol.ts). It answers
 // every query with the payload of the query.
+import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import type { GossipEvent } from '../../../src/node/gossip/output.ts';
@@ -170,4 +171,6 @@ function fail(error: unknown): void {
   process.exit(70);
 }
 
+// Node would write the cache at the exit, but tests kill this process.
+flushCompileCache();
 await main();

@@ -9,7 +9,9 @@ import { until } from '../poll.ts';
 export const presentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
 
 /** Each test has a new home, in which every start would compile the program anew. */
-const compileCache = fileURLToPath(new URL('../../../node_modules/.cache/mokv', import.meta.url));
+export const compileCache = fileURLToPath(
+  new URL('../../../node_modules/.cache/mokv', import.meta.url),
+);
 
 export interface CommandResult {
   readonly code: number | null;

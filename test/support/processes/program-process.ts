@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { compileCache } from './mokv-process.ts';
 
 const limits = {
   /** How much of the newest output is kept, for searches and for the messages of failed tests. */
@@ -34,7 +35,9 @@ export class ProgramProcess {
 
   spawn(flags: readonly string[]): ChildProcess {
     const { command, args } = this.#program;
-    const child = spawn(command, [...args, ...flags], { stdio: 'pipe' });
+    // Without it a program in TypeScript takes more than twice as long to start.
+    const env = { ...process.env, NODE_COMPILE_CACHE: compileCache };
+    const child = spawn(command, [...args, ...flags], { stdio: 'pipe', env });
     this.#child = child;
     this.#log = '';
     child.stderr.on('data', (chunk: Buffer) => this.keep(chunk));

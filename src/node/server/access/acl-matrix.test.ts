@@ -299,6 +299,8 @@ const services = [
 describe('access control', () => {
   let server: TestServer;
   const identities = new Map<Caller, ClientIdentity>();
+  /** One connection for each caller: a handshake takes much longer than a call. */
+  const clients = new Map<Caller, Client>();
 
   beforeAll(async () => {
     server = await TestServer.start({ policy, moreRpcs: await reflectionRpcs([]) });
@@ -352,7 +354,8 @@ describe('access control', () => {
     method: Method<object, unknown, unknown, unknown>,
     request: object,
   ): Promise<string> {
-    const client = server.connect(identityOf(caller));
+    const client = clients.get(caller) ?? server.connect(identityOf(caller));
+    clients.set(caller, client);
     if (method.path.includes('reflection')) return openBidi(client, method.path);
     if (method.path === keysService.pipeline.path) return openBidi(client, method.path);
     if (method.requestStream && !method.responseStream)
@@ -360,7 +363,6 @@ describe('access control', () => {
     const answer = method.responseStream
       ? await readAll(client, method, request, endless.has(method.path) ? 2500 : 5000)
       : await call(client, method, request);
-    client.close();
     return answer.code;
   }
 
