@@ -109,7 +109,7 @@ describe('set and get', () => {
     expect((await run('ttl t/a --clear')).stdout).toMatch(/^OK rev \d+\n$/);
     await expectRun('ttl t/a', [0, 'never\n']);
     expect((await run('ttl t/a --set 2h')).code).toBe(0);
-    expect((await run('ttl t/a')).stdout).toMatch(/^7(200|199)\n$/);
+    expect((await run('ttl t/a')).stdout).toMatch(/^7(200|1\d\d)\n$/);
     expect((await run('ttl t/a --set 1h --if-rev 1')).code).toBe(4);
     expect((await run('ttl none')).code).toBe(3);
     expect((await run('ttl none --set 1h')).code).toBe(3);

@@ -30,10 +30,6 @@ export function doneText(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }
 
-export function revisionField(revision: number): { rev?: number } {
-  return revision === 0 ? {} : { rev: revision };
-}
-
 /** The limit of the server. */
 const clientBytesMax = 64;
 
