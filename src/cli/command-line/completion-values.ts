@@ -8,6 +8,8 @@ import { shownCommands } from '../command-context.ts';
 const limits = {
   /** How long the user waits for the cluster at most. */
   clusterMs: 300,
+  /** A shell of mokv stops waiting by itself, and keeps the connection for the next try. */
+  clusterInShellMs: 2000,
   keysMax: 50,
 } as const;
 
@@ -85,12 +87,11 @@ async function askCluster(
   given: Readonly<Record<string, string>>,
   ask: (client: KvClient, call: CallLimits) => Promise<string[]>,
 ): Promise<string[]> {
+  const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInShellMs;
   try {
     // The deadline starts after the client is loaded, which can take longer than the deadline on a busy machine.
-    return await withClient(
-      context,
-      { ...given, timeout: limits.clusterMs },
-      (client, { signal }) => ask(client, { deadline: Date.now() + limits.clusterMs, signal }),
+    return await withClient(context, { ...given, timeout }, (client, { signal }) =>
+      ask(client, { deadline: Date.now() + timeout, signal }),
     );
   } catch {
     return [];

@@ -44,7 +44,7 @@ describe('completeLine', () => {
     ['SETE', ['SETEX '], 'SETE'],
     ['endpoint he', ['health '], 'he'],
   ])('%j', async (line, candidates, typed) => {
-    expect(await completeLine(context(), line)).toEqual({ candidates, typed });
+    expect(await completeLine(context(), line, 60_000)).toEqual({ candidates, typed });
   });
 });
 

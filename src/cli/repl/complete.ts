@@ -17,16 +17,20 @@ interface LineCompletion {
 
 /**
  * Completes the last word of a line as the shell scripts do. Without candidates when the cluster
- * does not answer at once.
+ * does not answer within `waitMs`.
  */
-export async function completeLine(context: CommandContext, line: string): Promise<LineCompletion> {
+export async function completeLine(
+  context: CommandContext,
+  line: string,
+  waitMs: number = limits.candidatesMs,
+): Promise<LineCompletion> {
   const { commands, open } = splitText(line);
   const words = commands.at(-1) ?? [];
   const last = words.at(-1);
   const isOnWord = last !== undefined && (last.end === line.length || open !== undefined);
   const before = (isOnWord ? words.slice(0, -1) : words).map(({ value }) => value);
   const current = isOnWord ? last.value : '';
-  const found = await candidatesFor(context, withoutRepeat(before), current);
+  const found = await within(waitMs, candidatesFor(context, withoutRepeat(before), current));
   return {
     candidates: found.filter((word) => word.startsWith(current)).map(quoteCandidate),
     typed: isOnWord ? line.slice(last.start) : '',
@@ -110,11 +114,16 @@ async function commandCandidates(
   context: CommandContext,
   words: readonly string[],
 ): Promise<readonly string[]> {
+  const { candidates } = await completeWords(context, words);
+  return candidates.map(({ word }) => word);
+}
+
+async function within(
+  waitMs: number,
+  found: Promise<readonly string[]>,
+): Promise<readonly string[]> {
   const late = Promise.withResolvers<readonly string[]>();
-  const timer = setTimeout(() => late.resolve([]), limits.candidatesMs);
-  const found = completeWords(context, words).then(({ candidates }) =>
-    candidates.map(({ word }) => word),
-  );
+  const timer = setTimeout(() => late.resolve([]), waitMs);
   try {
     return await Promise.race([found, late.promise]);
   } finally {
