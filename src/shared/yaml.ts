@@ -49,7 +49,7 @@ const noBreakSpace = 'a no-break space (U+00A0) stands where YAML needs a plain 
 /** What comes along with a text from a web page. The parser would blame something else, on another line. */
 const pasted = [
   { pattern: /^```/m, what: '``` is the fence of Markdown, and no YAML' },
-  { pattern: /\u00A0(?<=^ *(?:-|[^\s#:]+:)?.)/m, what: noBreakSpace },
+  { pattern: /\u00A0(?<=^[ -]*(?:[^\s#:]+:)?.)/m, what: noBreakSpace },
 ] as const;
 
 function syntaxMistakeIn({ errors, contents }: Document.Parsed, text: string): Mistake | undefined {

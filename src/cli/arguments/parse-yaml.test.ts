@@ -19,6 +19,7 @@ it.each([
   ['```yaml\na: 1\n```', 'line 1, column 1: ``` is the fence of Markdown'],
   ['a: 1\nb:\u00A02\nc: 3', 'line 2, column 3: a no-break space'],
   ['a:\n\u00A0\u00A0b: 2', 'line 2, column 1: a no-break space'],
+  ['a:\n  - b:\u00A01\n    c: 2', 'line 2, column 7: a no-break space'],
   ['a: *b', 'it is malformed: Unresolved alias'],
 ])('refuses %j', (text, message) => {
   expect(() => parseYaml(text, 'it')).toThrow(
