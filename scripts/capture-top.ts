@@ -1,89 +1,65 @@
-// Draws every view of `mokv top` as text into docs/top, from an example with a fixed clock.
-//   node scripts/capture-top.ts
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { drawFrame } from '../src/tui/screen/frame.ts';
-import type { UiAction } from '../src/tui/state/actions.ts';
-import { type DashboardState, type View, views } from '../src/tui/state/state.ts';
-import { reduce } from '../src/tui/state/store.ts';
-import {
-  arrive,
-  exampleDashboard,
-  exampleDetails,
-  exampleNowMs,
-  keysUpdate,
-} from '../test/support/tui/example-dashboard.ts';
+// Runs `mokv top` on three real nodes under load, and draws its screen as docs/top/*.svg. It takes a minute and a half.
+//   node scripts/build.ts && node scripts/capture-top.ts
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { lock } from '../src/client/keys/lock.ts';
+import type { KvClient } from '../src/client/kv-client.ts';
+import { RealDashboard, startRealCluster } from '../test/support/tui/real-dashboard.ts';
+import { svgOf } from './screen-svg.ts';
 
-interface Capture {
-  readonly name: string;
-  readonly size?: { readonly columns: number; readonly rows: number };
-  readonly charset?: DashboardState['setup']['charset'];
-  readonly view: View;
-  readonly actions?: readonly UiAction[];
+const checkout = {
+  timeoutMs: 800,
+  retries: 3,
+  methods: ['card', 'invoice'],
+  limits: { perMinute: 600 },
+};
+
+await using cluster = await startRealCluster();
+const { client } = cluster;
+await client.import(
+  Array.from({ length: 20_000 }, (_, at) => ({ key: `users/${at}`, value: `{"id":${at}}` })),
+);
+await client.set('config/checkout', JSON.stringify(checkout));
+await client.set('config/flags/dark-mode', 'off');
+await client.set('config/log-level', 'info');
+await client.set('config/banner', 'maintenance at noon', { ttlMs: 3_600_000 });
+await using _held = await lock(client, 'jobs/backup');
+
+const ending = new AbortController();
+const load = makeLoad(client, ending.signal);
+try {
+  await using top = new RealDashboard(cluster, { columns: 120, rows: 32 });
+  const save = async (name: string): Promise<void> => {
+    // The frame that matched may not have arrived whole.
+    await delay(300);
+    mkdirSync('docs/top', { recursive: true });
+    writeFileSync(`docs/top/${name}.svg`, svgOf(top.screen));
+  };
+  await top.press('', /quorum 3\/3/);
+  await client.cluster.transferLeadership('n2', {});
+  await delay(75_000);
+  await top.press('W4v', /▸config\//);
+  await top.press('\r', /▸banner/);
+  await top.press('j\r', /"retries": 3/);
+  await top.press(':set config/log-level debug\r', /OK rev/);
+  await save('keys');
+  await top.press('2', /longest delay/);
+  await save('load');
+} finally {
+  ending.abort();
+  await load;
 }
 
-const change = { type: 'removeMember', id: 'n3' } as const;
-const preview = {
-  lines: ['n3 removed: 2 voters left, can lose 0'],
-  severity: 'careful',
-} as const;
-
-const captures: readonly Capture[] = [
-  ...views.map((view) => ({ name: view, view })),
-  { name: 'small', size: { columns: 80, rows: 24 }, view: 'nodes' },
-  { name: 'compact', size: { columns: 50, rows: 12 }, view: 'nodes' },
-  { name: 'line', size: { columns: 39, rows: 7 }, view: 'nodes' },
-  { name: 'ascii', size: { columns: 80, rows: 24 }, view: 'nodes', charset: 'ascii' },
-  {
-    name: 'node-detail',
-    view: 'nodes',
-    actions: [{ type: 'detailOpened', detail: { type: 'node', id: 'n1', scroll: 0 } }],
-  },
-  {
-    name: 'key-detail',
-    view: 'keys',
-    actions: [
-      { type: 'valuesToggled' },
-      {
-        type: 'detailOpened',
-        detail: { type: 'key', key: 'lock\n', format: 'auto', scroll: 0 },
-      },
-    ],
-  },
-  {
-    name: 'dialog',
-    view: 'nodes',
-    actions: [
-      { type: 'writesToggled' },
-      { type: 'changeProposed', change },
-      { type: 'previewReceived', change, preview },
-    ],
-  },
-  {
-    name: 'help',
-    size: { columns: 80, rows: 45 },
-    view: 'nodes',
-    actions: [{ type: 'helpOpened' }],
-  },
-];
-
-process.env.TZ = 'UTC';
-rmSync('docs/top', { recursive: true, force: true });
-mkdirSync('docs/top', { recursive: true });
-for (const capture of captures) {
-  const lines = drawFrame(stateOf(capture)).map((line) => line.map(({ text }) => text).join(''));
-  const text = lines.map((line) => line.trimEnd()).join('\n');
-  writeFileSync(`docs/top/${capture.name}.txt`, `${text}\n`);
-}
-
-function stateOf({ size, charset, view, actions = [] }: Capture): DashboardState {
-  const state = exampleDashboard({
-    size: size ?? { columns: 100, rows: 30 },
-    setup: charset === undefined ? {} : { charset },
-  });
-  const chosen = reduce(state, { type: 'viewChosen', view });
-  const filled = arrive(chosen, exampleNowMs, [...keysUpdate(chosen), ...exampleDetails]);
-  return arrive(actions.reduce(reduce, filled), exampleNowMs, [
-    ...keysUpdate(filled),
-    ...exampleDetails,
-  ]);
+/** Writes and reads in waves, so that the charts have something to show. */
+async function makeLoad(to: KvClient, signal: AbortSignal): Promise<void> {
+  for (let turn = 0; !signal.aborted; turn += 1) {
+    const writes = Math.round(30 + 20 * Math.sin(turn / 40) + 8 * Math.sin(turn / 9));
+    const reads = Math.round(70 + 40 * Math.sin(turn / 65 + 2));
+    const key = (at: number): string => `users/${(turn * 97 + at) % 20_000}`;
+    await Promise.all([
+      delay(100),
+      ...Array.from({ length: writes }, (_, at) => to.set(key(at), `{"seen":${turn}}`)),
+      ...Array.from({ length: reads }, (_, at) => to.get(key(at))),
+    ]);
+  }
 }

@@ -10,8 +10,6 @@ it.each([
   ['get a', true],
   ['ls', true],
   ['set a 1', false],
-  ['set --help', true],
-  ['help set', true],
   ['member list -j', true],
   ['member remove n1', false],
   ['member', false],

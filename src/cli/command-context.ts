@@ -28,6 +28,8 @@ export interface CommandContext {
   readonly signal: AbortSignal;
   /** Only in a shell: the clients that stay open between commands. */
   readonly clients?: ClientPool;
+  /** Only in the dashboard, which has the terminal: puts a question to the user. */
+  readonly ask?: (question: string) => Promise<string>;
 }
 
 /** Describes a command without loading its code. */
@@ -91,9 +93,7 @@ export function isReadOnly(
   context: Pick<CommandContext, 'commands'>,
   words: readonly string[],
 ): boolean {
-  if (words.includes('--help') || words.includes('-h')) return true;
   const [name = '', ...rest] = words.filter((word) => !word.startsWith('-'));
-  if (name === 'help') return true;
   const readOnly = findCommand(context, name)?.readOnly ?? [];
   if (readOnly === true) return true;
   const subcommand = `${rest.join(' ')} `;

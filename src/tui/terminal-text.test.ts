@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { clip, padTo, printable, widthOf } from './terminal-text.ts';
+import { clip, padTo, printable, widthOf, wrapLine } from './terminal-text.ts';
 
 const anyText = fc.string({ unit: 'binary' });
 const charset = fc.constantFrom('unicode' as const, 'ascii' as const);
@@ -53,4 +53,19 @@ describe('clip and padTo', () => {
       }),
     );
   });
+});
+
+it('wraps a text without losing any of it', () => {
+  fc.assert(
+    fc.property(
+      fc.string({ unit: 'grapheme', maxLength: 200 }),
+      fc.integer({ min: 4, max: 40 }),
+      (raw, width) => {
+        const text = printable(raw, 'unicode');
+        const lines = wrapLine(text, width);
+        expect(lines.join('')).toBe(text);
+        expect(Math.max(...lines.map(widthOf))).toBeLessThanOrEqual(width);
+      },
+    ),
+  );
 });

@@ -17,7 +17,7 @@ export function printable(text: string, charset: Charset): string {
 
 /** Width in terminal cells. */
 export function widthOf(text: string): number {
-  return stringWidth(text);
+  return isAscii(text) ? text.length : stringWidth(text);
 }
 
 /** Cuts a text off after `width` cells, with an ellipsis at its end. */
@@ -40,9 +40,40 @@ export function padTo(
   return align === 'left' ? `${clipped}${blanks}` : `${blanks}${clipped}`;
 }
 
+/** Breaks an escaped text into lines of at most `width` cells, after a blank where one is near. */
+export function wrapLine(text: string, width: number): readonly string[] {
+  // A wide character must fit.
+  if (width < 2) return [clip(text, width, 'ascii')];
+  const lines: string[] = [];
+  let rest = text;
+  for (;;) {
+    // The segmenter is slow on a long text. Only a heap of accents has more code units for a cell.
+    const near = rest.slice(0, 32 * width);
+    const head = headOf(near, width) || near.slice(0, 1);
+    if (head.length === rest.length) return [...lines, rest];
+    const blank = head.lastIndexOf(' ') + 1;
+    const end = blank > head.length / 2 ? blank : head.length;
+    lines.push(rest.slice(0, end));
+    rest = rest.slice(end);
+  }
+}
+
+/** Puts blanks in place of tabs, up to the next multiple of 8 cells. */
+export function expandTabs(text: string): string {
+  return text.replace(
+    /([^\t]*)\t/g,
+    (_, cell: string) => cell + ' '.repeat(8 - (widthOf(cell) % 8)),
+  );
+}
+
+function isAscii(text: string): boolean {
+  return /^[\x20-\x7e]*$/.test(text);
+}
+
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 
 function headOf(text: string, width: number): string {
+  if (isAscii(text.slice(0, width + 1))) return text.slice(0, width);
   let head = '';
   let used = 0;
   for (const { segment } of graphemes.segment(text)) {

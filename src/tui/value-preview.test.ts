@@ -51,7 +51,7 @@ describe('valueLines', () => {
   });
 });
 
-it('previewText gives text as it is, and only the size of what is none', () => {
-  expect(previewText(value('a\nb'))).toBe('a\nb');
+it('previewText gives text on one line, and only the size of what is none', () => {
+  expect(previewText(value('a\nb'))).toBe('a b');
   expect(previewText(value(Uint8Array.of(0xff)))).toBe('1 byte of no text');
 });

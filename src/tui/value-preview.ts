@@ -1,48 +1,55 @@
 import { isUtf8 } from 'node:buffer';
 import { count } from '../cli/output/format-quantity.ts';
 import { formatSize } from './quantity.ts';
-import { type Charset, clip, printable } from './terminal-text.ts';
+import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
 
-const limits = { hexBytesPerLine: 16, previewCharacters: 256 } as const;
+const limits = { previewCharacters: 256, depthMax: 20 } as const;
 
 /** A value on one line, not escaped yet. */
 export function previewText(value: ValuePreview): string {
   const text = textOf(value);
   if (text === undefined) return `${count(value.sizeBytes, 'byte')} of no text`;
-  return text.slice(0, limits.previewCharacters);
+  return text.slice(0, limits.previewCharacters).replace(/\s*[\n\t]\s*/g, ' ');
 }
 
-/**
- * A value in escaped lines of at most `width` cells. `auto` shows JSON if the value is JSON, else
- * text, else hex.
- */
+/** What `auto` means for a value: JSON if it is JSON, else text, else hex. */
+export function formatOf(value: ValuePreview, format: ValueFormat): Exclude<ValueFormat, 'auto'> {
+  if (format !== 'auto') return format;
+  const text = textOf(value);
+  if (text === undefined || text.includes('\0')) return 'hex';
+  return /^\s*[[{]/.test(text) && isJson(text) ? 'json' : 'text';
+}
+
+/** A value in escaped lines of at most `width` cells. */
 export function valueLines(
   value: ValuePreview,
   format: ValueFormat,
   { width, charset }: { readonly width: number; readonly charset: Charset },
 ): readonly string[] {
-  const lines = linesOf(value, format).map((line) =>
-    clip(printable(line, charset), width, charset),
-  );
   const { head, sizeBytes } = value;
-  if (head.length >= sizeBytes) return lines;
-  const rest = `(the first ${formatSize(head.length)} of ${formatSize(sizeBytes)} bytes)`;
-  return [...lines, clip(rest, width, charset)];
+  const rest =
+    head.length < sizeBytes
+      ? [`(the first ${formatSize(head.length)} of ${formatSize(sizeBytes)} bytes)`]
+      : [];
+  return [...linesOf(value, formatOf(value, format), width), ...rest].flatMap((line) =>
+    wrapLine(printable(expandTabs(line), charset), width),
+  );
 }
 
-function linesOf(value: ValuePreview, format: ValueFormat): readonly string[] {
-  const { head } = value;
+function linesOf(
+  value: ValuePreview,
+  format: Exclude<ValueFormat, 'auto'>,
+  width: number,
+): readonly string[] {
   const text = textOf(value);
-  const json = text === undefined || format === 'text' ? undefined : jsonOf(text);
   switch (format) {
-    case 'auto':
-      return json ?? text?.split(/\r?\n/) ?? hexLines(head);
     case 'text':
-      return (text ?? Buffer.from(head).toString('latin1')).split(/\r?\n/);
+      return (text ?? Buffer.from(value.head).toString('latin1')).split(/\r?\n/);
     case 'json':
-      return json ?? ['not JSON'];
+      return text !== undefined && isJson(text) ? indented(text).split('\n') : ['not JSON'];
     case 'hex':
-      return hexLines(head);
+      // A line of 16 bytes takes 73 cells.
+      return hexLines(value.head, width >= 73 ? 16 : 8);
   }
 }
 
@@ -53,25 +60,40 @@ function textOf({ head, sizeBytes }: ValuePreview): string | undefined {
   return cut === undefined ? undefined : Buffer.from(head).toString('utf8', 0, head.length - cut);
 }
 
-function jsonOf(text: string): readonly string[] | undefined {
+function isJson(text: string): boolean {
   try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' ? JSON.stringify(value, null, 2).split('\n') : undefined;
+    JSON.parse(text);
+    return true;
   } catch {
-    // The value is not JSON.
-    return undefined;
+    return false;
   }
 }
 
+/** Changes only white space. To parse and print the value would round large numbers. */
+function indented(json: string): string {
+  let depth = 0;
+  const newLine = (by: number): string => {
+    depth += by;
+    return `\n${'  '.repeat(Math.min(depth, limits.depthMax))}`;
+  };
+  return json.replace(/"(?:[^"\\]|\\.)*"|\[\s*\]|\{\s*\}|[[\]{},:]|\s+/g, (token) => {
+    if (token === '{' || token === '[') return token + newLine(1);
+    if (token === '}' || token === ']') return newLine(-1) + token;
+    if (token === ',') return token + newLine(0);
+    if (token === ':') return ': ';
+    return token.startsWith('"') ? token : token.replace(/\s/g, '');
+  });
+}
+
 /** Uses the format of `hexdump -C`. */
-function hexLines(bytes: Uint8Array): readonly string[] {
+function hexLines(bytes: Uint8Array, perLine: number): readonly string[] {
   const lines: string[] = [];
-  for (let at = 0; at < bytes.length; at += limits.hexBytesPerLine) {
-    const part = bytes.subarray(at, at + limits.hexBytesPerLine);
+  for (let at = 0; at < bytes.length; at += perLine) {
+    const part = bytes.subarray(at, at + perLine);
     const hex = [...part].map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
     const shown = [...part].map((byte) => (byte >= 0x20 && byte < 0x7f ? byte : 0x2e));
     const offset = at.toString(16).padStart(6, '0');
-    lines.push(`${offset}  ${hex.padEnd(47)}  ${String.fromCharCode(...shown)}`);
+    lines.push(`${offset}  ${hex.padEnd(3 * perLine - 1)}  ${String.fromCharCode(...shown)}`);
   }
   return lines.length === 0 ? [''] : lines;
 }

@@ -47,12 +47,13 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
   async function top(
     { columns, rows } = { columns: 80, rows: 24 },
     nodeFlags = '',
+    EDITOR = 'false',
   ): Promise<Terminal> {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     terminal = await Terminal.start(`${process.execPath} ${nodeFlags} ${binary} top`, {
       columns,
       rows,
-      env: { HOME: home, MOKV_ENDPOINTS: endpoints, CI: 'true' },
+      env: { HOME: home, MOKV_ENDPOINTS: endpoints, CI: 'true', EDITOR },
     });
     await terminal.shows('quorum 3/3, can lose 1');
     return terminal;
@@ -76,6 +77,54 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('seen');
   });
 
+  it('makes, edits, renames and deletes a key, and shows that beside the keys', async () => {
+    // As vim does, it asks the terminal what it is, and ends only when it has read the answer.
+    const editor = join(home, 'editor');
+    const asks = `stty raw -echo; printf '\\033[c'; read -r -d c; stty sane; echo edited > "$1"`;
+    await writeFile(editor, `#!/bin/bash\n${asks}\n`, { mode: 0o700 });
+    await nodes[0].run(['delete', '--prefix', 'work/', '-y']);
+    const at = await top(undefined, '', editor);
+    await at.type('W:watch work/\r');
+    await at.shows('nothing has changed');
+    await at.type('nwork/a\rfirst\r');
+    await at.shows('▸a ');
+    await at.type('T1h\r');
+    await at.shows('59m');
+    await at.type('e');
+    expect(await at.shows('is set, 6 bytes')).not.toContain('FROZEN');
+    await at.type('\r');
+    expect(await at.shows('Last versions')).toMatch(/rev \d+ +edited.*rev \d+ +first/s);
+    await at.type('R2\r');
+    expect(await at.shows('▸a2')).toContain('59m');
+    await at.type(':get wor');
+    // A busy machine may not have the keys in the time that Tab waits for them.
+    await until('the key', async () => {
+      await at.keys('Tab');
+      return (await at.screen()).includes(':get work/a2') || undefined;
+    });
+    await at.keys('Enter');
+    await at.shows(':get work/a2  edited');
+    await at.type(':set work/b 1; delete --prefix work/\r');
+    await at.shows('Delete 2 keys');
+    await at.type('y\r');
+    expect(await at.shows('no keys below work/')).toContain('★ leader');
+    await at.shows('deleted  work/b');
+  });
+
+  it('shows who holds a lock and who has written, and breaks the lock', async () => {
+    const at = await top();
+    const holder = nodes[0].run(['lock', 'job', '--', 'sleep', '100']);
+    await at.type('W8');
+    expect(await at.shows('▸job')).toMatch(/job +holds +root/);
+    await at.type('d');
+    await at.shows('1 key will be gone: job/');
+    await at.keys('Tab', 'Enter');
+    await at.shows('nobody holds a lock');
+    expect((await holder).code).not.toBe(0);
+    await at.type('9');
+    await at.shows('▸root');
+  });
+
   it('draws whole frames while the window changes its size over and over', async () => {
     const at = await top();
     const sizes = ['100x30', '60x15', '39x7', '45x10', '200x50', '61x16', '80x24'];
@@ -87,7 +136,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
       const isWhole = lines[1]?.startsWith('┌1 Nodes') && lines.length === 23;
       return isWhole ? lines : undefined;
     });
-    expect(screen.at(-2)).toBe(`└${'─'.repeat(78)}┘`);
+    expect(screen.at(-2)).toMatch(/^└1 Nodes .{70}┘$/);
     expect(screen.filter((line) => line.startsWith('┌'))).toHaveLength(1);
   });
 

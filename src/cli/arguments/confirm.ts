@@ -63,7 +63,9 @@ async function productionPrompt(
 }
 
 /** Returns the trimmed answer. */
-async function ask({ stdin, stderr, signal }: CommandContext, prompt: string): Promise<string> {
+async function ask(context: CommandContext, prompt: string): Promise<string> {
+  if (context.ask !== undefined) return (await context.ask(prompt)).trim();
+  const { stdin, stderr, signal } = context;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {
     const answer = await new Promise<string>((resolve, reject) => {

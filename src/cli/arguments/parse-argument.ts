@@ -27,7 +27,8 @@ export function parseTtl(text: string): number {
   throw new InvalidArgumentError('It must be a duration such as 30s, 10m, 1h or 30d.');
 }
 
-function millisecondsOf(text: string): number {
+/** NaN for a text that is no duration. */
+export function millisecondsOf(text: string): number {
   const { count, unit } = /^(?<count>\d+(\.\d+)?)(?<unit>ms|s|m|h|d)$/.exec(text)?.groups ?? {};
   return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);
 }

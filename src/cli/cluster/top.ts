@@ -27,7 +27,6 @@ import { colorLevel } from '../output/color.ts';
 import { escapeLine } from '../output/escape-control.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { LineRunner } from '../repl/run-line.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
@@ -36,7 +35,7 @@ const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('top').optionsGroup('Command:');
   addHelp(command, {
-    sentence: 'Watch the cluster live: who leads, who lags, what is done, what happens.',
+    sentence: 'Watch the cluster live and work with its keys: search, edit, watch, any command.',
     examples: [
       'mokv top',
       'mokv top --once',
@@ -204,9 +203,12 @@ async function showScreen(
   options: TopOptions,
   { store, source, signal }: Show,
 ): Promise<void> {
-  const { runScreen } = await import('../../tui/screen/run-screen.ts');
+  const [{ runScreen }, { openCommandShell }] = await Promise.all([
+    import('../../tui/screen/run-screen.ts'),
+    import('../repl/run-line.ts'),
+  ]);
   const environment = environmentFor(context.environment, options);
-  const runner = new LineRunner(
+  const shell = await openCommandShell(
     { ...context, environment, signal },
     () => store.getState().ui.writes === 'on',
   );
@@ -218,12 +220,12 @@ async function showScreen(
       stdout: process.stdout,
       colorLevel: colorLevel(options, environment, context.stdout),
       signal,
-      runLine: (line, output) => runner.run(line, output),
-      editor: environment.visual ?? environment.editor,
+      shell,
+      editor: environment.visual ?? environment.editor ?? 'vi',
       saveDirectory: process.cwd(),
     });
   } finally {
-    await runner.close();
+    await shell.close();
   }
 }
 

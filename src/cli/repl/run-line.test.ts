@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
-import { LineRunner } from './run-line.ts';
+import { openCommandShell } from './run-line.ts';
 
 let home: string;
 let server: FakeServer;
@@ -19,15 +19,20 @@ afterAll(async () => {
 
 async function run(line: string, mayWrite = false) {
   const environment = { home, endpoints: server.endpoint };
-  const runner = new LineRunner(commandContext([], { environment }), () => mayWrite);
+  const shell = await openCommandShell(commandContext([], { environment }), () => mayWrite);
   const lines: string[] = [];
-  const exit = await runner.run(line, { columns: 80, onLine: (text) => lines.push(text) });
-  await runner.close();
+  const exit = await shell.run(line, {
+    columns: 80,
+    signal: new AbortController().signal,
+    onLine: (text) => lines.push(text),
+    ask: async () => 'n',
+  });
+  await shell.close();
   return { exit, lines };
 }
 
 describe('a line of the shell', () => {
-  it('runs with what it prints line by line, escaped', async () => {
+  it('runs with what it prints line by line', async () => {
     server.items.set('a', Buffer.from('one\n\x1b[2Jtwo'));
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
   });
@@ -41,21 +46,27 @@ describe('a line of the shell', () => {
   });
 
   it('changes nothing while nothing may be written', async () => {
-    expect(await run('set c 1')).toEqual({
-      exit: 2,
-      lines: ['mokv: read-only: W allows changes'],
-    });
+    const { exit, lines } = await run('set c 1');
+    expect([exit, lines.join()]).toEqual([2, expect.stringContaining('W allows changes')]);
+    expect((await run('.READONLY off; set c 1')).lines).toEqual([
+      'mokv: in here, W allows and forbids changes',
+    ]);
     expect(server.items.has('c')).toBe(false);
     expect((await run('set c 1', true)).exit).toBe(0);
     expect(server.items.has('c')).toBe(true);
   });
 
   it.each([
-    ['serve', 'mokv: serve cannot run in here'],
-    ['top', 'mokv: top cannot run in here'],
-    ['lock a -- true', 'mokv: lock cannot run in here'],
-    ["get 'a", "mokv: ' is not closed"],
+    ['serve', 'no command of the shell'],
+    ['lock a -- true', 'no command of the shell'],
+    ["get 'a", "' is not closed"],
+    ['.context other', 'stays with its cluster'],
+    ['watch --exec date', 'a terminal of its own'],
+    ['set d', 'value'],
+    ['set d -', 'no value'],
   ])('%s is refused', async (line, said) => {
-    expect(await run(line, true)).toEqual({ exit: 2, lines: [said] });
+    const { exit, lines } = await run(line, true);
+    expect([exit, lines.join()]).toEqual([2, expect.stringContaining(said)]);
+    expect(server.items.has('d')).toBe(false);
   });
 });

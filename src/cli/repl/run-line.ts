@@ -1,86 +1,168 @@
-import { createInterface } from 'node:readline';
-import { PassThrough, Readable } from 'node:stream';
-import { ClientPool } from '../client-pool.ts';
-import {
-  type CommandContext,
-  findCommand,
-  isReadOnly,
-  type OutputStream,
-} from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { run } from '../run.ts';
+import { Readable, Writable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
+import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import { MokvError } from '../../shared/errors.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
+import { completeLine } from './complete.ts';
+import { hintFor } from './hint.ts';
+import { History, historyPath } from './history.ts';
+import { Session } from './session.ts';
+import { defaultSettings } from './settings.ts';
 import { splitText, wordsOf } from './shell-words.ts';
 
-interface LineOutput {
+const limits = {
+  /** The user can type on meanwhile, so Tab may wait longer than in the shell. */
+  completionMs: 2000,
+} as const;
+
+/** What a line has in place of a terminal. */
+interface LineTerminal {
   readonly columns: number;
-  /** Called with each line of stdout and stderr, escaped. */
+  /** Stops the line, as Ctrl-C does. */
+  readonly signal: AbortSignal;
+  /** Called with each line of stdout and stderr. It is not escaped. */
   readonly onLine: (line: string) => void;
+  readonly ask: (question: string) => Promise<string>;
 }
 
-/** Runs lines of the shell inside of a program that owns the terminal, such as the dashboard. */
-export class LineRunner {
-  readonly #context: CommandContext;
-  readonly #mayWrite: () => boolean;
-  readonly #clients = new ClientPool();
+/** The shell inside of a program that owns the terminal, such as the dashboard. */
+export interface CommandShell {
+  /** The same as that of `mokv repl`. */
+  readonly history: Pick<History, 'entries' | 'add'>;
+  /** Runs one line at a time. @returns the exit code of the first command that fails. */
+  run(line: string, terminal: LineTerminal): Promise<number>;
+  complete(line: string): ReturnType<typeof completeLine>;
+  hint(line: string): Promise<string>;
+  /** Stops the line that runs. */
+  close(): Promise<void>;
+}
 
-  constructor(context: CommandContext, mayWrite: () => boolean) {
-    this.#context = context;
-    this.#mayWrite = mayWrite;
-  }
-
-  /** @returns the exit code of the first command that fails. */
-  async run(line: string, output: LineOutput): Promise<number> {
-    const { commands, open } = splitText(line);
-    if (open !== undefined) {
-      output.onLine(`mokv: ${open} is not closed`);
-      return 2;
-    }
-    for (const words of wordsOf(commands)) {
-      const exit = await this.#runWords(words[0] === 'mokv' ? words.slice(1) : words, output);
-      if (exit !== 0) return exit;
-    }
-    return 0;
-  }
-
-  close(): Promise<void> {
-    return this.#clients.close();
-  }
-
-  async #runWords(words: readonly string[], { columns, onLine }: LineOutput): Promise<number> {
-    const refusal = this.#refusalOf(words);
-    if (refusal !== undefined) {
-      onLine(`mokv: ${escapeLine(refusal)}`);
-      return 2;
-    }
-    // As at a terminal, tables are aligned and values are escaped; only colours are missing.
-    const stdout = Object.assign(new PassThrough(), { columns, isTTY: true });
-    const stderr = Object.assign(new PassThrough(), { columns });
-    const read = [stdout, stderr].map((stream) => readLines(stream, onLine));
-    const exit = await run({
-      ...this.#context,
-      environment: { ...this.#context.environment, mokvNoColor: '1' },
-      argv: words,
-      stdin: Readable.from([]),
-      stdout,
-      stderr,
-      clients: this.#clients,
+/** Stays with the cluster on the screen, and leaves the terminal to the dashboard. */
+class DashboardSession extends Session {
+  override async useContext(): Promise<void> {
+    throw new MokvError('USAGE', 'the dashboard stays with its cluster', {
+      hint: "'mokv top -c NAME' shows another",
     });
-    for (const stream of [stdout, stderr]) stream.end();
-    await Promise.all(read);
-    return exit;
   }
 
-  #refusalOf(words: readonly string[]): string | undefined {
-    const [name = ''] = words;
-    if (findCommand(this.#context, name)?.ownsTerminal) return `${name} cannot run in here`;
-    if (this.#mayWrite() || isReadOnly(this.#context, words)) return undefined;
-    return 'read-only: W allows changes';
+  override async runCommand(words: readonly string[]): Promise<number> {
+    if (!words.some((word) => /^--exec(=|$)/.test(word))) return super.runCommand(words);
+    throw new MokvError('USAGE', '--exec needs a terminal of its own');
   }
 }
 
-async function readLines(
-  stream: OutputStream & Readable,
-  onLine: (line: string) => void,
-): Promise<void> {
-  for await (const line of createInterface({ input: stream })) onLine(escapeLine(line));
+export async function openCommandShell(
+  outer: CommandContext,
+  mayWrite: () => boolean,
+): Promise<CommandShell> {
+  let terminal: LineTerminal | undefined;
+  const [stdout, stderr] = [new LineStream(() => terminal), new LineStream(() => terminal)];
+  // Without colours, and without progress bars, which move the cursor.
+  const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
+  const settings = defaultSettings();
+  const readonly = () => (mayWrite() ? 'off' : 'on');
+  const session = new DashboardSession({
+    context: {
+      ...outer,
+      ...{ environment, stdout, stderr },
+      get stdin() {
+        return noInput();
+      },
+      ask: async (question) => (await terminal?.ask(question)) ?? '',
+    },
+    environment,
+    connection: await resolveConnection(environment, {}),
+    settings,
+    home: undefined,
+    isInteractive: false,
+    readOnlyHint: 'W allows changes',
+    saveSettings: async () => {
+      if (settings.readonly === readonly()) return;
+      settings.readonly = readonly();
+      throw new MokvError('USAGE', 'in here, W allows and forbids changes');
+    },
+    clearScreen: () => undefined,
+  });
+  const closing = new AbortController();
+  return {
+    history: await openHistory(outer),
+    run: async (line, given) => {
+      const { commands, open } = splitText(line);
+      if (open !== undefined) {
+        given.onLine(`mokv: ${open} is not closed`);
+        return 2;
+      }
+      terminal = given;
+      settings.readonly = readonly();
+      try {
+        return await session.run(
+          wordsOf(commands),
+          AbortSignal.any([given.signal, closing.signal]),
+        );
+      } finally {
+        for (const stream of [stdout, stderr]) stream.endLine();
+        terminal = undefined;
+      }
+    },
+    // The signal of the session is that of the last line, which may have been stopped.
+    complete: (line) =>
+      completeLine({ ...session.context, signal: closing.signal }, line, limits.completionMs),
+    hint: (line) => hintFor(session.context, line),
+    close: () => {
+      closing.abort('SIGTERM');
+      return session.close();
+    },
+  };
+}
+
+/** A command would take an empty input for an empty value. As a terminal, it also lets commands ask. */
+function noInput(): CommandContext['stdin'] {
+  const stdin = new Readable({
+    read() {
+      this.destroy(
+        new MokvError('USAGE', 'there is no input in here', { hint: 'give a value or a file' }),
+      );
+    },
+  });
+  return Object.assign(stdin, { isTTY: true });
+}
+
+/** A history that cannot be read is no reason to show no dashboard; `mokv repl` says what is wrong with it. */
+async function openHistory({ environment }: CommandContext): Promise<History> {
+  try {
+    return await History.open(historyPath(environment));
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    return History.open(undefined);
+  }
+}
+
+/** Counts as a terminal, so that tables are aligned and a command says what it has done. */
+class LineStream extends Writable implements OutputStream {
+  readonly isTTY = true;
+  readonly #terminal: () => LineTerminal | undefined;
+  readonly #decoder = new StringDecoder('utf8');
+  #begun = '';
+
+  constructor(terminal: () => LineTerminal | undefined) {
+    super();
+    this.#terminal = terminal;
+  }
+
+  get columns(): number {
+    return this.#terminal()?.columns ?? 80;
+  }
+
+  /** Passes on a last line that has no line end. */
+  endLine(): void {
+    if (this.#begun !== '') this.#terminal()?.onLine(this.#begun);
+    this.#begun = '';
+  }
+
+  override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
+    const lines = (this.#begun + this.#decoder.write(chunk)).split('\n');
+    this.#begun = lines.pop() ?? '';
+    for (const line of lines) this.#terminal()?.onLine(line);
+    done();
+  }
 }

@@ -8,6 +8,8 @@ export interface KeysQuery {
   readonly prefix: string;
   /** Groups of keys up to the next "/", or every key. */
   readonly layout: 'tree' | 'flat';
+  /** A part of the name in any case, in which `*` and `?` stand for anything. Empty: all keys. */
+  readonly search: string;
   readonly anchor: KeysAnchor;
   /** Number of visible rows; a page has twice as many. */
   readonly rows: number;
@@ -15,11 +17,12 @@ export interface KeysQuery {
   readonly values: 'hidden' | 'shown';
 }
 
-/** Where the page begins. For `before` and `last`, where it ends. */
+/** Where the page begins. For `before` and `last`, where it ends; for `around`, its middle. */
 export type KeysAnchor =
   | { readonly type: 'first' }
   | { readonly type: 'from'; readonly key: string }
   | { readonly type: 'before'; readonly key: string }
+  | { readonly type: 'around'; readonly key: string }
   | { readonly type: 'last' };
 
 export interface KeysPage {
@@ -30,7 +33,7 @@ export interface KeysPage {
   readonly more: boolean;
   readonly earlier: boolean;
   readonly revision: number;
-  /** Number of keys with the prefix; undefined until they are counted. */
+  /** Number of keys with the prefix, or of hits; undefined until they are counted. */
   readonly total: number | undefined;
 }
 
@@ -46,47 +49,53 @@ export type KeyEntry =
       readonly key: string;
       readonly revision: number;
       readonly version: number;
+      /** By the clock of this machine. */
       readonly expiresAtMs: number | undefined;
       readonly leaseId: number;
       /** Undefined while values are hidden. */
       readonly value: ValuePreview | undefined;
-      /** When this session saw the key change. Undefined: not since the page was opened. */
+      /** When the dashboard saw the key change. Undefined: not since the page was opened. */
       readonly changedAtMs: number | undefined;
     };
 
-/** Keys are shown without `prefix`. */
-export function keyColumns(prefix: string, nowMs: number): readonly Column<KeyEntry>[] {
+/** Keys are shown without the prefix. A column that the query leaves empty is not shown. */
+export function keyColumns(
+  { prefix, layout, values }: KeysQuery,
+  nowMs: number,
+): readonly Column<KeyEntry>[] {
+  const name: Column<KeyEntry> = {
+    name: 'KEY',
+    align: 'left',
+    hideOrder: 0,
+    flexible: { min: 24 },
+    text: (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry),
+    tone: ({ type }) => (type === 'group' ? 'leader' : 'normal'),
+    sortKey: nameOf,
+  };
+  const keysOf = (entry: KeyEntry) => (entry.type === 'group' ? entry.keys : undefined);
   return [
-    {
-      name: 'KEY',
-      align: 'left',
-      hideOrder: 0,
-      flexible: { min: 24 },
-      text: (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry),
-      sortKey: nameOf,
-    },
-    numberColumn(
-      'KEYS',
-      4,
-      (entry) => (entry.type === 'group' ? entry.keys : undefined),
-      formatCount,
-    ),
-    numberColumn('REV', 3, (entry) => (entry.type === 'key' ? entry.revision : undefined), String),
-    numberColumn('CHANGED', 2, (entry) => changedMs(entry, nowMs), formatAge),
+    name,
+    ...(layout === 'tree' ? [numberColumn('KEYS', 4, keysOf, formatCount)] : []),
+    numberColumn('REV', 2, (entry) => (entry.type === 'key' ? entry.revision : undefined)),
+    numberColumn('CHANGED', 1, (entry) => changedMs(entry, nowMs), formatAge),
     numberColumn('TTL', 5, (entry) => ttlMs(entry, nowMs), formatAge),
-    numberColumn('SIZE', 6, (entry) => previewOf(entry)?.sizeBytes, formatSize),
-    {
-      name: 'VALUE',
-      align: 'left',
-      hideOrder: 1,
-      flexible: { min: 8 },
-      text: (entry) => {
-        const value = previewOf(entry);
-        return value === undefined ? '' : previewText(value);
-      },
-    },
+    ...(values === 'shown' ? valueColumns : []),
   ];
 }
+
+const valueColumns: readonly Column<KeyEntry>[] = [
+  numberColumn('SIZE', 3, (entry) => previewOf(entry)?.sizeBytes, formatSize),
+  {
+    name: 'VALUE',
+    align: 'left',
+    hideOrder: 6,
+    flexible: { min: 8 },
+    text: (entry) => {
+      const value = previewOf(entry);
+      return value === undefined ? '' : previewText(value);
+    },
+  },
+];
 
 export function nameOf(entry: KeyEntry): string {
   return entry.type === 'group' ? entry.prefix : entry.key;

@@ -1,10 +1,14 @@
-import { shownAtMs, shownCluster, shownEvents } from '../state/selectors.ts';
+import { timeOfRevisions } from '../state/moments.ts';
+import { shownAtMs, shownCluster, shownEvents, showsValues } from '../state/selectors.ts';
 import type { DashboardState, ListView } from '../state/state.ts';
+import { keysQuery } from '../state/subscriptions.ts';
 import { eventColumns } from './events.ts';
-import { type KeyEntry, keyColumns, nameOf } from './keys.ts';
+import { type KeyEntry, type KeysPage, keyColumns, nameOf } from './keys.ts';
+import { leaseColumns, lockColumns, sessionColumns } from './leases.ts';
 import { nodeColumns } from './nodes.ts';
 import { peerColumns } from './peers.ts';
 import { type Column, filterRows, fitTable, sortRows, type Table } from './table.ts';
+import { changeColumns, changeId } from './watched.ts';
 
 /** The sorted and filtered rows of a view, and the selected one. */
 export interface List {
@@ -48,12 +52,38 @@ export function listOf(state: DashboardState, view: ListView): List {
         idOf: ({ id }) => id,
       });
     case 'keys': {
-      const columns = keyColumns(state.ui.keys.prefix, state.nowMs);
+      const columns = keyColumns(keysQuery(state), state.nowMs);
       return build(state, view, { rows: shownEntries(state), columns, idOf: entryId });
     }
     case 'raft': {
       const rows = shownCluster(state)?.peers ?? [];
       return build(state, view, { rows, columns: peerColumns, idOf: ({ id }) => id });
+    }
+    case 'changes': {
+      const rows = state.changes.latest?.value.rows ?? [];
+      return build(state, view, {
+        rows,
+        columns: changeColumns(timeOfRevisions(state)),
+        idOf: changeId,
+      });
+    }
+    case 'leases': {
+      const rows = state.leases.latest?.value.leases ?? [];
+      return build(state, view, {
+        rows,
+        columns: leaseColumns(shownAtMs(state)),
+        idOf: ({ id }) => `${id}`,
+      });
+    }
+    case 'locks': {
+      const rows = state.leases.latest?.value.locks ?? [];
+      const columns = lockColumns(shownAtMs(state), showsValues(state));
+      return build(state, view, { rows, columns, idOf: ({ key }) => key });
+    }
+    case 'sessions': {
+      const rows = state.sessions.latest?.value.sessions ?? [];
+      const idOf = ({ user, client }: (typeof rows)[number]): string => `${user} ${client}`;
+      return build(state, view, { rows, columns: sessionColumns, idOf });
     }
   }
 }
@@ -65,16 +95,27 @@ export function entryId(entry: KeyEntry): string {
 
 /** The selected entry of the keys pane. */
 export function selectedEntry(state: DashboardState): KeyEntry | undefined {
-  const { ids, selectedIndex } = listOf(state, 'keys');
-  return shownEntries(state).find((entry) => entryId(entry) === ids[selectedIndex]);
+  const id = selectedIdOf(state, 'keys');
+  return shownEntries(state).find((entry) => entryId(entry) === id);
 }
 
-/** Empty while the page belongs to another prefix than the one on the screen. */
-export function shownEntries({ keys, ui }: DashboardState): readonly KeyEntry[] {
-  const page = keys.latest?.value;
-  const { prefix, layout } = ui.keys;
-  if (page?.query.prefix !== prefix || page.query.layout !== layout) return [];
-  return page.entries;
+export function selectedIdOf(state: DashboardState, view: ListView): string | undefined {
+  const { ids, selectedIndex } = listOf(state, view);
+  return ids[selectedIndex];
+}
+
+/** Undefined while the page is of another prefix or search than the one on the screen. */
+export function shownPage(state: DashboardState): KeysPage | undefined {
+  const page = state.keys.latest?.value;
+  const { prefix, layout, search } = keysQuery(state);
+  const { query } = page ?? {};
+  return query?.prefix === prefix && query.layout === layout && query.search === search
+    ? page
+    : undefined;
+}
+
+export function shownEntries(state: DashboardState): readonly KeyEntry[] {
+  return shownPage(state)?.entries ?? [];
 }
 
 /** Index of the first visible row, when the selected row stays in the middle. */
@@ -95,7 +136,9 @@ function build<Row>(
   { rows, columns, idOf }: Source<Row>,
 ): List {
   const { sort, filter } = state.ui.lists[view];
-  const listed = sortRows(filterRows(rows, columns, filter), columns, sort);
+  // The server has searched the keys.
+  const found = view === 'keys' ? rows : filterRows(rows, columns, filter);
+  const listed = sortRows(found, columns, sort);
   const ids = listed.map(idOf);
   const named = columns.filter(({ name }) => name !== '');
   return {

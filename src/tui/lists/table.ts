@@ -19,7 +19,7 @@ export interface Column<Row> {
    * its widest cell.
    */
   readonly flexible?: { readonly min: number };
-  /** Shown only after the key `w`. */
+  /** Shown only after Ctrl-W. */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;
   readonly tone?: (row: Row) => Tone;

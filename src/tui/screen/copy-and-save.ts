@@ -1,6 +1,9 @@
+import { isUtf8 } from 'node:buffer';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { shownCluster } from '../state/selectors.ts';
 import { drawFrame } from './frame.ts';
 import type { ScreenOptions } from './screen-options.ts';
@@ -20,9 +23,9 @@ export async function saveFrame({ store, saveDirectory }: ScreenOptions): Promis
       .trimEnd(),
   );
   const moment = new Date();
-  const path = await saveText(saveDirectory, 'txt', `${lines.join('\n')}\n`, moment);
+  const path = await saveFile(saveDirectory, 'txt', `${lines.join('\n')}\n`, moment);
   const facts = { view: state.ui.view, cluster: shownCluster(state) };
-  await saveText(saveDirectory, 'json', `${JSON.stringify(facts, undefined, 2)}\n`, moment);
+  await saveFile(saveDirectory, 'json', `${JSON.stringify(facts, undefined, 2)}\n`, moment);
   return path;
 }
 
@@ -37,24 +40,33 @@ export async function copyToClipboard(
 ): Promise<string> {
   const encoded = Buffer.from(text).toString('base64');
   if (encoded.length > limits.escapeBytes) {
-    return `too long to copy: ${what} is in ${await saveText(saveDirectory, 'copy.txt', text)}`;
+    return `too long to copy: ${what} is in ${await saveFile(saveDirectory, 'copy.txt', text)}`;
   }
   stdout.write(`\x1b]52;c;${encoded}\x07`);
   return `copied ${what}`;
 }
 
+/** Copies a value as it is now. One that is no text would not survive a clipboard, so it is saved as a file. */
+export async function copyValue(options: ScreenOptions, key: string): Promise<string> {
+  const { value } = (await options.source.readValue(key)) ?? {};
+  if (value === undefined)
+    throw new MokvError('NOT_FOUND', `${quoted(key)} does not exist any more`);
+  if (isUtf8(value)) return copyToClipboard(options, Buffer.from(value).toString(), 'the value');
+  return `no text: the value is in ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
+}
+
 /** Writes a file that only its owner can read, with the time in its name. Returns its path. */
-async function saveText(
+export async function saveFile(
   directory: string,
   ending: string,
-  text: string,
+  content: string | Uint8Array,
   moment = new Date(),
 ): Promise<string> {
   const name = moment.toISOString().replace(/[:.]/g, '-');
   const path = join(directory, `mokv-top-${name}.${ending}`);
   try {
     await mkdir(directory, { recursive: true });
-    await writeFile(path, text, { mode: 0o600, flag: 'wx' });
+    await writeFile(path, content, { mode: 0o600, flag: 'wx' });
     return path;
   } catch (error) {
     throw fileErrorOf(error, 'write', path);

@@ -1,12 +1,19 @@
-import { Box, Text, useApp, useInput, usePaste, useStdout } from 'ink';
-import { memo, type ReactNode, useEffect, useMemo, useSyncExternalStore } from 'react';
+import { Box, Text, useApp, useStdout } from 'ink';
+import {
+  memo,
+  type ReactNode,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useSyncExternalStore,
+} from 'react';
 import type { DashboardState } from '../state/state.ts';
-import { createEffects, type TerminalControl } from './effects.ts';
+import { createEffects } from './effects.ts';
 import { drawFrame } from './frame.ts';
 import { keyActions } from './key-actions.ts';
-import { keyPressesOf } from './key-press.ts';
-import { insertActions } from './prompt-keys.ts';
-import type { ScreenOptions } from './screen-options.ts';
+import { Keyboard } from './keyboard.ts';
+import { pasteActions } from './prompt-keys.ts';
+import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 import { paintWith } from './styled-line.ts';
 
 interface DashboardProps {
@@ -21,17 +28,7 @@ interface DashboardProps {
 export function Dashboard({ options, onRepaint }: DashboardProps): ReactNode {
   const { store, colorLevel } = options;
   const state = useSyncExternalStore(store.subscribe, store.getState);
-  const control = useTerminalControl(onRepaint);
-  const carryOut = useMemo(() => createEffects(options, control), [options, control]);
-  useInput((input, key) => {
-    for (const press of keyPressesOf(input, key)) {
-      for (const action of keyActions(store.getState(), press)) carryOut(action);
-    }
-  });
-  usePaste((text) => {
-    const { prompt } = store.getState().ui;
-    if (prompt !== undefined) for (const action of insertActions(prompt, text)) carryOut(action);
-  });
+  const control = useKeyboard(options, onRepaint);
   const { size } = state.ui;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a size that has changed is what needs a repaint
   useEffect(() => control.repaint(), [control, size]);
@@ -61,11 +58,17 @@ function paintedRows(
   return drawFrame(state).map((line, row) => ({ row, text: row === 0 ? clear(line) : body(line) }));
 }
 
-function useTerminalControl(onRepaint: () => void): TerminalControl {
+/** Connects the keys with what they do. */
+function useKeyboard(options: ScreenOptions, onRepaint: () => void): TerminalControl {
   const { exit, suspendTerminal, waitUntilRenderFlush } = useApp();
   const { write } = useStdout();
-  return useMemo(
-    () => ({
+  const { control, keyboard } = useMemo(() => {
+    const { store } = options;
+    const keyboard = new Keyboard(options, {
+      press: (press) => carryOut(keyActions(store.getState(), press)),
+      paste: (text) => carryOut(pasteActions(store.getState(), text)),
+    });
+    const control: TerminalControl = {
       exit: () => exit(),
       repaint: () => {
         waitUntilRenderFlush().then(() => {
@@ -75,8 +78,24 @@ function useTerminalControl(onRepaint: () => void): TerminalControl {
           write('\x1b[H\x1b[J');
         }, exit);
       },
-      lend: (use) => suspendTerminal(use),
-    }),
-    [exit, suspendTerminal, waitUntilRenderFlush, write, onRepaint],
-  );
+      lend: async (use) => {
+        keyboard.stop();
+        try {
+          await suspendTerminal(use);
+        } finally {
+          if (!options.signal.aborted) keyboard.start();
+          // Ink draws where the other program has left the cursor.
+          control.repaint();
+        }
+      },
+    };
+    const carryOut = createEffects(options, control);
+    return { control, keyboard };
+  }, [options, exit, suspendTerminal, waitUntilRenderFlush, write, onRepaint]);
+  // Before the first frame, so that no key is echoed, and at once when Ink ends.
+  useLayoutEffect(() => {
+    keyboard.start();
+    return () => keyboard.stop();
+  }, [keyboard]);
+  return control;
 }

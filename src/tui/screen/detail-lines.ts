@@ -3,10 +3,17 @@ import { failureText } from '../header.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { formatMicros, formatSize, formatTimeOfDay } from '../quantity.ts';
 import type { KeyDetail, KeyVersion, NodeDetail } from '../state/model.ts';
-import { shownCluster } from '../state/selectors.ts';
+import { timeOfRevisions } from '../state/moments.ts';
+import { shownCluster, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
-import { clip, printable } from '../terminal-text.ts';
-import { previewText, type ValueFormat, type ValuePreview, valueLines } from '../value-preview.ts';
+import { clip, printable, wrapLine } from '../terminal-text.ts';
+import {
+  formatOf,
+  previewText,
+  type ValueFormat,
+  type ValuePreview,
+  valueLines,
+} from '../value-preview.ts';
 import { type Line, plain } from './styled-line.ts';
 
 const limits = { labelCells: 20 } as const;
@@ -68,10 +75,11 @@ function keyLines(
 ): readonly Line[] {
   const detail = state.keyDetail.latest?.value;
   if (detail?.key !== key) return [plain(' waiting for an answer', 'dim')];
+  const timeOf = timeOfRevisions(state);
+  const versions = detail.history.map((one) => versionLine(state, one, timeOf(one.revision)));
   return [
     ...itemLines(state, detail, format, width),
-    heading('What this session saw of it'),
-    ...detail.history.map((version) => versionLine(state, version)),
+    ...(versions.length > 1 ? [[], heading('Last versions'), ...versions] : []),
   ];
 }
 
@@ -83,37 +91,62 @@ function itemLines(
 ): readonly Line[] {
   if (item === undefined) return [plain(' the key does not exist', 'warning')];
   const { revision, version, createRevision, expiresAtMs, leaseId, value } = item;
-  const left = expiresAtMs === undefined ? '-' : formatAge(Math.max(expiresAtMs - state.nowMs, 0));
+  const left =
+    expiresAtMs === undefined
+      ? []
+      : [`expires in ${formatAge(Math.max(expiresAtMs - state.nowMs, 0))}`];
+  const facts = [
+    `${value.sizeBytes} B as ${formatOf(value, format)}`,
+    // A lease is kept alive without a change of its keys, so the time of the last change says nothing.
+    ...(leaseId === 0 ? left : [`lease ${leaseId}`]),
+    `rev ${revision}`,
+    `version ${version}`,
+    `created at ${createRevision}`,
+  ];
   return [
-    field(state, 'revision', `${revision}, version ${version}, created at ${createRevision}`),
-    field(state, 'time to live', left),
-    ...(leaseId === 0 ? [] : [field(state, 'lease', `${leaseId}`)]),
-    field(state, 'size', `${value.sizeBytes} B`),
-    heading(`Value as ${format}`),
-    ...shownValue(state, value, format, width),
+    ...wrapLine(facts.join(', '), width - 2).map((text) => plain(` ${text}`, 'dim')),
+    ...(showsValues(state)
+      ? shownValue(state, value, format, width)
+      : [plain(' hidden, v shows it', 'dim')]),
   ];
 }
 
+/** A long value takes longer to break into lines than a frame may, so the last one is kept. */
+const laidOut = new WeakMap<
+  ValuePreview,
+  { readonly how: string; readonly lines: readonly Line[] }
+>();
+
 function shownValue(
-  state: DashboardState,
+  { setup: { charset } }: DashboardState,
   value: ValuePreview,
   format: ValueFormat,
   width: number,
 ): readonly Line[] {
-  if (state.ui.keys.values === 'hidden') return [plain(' hidden, v shows it', 'dim')];
-  const { charset } = state.setup;
-  return valueLines(value, format, { width: width - 2, charset }).map((text) => plain(` ${text}`));
+  const how = `${format} ${width} ${charset}`;
+  const known = laidOut.get(value);
+  if (known?.how === how) return known.lines;
+  const isJson = formatOf(value, format) === 'json';
+  const lines = valueLines(value, format, { width: width - 2, charset }).map((text): Line => {
+    const name = (isJson && /^ *"(?:[^"\\]|\\.)*":/.exec(text)?.[0]) || '';
+    return [{ text: ` ${name}`, tone: 'good' }, { text: text.slice(name.length) }];
+  });
+  laidOut.set(value, { how, lines });
+  return lines;
 }
 
-function versionLine(state: DashboardState, { atMs, revision, change }: KeyVersion): Line {
-  const isHidden = state.ui.keys.values === 'hidden';
-  const what =
-    change.type === 'read' || change.type === 'set'
-      ? `${change.type.padEnd(8)}${isHidden ? `${change.value.sizeBytes} B` : previewText(change.value)}`
-      : change.type;
+function versionLine(
+  state: DashboardState,
+  { revision, change }: KeyVersion,
+  atMs: number | undefined,
+): Line {
+  const time = atMs === undefined ? '-' : formatTimeOfDay(atMs);
+  const when = plain(` ${time.padEnd(9)}${`rev ${revision}`.padEnd(13)}`, 'dim');
+  if (change.type !== 'set') return [...when, ...plain(change.type, 'warning')];
+  const { value } = change;
   return [
-    { text: ` ${formatTimeOfDay(atMs)} `, tone: 'dim' },
-    { text: `${`rev ${revision}`.padEnd(13)}${drawn(state, what)}` },
+    ...when,
+    ...plain(showsValues(state) ? drawn(state, previewText(value)) : `${value.sizeBytes} B`),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { Tone } from '../lists/table.ts';
 import type { ChangePreview } from '../state/model.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
-import { type Charset, clip, printable, widthOf } from '../terminal-text.ts';
+import { clip, printable, wrapLine } from '../terminal-text.ts';
 import { changeText, nodeActions } from './node-actions.ts';
 import { drawBands, glyphsOf, type Pane } from './panes.ts';
 import { type Line, lineWidth, plain } from './styled-line.ts';
@@ -20,7 +20,10 @@ export function drawBox(
   const pane = paneOf(state, dialog, { width: most - 4, rows: rows - 2 });
   const needed = Math.max(...[pane.title, ...pane.lines].map(lineWidth)) + 3;
   const cells = Math.min(needed, most);
-  return drawBands([{ panes: [pane], height: pane.lines.length }], cells, state.setup.charset);
+  return drawBands([{ panes: [pane], height: pane.lines.length }], {
+    width: cells,
+    charset: state.setup.charset,
+  });
 }
 
 function paneOf(
@@ -66,7 +69,7 @@ function confirmPane(state: DashboardState, confirmation: Confirmation, width: n
   const { charset } = state.setup;
   const { change, mustType, typed, progress } = confirmation;
   const text = (line: string, tone: Tone = 'normal'): readonly Line[] =>
-    wrapText(line, width, charset).map((part) => plain(` ${part}`, tone));
+    wrapLine(printable(line, charset), width).map((part) => plain(` ${part}`, tone));
   const asked =
     mustType === undefined
       ? []
@@ -75,7 +78,6 @@ function confirmPane(state: DashboardState, confirmation: Confirmation, width: n
           ...text(`Production: type the name of the cluster, ${mustType}`, 'bad'),
           [{ text: ' ' }, { text: `${printable(typed, charset)} `, inverse: true }],
         ];
-  const failed = progress.type === 'failed' ? [[], ...text(progress.message, 'bad')] : [];
   return {
     title: [
       { text: `${clip(printable(changeText(change), charset), width - 2, charset)}? `, bold: true },
@@ -83,9 +85,8 @@ function confirmPane(state: DashboardState, confirmation: Confirmation, width: n
     lines: [
       ...previewLines(confirmation).flatMap(([line, tone]) => text(line, tone)),
       ...asked,
-      ...failed,
       [],
-      progress.type === 'running' ? plain(' under way') : buttons(confirmation),
+      progress === 'running' ? plain(' under way') : buttons(confirmation),
     ],
   };
 }
@@ -114,21 +115,9 @@ function buttons({ choice, change }: Confirmation): Line {
     { text: '[ Cancel ]', inverse: choice === 'cancel' },
     { text: '  ' },
     { text: `[ ${verb} ]`, inverse: choice === 'confirm' },
-    { text: '   Tab chooses, Enter does it', tone: 'dim' },
+    {
+      text: '   Tab chooses, Enter does it',
+      tone: 'dim',
+    },
   ];
-}
-
-/**
- * Breaks a text at blanks into lines of at most `width` cells. A word that is longer than a line is
- * cut.
- */
-function wrapText(text: string, width: number, charset: Charset): readonly string[] {
-  const lines: string[] = [];
-  for (const word of printable(text, charset).split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && widthOf(last) + 1 + widthOf(word) <= width) {
-      lines[lines.length - 1] = `${last} ${word}`;
-    } else lines.push(clip(word, width, charset));
-  }
-  return lines;
 }

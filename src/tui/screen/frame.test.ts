@@ -12,8 +12,8 @@ import type { UiAction } from '../state/actions.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
 import { widthOf } from '../terminal-text.ts';
-import { drawFrame } from './frame.ts';
-import { listPageOf, scrollPageOf } from './layout.ts';
+import { drawFrame, scrolledOf } from './frame.ts';
+import { listPageOf } from './layout.ts';
 
 describe('a frame', () => {
   beforeAll(() => {
@@ -35,11 +35,24 @@ describe('a frame', () => {
     );
   });
 
+  it('with borders shows the nodes and the lower border, whatever else is open', () => {
+    fc.assert(
+      fc.property(anySituation, (state) => {
+        const { size, dialog } = state.ui;
+        fc.pre(size.columns >= 60 && size.rows >= 15 && dialog === undefined);
+        const lines = textOf(state);
+        expect(lines[1]).toMatch(/^[┌+]1 Nodes/);
+        expect(lines.slice(-3, -1).join('\n')).toMatch(/^[└+]1 Nodes 2 Load/m);
+      }),
+      { numRuns: 100 },
+    );
+  });
+
   it('has at least one row to move in, whatever its size', () => {
     fc.assert(
       fc.property(anySituation, (state) => {
         expect(listPageOf(state)).toBeGreaterThanOrEqual(1);
-        expect(scrollPageOf(state)).toBeGreaterThanOrEqual(1);
+        expect(scrolledOf(state)?.page ?? 1).toBeGreaterThanOrEqual(1);
       }),
       { numRuns: 100 },
     );
@@ -58,7 +71,7 @@ describe('a frame', () => {
     },
   );
 
-  it('of details, help, pager and dialogs is as it was agreed on', async () => {
+  it('of details, help, output and dialogs is as it was agreed on', async () => {
     const state = inView(sized('80x24'), 'keys');
     const key = { type: 'key', key: 'lock\n', format: 'auto', scroll: 0 } as const;
     const change = { type: 'removeMember', id: 'n3' } as const;
@@ -75,8 +88,15 @@ describe('a frame', () => {
       [{ type: 'sortOpened', columns: ['KEY', 'REV', 'TTL'] }],
       [{ type: 'nodeActionsOpened', nodeId: 'n3' }],
       [
-        { type: 'pagerOpened', title: 'get x' },
-        { type: 'pagerWritten', lines: ['1'] },
+        { type: 'outputOpened', title: ':get x' },
+        { type: 'outputWritten', lines: ['1'] },
+        { type: 'outputEnded', exitCode: 0 },
+      ],
+      [
+        { type: 'watchPinned', prefix: '' },
+        { type: 'outputOpened', title: ':list' },
+        { type: 'outputWritten', lines: ['a\t1', 'long\t2', 'c', 'd', 'e', 'f'] },
+        { type: 'outputEnded', exitCode: 0 },
       ],
       [
         { type: 'writesToggled' },
@@ -84,7 +104,7 @@ describe('a frame', () => {
         { type: 'previewReceived', change, preview },
       ],
       [
-        { type: 'promptOpened', prompt: 'filter' },
+        { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
         { type: 'promptEdited', text: 'cfg', cursor: 1 },
       ],
       [{ type: 'noticed', notice: { severity: 'warning', text: 'something failed' } }],
@@ -148,10 +168,12 @@ const anySituation: fc.Arbitrary<DashboardState> = fc
       (id) => ({ type: 'detailOpened', detail: { type: 'node', id, scroll: 0 } }),
       (key) => ({ type: 'detailOpened', detail: { type: 'key', key, format: 'auto', scroll: 0 } }),
       (text) => ({ type: 'noticed', notice: { severity: 'info', text } }),
-      (title) => ({ type: 'pagerOpened', title }),
+      (key) => ({ type: 'promptOpened', purpose: { type: 'value', key, revision: 1 }, text: key }),
     ),
+    outputLines: fc.option(fc.integer({ min: 0, max: 40 }), { freq: 2 }),
+    isWatched: fc.boolean(),
   })
-  .map(({ columns, rows, charset, view, name, nodes, overlay }) => {
+  .map(({ columns, rows, charset, view, name, nodes, overlay, outputLines, isWatched }) => {
     const size = { columns, rows };
     const state = exampleDashboard({ size, setup: { charset, clusterName: name }, writes: 'on' });
     const [first] = exampleCluster.nodes;
@@ -174,8 +196,13 @@ const anySituation: fc.Arbitrary<DashboardState> = fc
         ],
       },
     ]);
-    const action = overlay(name);
-    return action === undefined ? told : reduce(told, action);
+    const actions: (UiAction | undefined)[] = [
+      isWatched ? { type: 'watchPinned', prefix: name } : undefined,
+      outputLines === null ? undefined : { type: 'outputOpened', title: name },
+      { type: 'outputWritten', lines: Array(outputLines ?? 0).fill(name) },
+      overlay(name),
+    ];
+    return actions.filter((action) => action !== undefined).reduce(reduce, told);
   });
 
 function fail(): never {

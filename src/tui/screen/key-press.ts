@@ -1,23 +1,42 @@
-import type { Key } from 'ink';
 import type { Movement } from '../state/actions.ts';
 
-/** Keys for which Ink has a flag. */
-const named = {
-  upArrow: 'up',
-  downArrow: 'down',
-  leftArrow: 'left',
-  rightArrow: 'right',
-  pageUp: 'pageUp',
-  pageDown: 'pageDown',
-  home: 'home',
-  end: 'end',
-  return: 'enter',
-  escape: 'escape',
-  backspace: 'backspace',
-  delete: 'delete',
+/** The keys of xterm and its relatives, by what follows `ESC [` or `ESC O`. */
+const sequences = {
+  A: 'up',
+  B: 'down',
+  C: 'right',
+  D: 'left',
+  H: 'home',
+  F: 'end',
+  Z: 'shift-tab',
+  '1~': 'home',
+  '3~': 'delete',
+  '4~': 'end',
+  '5~': 'pageUp',
+  '6~': 'pageDown',
+  '7~': 'home',
+  '8~': 'end',
 } as const;
 
-type NamedKey = (typeof named)[keyof typeof named] | 'tab' | 'shift-tab';
+const characters = {
+  '\r': 'enter',
+  '\n': 'enter',
+  '\t': 'tab',
+  '\b': 'backspace',
+  '\x7f': 'backspace',
+  '\x1b': 'escape',
+} as const;
+
+type NamedKey =
+  | (typeof sequences)[keyof typeof sequences]
+  | (typeof characters)[keyof typeof characters];
+
+const names: ReadonlyMap<string, NamedKey> = new Map([
+  ...Object.entries(characters),
+  ...Object.entries(sequences).flatMap(([end, name]) =>
+    [`\x1b[${end}`, `\x1bO${end}`].map((text) => [text, name] as const),
+  ),
+]);
 
 /** One key: a named key, a letter with Ctrl, or a character. */
 export type KeyPress =
@@ -26,30 +45,45 @@ export type KeyPress =
   | { readonly type: 'character'; readonly character: string };
 
 /**
- * The keys in one event of Ink's useInput, which has several characters when somebody types fast.
+ * The forms of ECMA-48: a control sequence, SS3 with one character, and a control string, which is
+ * how a terminal says its colours or its version. The Linux console sends F1 as `ESC [ [ A`.
  */
-export function keyPressesOf(input: string, key: Key): readonly KeyPress[] {
-  if (key.tab) return [{ type: 'named', name: key.shift ? 'shift-tab' : 'tab' }];
-  for (const flag of flags) {
-    if (key[flag]) return [{ type: 'named', name: named[flag] }];
-  }
-  if (key.ctrl) return [{ type: 'ctrl', letter: input }];
-  if (key.meta) return [];
-  return [...input].map(keyPressOf);
+// biome-ignore lint/suspicious/noControlCharactersInRegex: this is what it looks for
+const token = /\x1b\[\[?[0-?]*[ -/]*[@-~]|\x1bO[@-~]|\x1b[\]P^_X][^\x07\x1b]*(?:\x07|\x1b\\)|./gsu;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: as above
+const unfinished = /\x1b(?:\[\[?[0-?]*[ -/]*|O|[\]P^_X][^\x07\x1b]*\x1b?)?$/;
+
+/**
+ * The keys in what a terminal has sent. A sequence that is no known key, such as the answer to a
+ * question of an editor, is left out as a whole. `rest` is a sequence that has not ended yet.
+ */
+export function parseKeys(text: string): {
+  readonly presses: readonly KeyPress[];
+  readonly rest: string;
+} {
+  const rest = unfinished.exec(text)?.[0] ?? '';
+  const tokens = text.slice(0, text.length - rest.length).match(token) ?? [];
+  return { presses: tokens.flatMap((one) => keyPressOf(one) ?? []), rest };
 }
 
-const flags = Object.keys(named).filter((flag): flag is keyof typeof named => flag in named);
+function keyPressOf(text: string): KeyPress | undefined {
+  const name = names.get(text);
+  if (name !== undefined) return { type: 'named', name };
+  if (text.startsWith('\x1b')) return undefined;
+  const code = text.charCodeAt(0);
+  if (code >= 1 && code <= 26) return { type: 'ctrl', letter: String.fromCharCode(code + 96) };
+  return /\p{Cc}/u.test(text) ? undefined : { type: 'character', character: text };
+}
 
-function keyPressOf(character: string): KeyPress {
-  if (character === '\r' || character === '\n') return { type: 'named', name: 'enter' };
-  if (character === '\t') return { type: 'named', name: 'tab' };
-  return { type: 'character', character };
+/** A key as one word: `a`, `enter` or `ctrl-d`. */
+export function keyName(press: KeyPress): string {
+  if (press.type === 'character') return press.character;
+  return press.type === 'ctrl' ? `ctrl-${press.letter}` : press.name;
 }
 
 /** The movement of a key such as an arrow; undefined for other keys. */
 export function movementOf(press: KeyPress): Movement | undefined {
-  if (press.type === 'character') return movementKeys.get(press.character);
-  return press.type === 'named' ? movementKeys.get(press.name) : undefined;
+  return movementKeys.get(keyName(press));
 }
 
 const movementKeys: ReadonlyMap<string, Movement> = new Map([

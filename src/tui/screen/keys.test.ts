@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import {
   arrive,
@@ -11,6 +11,7 @@ import {
 } from '../../../test/support/tui/example-dashboard.ts';
 import {
   type ExampleScreen,
+  exampleSource,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
 import type { ScreenOptions } from './screen-options.ts';
@@ -46,12 +47,12 @@ describe('keys', () => {
 
   it('choose the view by number and by Tab', async () => {
     const { press, store } = await start();
-    await press('5');
-    expect(store.getState().ui.view).toBe('raft');
+    await press('9');
+    expect(store.getState().ui.view).toBe('sessions');
     await press(tab);
     expect(store.getState().ui.view).toBe('nodes');
     await press('\x1b[Z');
-    expect(store.getState().ui.view).toBe('raft');
+    expect(store.getState().ui.view).toBe('sessions');
   });
 
   it('move the selection, also when they come in one piece', async () => {
@@ -65,16 +66,26 @@ describe('keys', () => {
 
   it('filter while typing, keep it on Enter and drop it on Escape', async () => {
     const { press, store, terminal } = await start();
-    await press('/', 'n', '2');
-    expect(terminal.text().split('\n').at(-1)).toBe('/n2');
-    expect(terminal.text()).not.toContain('n3    !');
+    await press('3', '/', ...'deni');
+    expect(terminal.text().split('\n').at(-1)).toBe('/deni');
+    expect(terminal.text()).not.toContain('member-suspect');
     await press(enter);
-    expect(store.getState().ui.lists.nodes.filter).toBe('n2');
+    expect(store.getState().ui.lists.events.filter).toBe('deni');
     await press(esc);
-    await until(
-      'the filter to go',
-      () => store.getState().ui.lists.nodes.filter === '' || undefined,
-    );
+    await expect.poll(() => store.getState().ui.lists.events.filter).toBe('');
+  });
+
+  it('search the keys from the first screen', async () => {
+    const { press, shows } = await start();
+    await press('/cfg');
+    expect(await shows('4 Keys /cfg in all keys')).toContain('searching');
+  });
+
+  it('are not what a terminal answers', async () => {
+    const { press, store } = await start();
+    const before = store.getState();
+    await press('\x1b[?1;2c', '\x1b]11;rgb:0000/', '0000/0000\x07');
+    expect(store.getState()).toBe(before);
   });
 
   it('sort by a chosen column and turn the order around', async () => {
@@ -123,19 +134,9 @@ describe('keys', () => {
   it('show every key with "?"', async () => {
     const { press, shows, terminal } = await start();
     await press('?');
-    await shows('into the background; fg comes back'.slice(0, 4));
+    await shows('search the names of all keys');
     await press('G');
     await expect.poll(() => terminal.text()).toContain('into the background; fg comes back');
-  });
-
-  it('run a command of the shell in a pager', async () => {
-    const { press, shows, asked, store } = await start();
-    await press(':', ...'get a b', enter);
-    await shows('output of get a b');
-    await shows('exit code 3');
-    expect(asked).toEqual(['run get a b']);
-    await press('q');
-    expect(store.getState().ui.pager).toBeUndefined();
   });
 
   it('put what is pasted into the line that is typed, and take it for nothing else', async () => {
@@ -143,7 +144,7 @@ describe('keys', () => {
     await press('\x1b[200~x\rq\x1b[201~');
     expect(store.getState().ui.dialog).toBeUndefined();
     await press(':', '\x1b[200~get a\nget b\x1b[201~');
-    expect(store.getState().ui.prompt?.text).toBe('get a get b');
+    expect(store.getState().ui.prompt?.text).toBe('get a; get b');
   });
 
   it('copy a name by OSC 52', async () => {
@@ -230,17 +231,68 @@ describe('keys', () => {
     await rm(directory, { recursive: true });
   });
 
-  it('lend the terminal to an editor, and set what it leaves at the revision that was read', async () => {
-    const at = await start({ writes: 'on' }, { editor: 'printf edited >' });
+  async function onGreeting(
+    change: Parameters<typeof start>[0] = {},
+    options: Partial<ScreenOptions> = {},
+  ) {
+    const at = await start({ writes: 'on', ...change }, options);
     await at.press('4');
     answerKeys(at);
     await at.shows('greeting');
-    await at.press('jj', 'e');
-    await at.shows('Set greeting to 6 bytes?');
-    await at.press(tab, enter);
+    await at.press('jj');
+    return at;
+  }
+
+  it.each([
+    [['n', 'a/b', enter, 'one two', enter], { type: 'set', key: 'a/b', value: 'one two' }],
+    [['i', '!', enter], { type: 'set', key: 'greeting', value: 'the value!', revision: 7 }],
+    [['n', 'a', enter, '\x1b[200~1\r2\x1b[201~', enter], { type: 'set', key: 'a', value: '1\n2' }],
+    [['C', '2', enter], { type: 'copy', key: 'greeting', to: 'greeting2' }],
+    [['R', '\x15', 'x', enter], { type: 'rename', key: 'greeting', to: 'x' }],
+    [['T', '5', enter, 'm', enter], { type: 'ttl', key: 'greeting', ttlMs: 300_000 }],
+    [['T', 'never', enter], { type: 'ttl', key: 'greeting', ttlMs: 0 }],
+    [['kk', 'd', 'y', tab, enter], { type: 'deletePrefix', prefix: 'cfg/' }],
+  ])('%j make the change %j', async (keys, change) => {
+    const at = await onGreeting();
+    await at.press(...keys);
+    await at.shows(`done: ${change.type}`);
+    expect(at.asked.filter((one) => one.startsWith('perform'))).toEqual([
+      `perform ${JSON.stringify(change)}`,
+    ]);
+  });
+
+  it('ask again for a typed change only in production', async () => {
+    const at = await onGreeting({ isProduction: true });
+    await at.press('T', '1s', enter);
+    await at.shows('type the name of the cluster');
+    await at.press(enter);
+    expect(at.asked).toEqual(['preview of ttl']);
+    await at.press('prod', enter);
+    await at.shows('done: ttl');
+  });
+
+  it('lend the terminal to an editor, and set what it leaves at the revision that was read', async () => {
+    const at = await onGreeting({}, { editor: 'echo edited >' });
+    await at.press('e');
     await at.shows('done: set');
-    expect(at.asked.at(-1)).toContain('"condition":{"type":"revision","revision":7}');
+    expect(at.asked.at(-1)).toBe(
+      'perform {"type":"set","key":"greeting","value":"edited","revision":7}',
+    );
     expect(at.terminal.isAlternate).toBe(true);
+  });
+
+  it('keep what was written in the editor when it cannot be set', async () => {
+    const source = {
+      ...exampleSource([]),
+      perform: () => Promise.reject(new Error('it has changed')),
+    };
+    const at = await onGreeting({}, { editor: 'echo edited >', source });
+    await at.press('e');
+    await at.shows('it has changed');
+    const [, path = ''] =
+      /is in (.*)/.exec(at.store.getState().ui.output?.lines.join('') ?? '') ?? [];
+    expect(await readFile(path, 'utf8')).toBe('edited');
+    await rm(path);
   });
 
   it('say that the editor failed, and change nothing', async () => {
@@ -249,15 +301,16 @@ describe('keys', () => {
     answerKeys(at);
     await at.shows('greeting');
     await at.press('jj', 'e');
-    await at.shows('the editor ended with 1: nothing is changed');
+    await at.shows('nothing is changed: "false" ended with 1');
     expect(at.asked).toEqual(['read greeting']);
   });
 
   it('connect anew on Ctrl-R', async () => {
-    const { press, shows, asked } = await start();
+    const refresh = vi.fn();
+    const { press, shows } = await start({}, { source: { ...exampleSource([]), refresh } });
     await press('\x12');
     await shows('connecting anew');
-    expect(asked).toEqual(['reconnect']);
+    expect(refresh).toHaveBeenCalledOnce();
   });
 
   it('leave on "q"', async () => {

@@ -1,18 +1,13 @@
+import { count } from '../../cli/output/format-quantity.ts';
 import { failureText } from '../header.ts';
-import { firstVisible, type List, listOf } from '../lists/lists.ts';
+import { firstVisible, type List, listOf, shownPage } from '../lists/lists.ts';
 import { cellGap, type TableRow } from '../lists/table.ts';
 import type { Resource } from '../state/model.ts';
 import { type DashboardState, type ListView, type View, views } from '../state/state.ts';
+import { keysQuery } from '../state/subscriptions.ts';
 import { type Charset, padTo, printable } from '../terminal-text.ts';
-import { glyphsOf, type Pane } from './panes.ts';
+import { type Area, glyphsOf, type Pane } from './panes.ts';
 import { type Line, plain, type Span } from './styled-line.ts';
-
-interface Area {
-  /** Width of a line in cells, including the mark. */
-  readonly width: number;
-  /** Number of lines, including the header of the table. */
-  readonly height: number;
-}
 
 /** The visible rows of a view, below the names of the columns. */
 export function listPane(state: DashboardState, view: ListView, area: Area): Pane {
@@ -29,14 +24,21 @@ export function listLines(
 ): readonly Line[] {
   const failure = failureText(resourceOf(state, view), state);
   const below = failure === undefined ? [] : [plain(` ${failure}`, 'bad')];
-  if (list.ids.length === 0) return [...below, plain(` ${emptyText(state, view, list)}`, 'dim')];
-  const rows = Math.max(height - 1 - below.length, 1);
-  const from = firstVisible(list, rows);
+  const { charset } = state.setup;
+  if (list.ids.length === 0) {
+    return failure === undefined
+      ? [plain(` ${printable(emptyText(state, view, list), charset)}`, 'dim')]
+      : below;
+  }
+  // A low pane needs its lines for rows.
+  const hasHeader = height > 3 || view === 'nodes';
+  const rows = Math.max(height - Number(hasHeader) - below.length, 1);
+  // Beside another view, the watch shows its newest changes.
+  const from = view === 'changes' && state.ui.view !== view ? 0 : firstVisible(list, rows);
   const table = list.tableOf({ width: width - 2, from, to: from + rows });
   const selectedId = state.ui.view === view ? list.ids[list.selectedIndex] : undefined;
-  const { charset } = state.setup;
   return [
-    plain(` ${table.header.join(cellGap)}`, 'dim'),
+    ...(hasHeader ? [plain(` ${table.header.join(cellGap)}`, 'dim')] : []),
     ...table.rows.map((row) =>
       row.id === selectedId ? selectedLine(row, width, charset) : rowLine(row),
     ),
@@ -60,35 +62,31 @@ function rowLine({ cells }: TableRow): Line {
 }
 
 function resourceOf(state: DashboardState, view: ListView): Resource<unknown> {
-  switch (view) {
-    case 'nodes':
-      return state.cluster;
-    case 'events':
-      return state.events;
-    case 'keys':
-      return state.keys;
-    case 'raft':
-      return state.cluster;
-  }
+  if (view === 'nodes' || view === 'raft') return state.cluster;
+  return view === 'locks' ? state.leases : state[view];
 }
 
+const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
+  nodes: 'no nodes',
+  events: 'nothing has happened',
+  raft: 'no leader that knows its followers',
+  changes: 'nothing has changed',
+  leases: 'no leases',
+  locks: 'nobody holds a lock or stands for an election',
+  sessions: 'no client has written lately',
+};
+
 function emptyText(state: DashboardState, view: ListView, { total }: List): string {
-  const { charset } = state.setup;
-  if (total > 0) return printable(`nothing matches ${state.ui.lists[view].filter}`, charset);
-  if (resourceOf(state, view).latest === undefined) return 'waiting for an answer';
-  switch (view) {
-    case 'nodes':
-      return 'no nodes';
-    case 'events':
-      return 'nothing has happened';
-    case 'keys': {
-      const { prefix } = state.ui.keys;
-      if (state.keys.latest?.value.query.prefix !== prefix) return 'waiting for an answer';
-      return prefix === '' ? 'no keys' : printable(`no keys below ${prefix}`, charset);
-    }
-    case 'raft':
-      return 'no leader that knows its followers';
-  }
+  if (view === 'keys') return noKeysText(state);
+  if (total > 0) return `nothing matches ${state.ui.lists[view].filter}`;
+  return resourceOf(state, view).latest === undefined ? 'waiting for an answer' : emptyTexts[view];
+}
+
+function noKeysText(state: DashboardState): string {
+  const { prefix, search } = keysQuery(state);
+  if (shownPage(state) === undefined) return search === '' ? 'waiting for an answer' : 'searching';
+  if (search !== '') return `no key has ${search} in its name`;
+  return prefix === '' ? 'no keys; W, then n makes one' : `no keys below ${prefix}`;
 }
 
 const names: Readonly<Record<View, string>> = {
@@ -97,6 +95,10 @@ const names: Readonly<Record<View, string>> = {
   events: 'Events',
   keys: 'Keys',
   raft: 'Raft',
+  changes: 'Changes',
+  leases: 'Leases',
+  locks: 'Locks',
+  sessions: 'Sessions',
 };
 
 /** The title: the number and the name of the view, its filter and its order. */
@@ -106,7 +108,7 @@ function paneTitle(state: DashboardState, view: ListView, list: List): Line {
 
 export function viewName({ ui }: DashboardState, view: View): Line {
   const text = `${views.indexOf(view) + 1} ${names[view]}`;
-  const isActive = ui.view === view && ui.detail === undefined;
+  const isActive = ui.view === view;
   return [{ text, bold: isActive, tone: isActive ? 'leader' : 'normal' }, { text: ' ' }];
 }
 
@@ -114,8 +116,8 @@ function remarks(state: DashboardState, view: ListView, { ids, total }: List): L
   const { sort, filter } = state.ui.lists[view];
   const { charset } = state.setup;
   const texts = [
-    ...(view === 'keys' ? keysRemarks(state) : []),
-    ...(filter === '' ? [] : [`/${filter} ${ids.length} of ${total}`]),
+    ...ownRemarks(state, view),
+    ...(filter === '' || view === 'keys' ? [] : [`/${filter} ${ids.length} of ${total}`]),
     ...(sort === undefined
       ? []
       : [`by ${sort.column}, ${sort.direction === 'up' ? 'rising' : 'falling'}`]),
@@ -124,11 +126,45 @@ function remarks(state: DashboardState, view: ListView, { ids, total }: List): L
   return [{ text: `${printable(texts.join(', '), charset)} `, tone: 'warning' }];
 }
 
-function keysRemarks({ ui, keys }: DashboardState): readonly string[] {
-  const page = keys.latest?.value;
-  const total = page?.query.prefix === ui.keys.prefix ? page.total : undefined;
-  const below = ui.keys.prefix === '' ? [] : [ui.keys.prefix];
-  const amount = total === undefined ? [] : [total === 1 ? '1 key' : `${total} keys`];
-  const hidden = ui.keys.values === 'hidden' ? ['values hidden'] : [];
-  return [...below, ...amount, ...hidden];
+function ownRemarks(state: DashboardState, view: ListView): readonly string[] {
+  const leases = state.leases.latest?.value;
+  const { sessions = [], total = 0 } = state.sessions.latest?.value ?? {};
+  switch (view) {
+    case 'keys':
+      return keysRemarks(state);
+    case 'changes':
+      return changesRemarks(state);
+    case 'leases':
+      return leases?.hasMoreLeases ? [`the first ${leases.leases.length}`] : [];
+    case 'locks':
+      return leases?.hasMoreLocks ? ['not all: there are too many leases to look into'] : [];
+    case 'sessions':
+      return total > sessions.length ? [`the last ${sessions.length} of ${total}`] : [];
+    default:
+      return [];
+  }
+}
+
+function keysRemarks(state: DashboardState): readonly string[] {
+  const { prefix, search } = keysQuery(state);
+  const { total, more, earlier } = shownPage(state) ?? {};
+  const where = search === '' ? prefix : `/${search} in all keys`;
+  return [
+    ...(where === '' ? [] : [where]),
+    ...(total === undefined ? [] : [count(total, search === '' ? 'key' : 'hit')]),
+    ...(state.ui.keys.values === 'hidden' ? ['v shows values'] : []),
+    ...(state.ui.lists.keys.sort !== undefined && (more || earlier)
+      ? ['only this page sorted']
+      : []),
+  ];
+}
+
+function changesRemarks({ ui: { watch }, changes }: DashboardState): readonly string[] {
+  if (watch === undefined) return [];
+  const { total = 0, rows = [], forgottenUntil } = changes.latest?.value ?? {};
+  return [
+    watch.prefix === '' ? 'all keys' : watch.prefix,
+    forgottenUntil === undefined ? watch.since : `not known up to revision ${forgottenUntil}`,
+    total > rows.length ? `the last ${rows.length} of ${total}` : count(total, 'change'),
+  ];
 }

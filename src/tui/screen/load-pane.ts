@@ -3,59 +3,118 @@ import { failureText } from '../header.ts';
 import { formatCount, formatMicros, formatShare } from '../quantity.ts';
 import { type KindSummary, type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import type { DashboardState } from '../state/state.ts';
-import { type Charset, printable } from '../terminal-text.ts';
+import { printable } from '../terminal-text.ts';
+import { averaged, barChart, type Series, sparkline } from './charts.ts';
 import { viewName } from './list-pane.ts';
-import type { Pane } from './panes.ts';
+import type { Area, Pane } from './panes.ts';
 import { type Line, plain, type Span } from './styled-line.ts';
 
-const limits = { seconds: 900, stripSeconds: 60, labelCells: 9, rateCells: 7 } as const;
-
-interface Area {
-  readonly width: number;
-  readonly height: number;
-}
+const limits = { seconds: 900, labelCells: 9, rateCells: 7 } as const;
 
 /** The rates of `set` and `get` and the latencies, in a few lines. */
 export function loadStrip(state: DashboardState, { width, height }: Area): Pane {
-  const summary = loadSummary(state, state.ui.loadNodeId, limits.stripSeconds);
-  const title = titleOf(state, limits.stripSeconds);
+  const each = height < 3 ? Math.floor((width - 2) / 2) : width - 1;
+  const seconds = Math.max(each - limits.labelCells - limits.rateCells - 1, 1);
+  const summary = loadSummary(state, state.ui.loadNodeId, seconds);
+  const title = titleOf(state, seconds);
   if (summary === undefined) return { title, lines: emptyLines(state) };
   const rates = ['set', 'get'].flatMap((kind) => summary.kinds.filter((one) => one.kind === kind));
-  if (height < 3) {
-    const each = Math.floor((width - 2) / 2);
-    const line = rates.flatMap((kind) => rateLine(state, kind, each));
-    return { title, lines: [line, quantilesLine(summary)] };
-  }
-  const lines = rates.map((kind) => rateLine(state, kind, width - 1));
-  return { title, lines: [...lines, quantilesLine(summary)].slice(0, height) };
+  const rows = Math.floor((height - 1) / 2);
+  const charts =
+    height < 3
+      ? [rates.flatMap((kind) => rateLine(state, kind, each))]
+      : rates.flatMap((kind) => chartLines(state, rateChart(kind), { width: each, height: rows }));
+  return { title, lines: [...charts, quantilesLine(summary)].slice(0, height) };
 }
 
-/** Rates and latencies of each kind of operation, with a chart of all that the servers remember. */
+/** Rates and latencies of each kind of operation and, in the room that is left, large charts. */
 export function loadPane(state: DashboardState, { width, height }: Area): Pane {
   const quantileCells = 36;
   const chart = Math.max(width - 2 - limits.labelCells - limits.rateCells - quantileCells, 10);
-  const summary = loadSummary(state, state.ui.loadNodeId, limits.seconds);
-  const title = titleOf(state, limits.seconds);
+  const known = Math.max(
+    0,
+    ...[...(state.load.latest?.value.values() ?? [])].map(({ buckets }) => buckets.length),
+  );
+  const largeCells = Math.max(width - limits.labelCells - limits.rateCells - 2, 1);
+  // Each cell of a large chart stands for a whole number of seconds.
+  const seconds = Math.min(largeCells * Math.max(Math.ceil(known / largeCells), 1), limits.seconds);
+  const summary = loadSummary(state, state.ui.loadNodeId, seconds);
+  const title = titleOf(state, seconds);
   if (summary === undefined) return { title, lines: emptyLines(state) };
   const cells = limits.labelCells + limits.rateCells + chart + 1;
   const head = `${' '.repeat(cells)}${['p50', 'p99', 'max', 'errors'].map(column).join('')}`;
-  const lines: Line[] = [
+  const table: Line[] = [
     plain(head, 'dim'),
     ...summary.kinds.map((kind) => [
       ...rateLine(state, { ...kind, counts: averaged(kind.counts, chart) }, cells - 1),
       { text: ' ' },
       ...quantileSpans(kind),
     ]),
-    [],
     plain(` all ${formatCount(summary.all.perSecond)}/s, ${loopText(summary)}`),
   ];
-  return { title, lines: lines.slice(0, height) };
+  const charts = largeCharts(state, summary, { width: width - 1, height: height - table.length });
+  return { title, lines: [...table, ...charts].slice(0, height) };
+}
+
+interface Chart {
+  readonly name: string;
+  readonly values: Series;
+  /** The present value. */
+  readonly now: number;
+  readonly format: (value: number) => string;
+}
+
+function rateChart({ kind, counts, perSecond }: KindSummary): Chart {
+  return { name: `${kind}/s`, values: counts, now: perSecond, format: formatCount };
+}
+
+/** As many of set, get and p99 as get three lines each, with a blank line before each. */
+function largeCharts(
+  state: DashboardState,
+  summary: LoadSummary,
+  { width, height }: Area,
+): readonly Line[] {
+  const p99 = { name: 'p99', values: summary.p99sUs, now: summary.all.p99Us, format: latency };
+  const rates = summary.kinds.filter(({ kind }) => kind === 'set' || kind === 'get').map(rateChart);
+  const charts = [...rates, p99].slice(0, Math.max(Math.floor(height / 4), 0));
+  const rows = Math.floor(height / charts.length) - 1;
+  const cells = width - limits.labelCells - limits.rateCells - 1;
+  return charts.flatMap((chart) => [
+    [],
+    ...chartLines(
+      state,
+      { ...chart, values: averaged(chart.values, Math.max(cells, 1)) },
+      { width, height: rows },
+    ),
+  ]);
+}
+
+/** The top of the scale stands at the left above the name, the present value at the right. */
+function chartLines(
+  state: DashboardState,
+  { name, values, now, format }: Chart,
+  { width, height }: Area,
+): readonly Line[] {
+  const cells = Math.max(width - limits.labelCells - limits.rateCells - 1, 0);
+  const { lines, largest } = barChart(values, { width: cells, height }, state.setup.charset);
+  return lines.map((bars, row): Line => {
+    const isLast = row === height - 1;
+    const scale = row === 0 && largest > 0 ? format(largest).padStart(limits.labelCells - 1) : '';
+    return [
+      { text: ` ${(isLast ? name : scale).padEnd(limits.labelCells)}`, tone: 'dim' },
+      { text: bars, tone: name === 'get/s' ? 'good' : 'leader' },
+      { text: isLast ? format(now).padStart(limits.rateCells - 1) : '', bold: true },
+    ];
+  });
 }
 
 function titleOf(state: DashboardState, seconds: number): Line {
   const { loadNodeId } = state.ui;
   const of = loadNodeId === undefined ? 'all nodes' : printable(loadNodeId, state.setup.charset);
-  return [...viewName(state, 'load'), { text: `${formatAge(seconds * 1000)}, ${of} ` }];
+  return [
+    ...viewName(state, 'load'),
+    { text: `${seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)}, ${of} ` },
+  ];
 }
 
 function emptyLines(state: DashboardState): readonly Line[] {
@@ -82,20 +141,6 @@ function rateLine(
       bold: true,
     },
   ];
-}
-
-/** Averages neighbours, so that at most so many values remain. */
-function averaged(
-  counts: readonly (number | undefined)[],
-  cells: number,
-): readonly (number | undefined)[] {
-  const each = Math.ceil(counts.length / cells);
-  return Array.from({ length: Math.ceil(counts.length / each) }, (_, cell) => {
-    const end = counts.length - cell * each;
-    const known = counts.slice(Math.max(end - each, 0), end).filter((count) => count !== undefined);
-    if (known.length === 0) return undefined;
-    return known.reduce((sum, count) => sum + count, 0) / known.length;
-  }).toReversed();
 }
 
 function quantilesLine(summary: LoadSummary): Line {
@@ -134,26 +179,4 @@ function latency(us: number): string {
 
 function column(text: string): string {
   return text.padStart(9);
-}
-
-const bars = { unicode: '▁▂▃▄▅▆▇█', ascii: '.:-=+*%#' } as const;
-
-/**
- * Draws one cell for each of the last `width` values, the largest at full height. Undefined values
- * are blank.
- */
-export function sparkline(
-  values: readonly (number | undefined)[],
-  width: number,
-  charset: Charset,
-): string {
-  const shown = values.slice(-Math.max(width, 0));
-  const levels = [...bars[charset]];
-  const largest = Math.max(1, ...shown.map((value) => value ?? 0));
-  const cells = shown.map((value) => {
-    if (value === undefined) return ' ';
-    if (value <= 0) return levels[0];
-    return levels[Math.ceil((value / largest) * (levels.length - 1))];
-  });
-  return width <= 0 ? '' : cells.join('').padStart(width);
 }

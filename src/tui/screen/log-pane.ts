@@ -4,14 +4,11 @@ import { type Column, cellGap, fitTable, numberColumn } from '../lists/table.ts'
 import { formatSize } from '../quantity.ts';
 import type { DashboardState } from '../state/state.ts';
 import { printable } from '../terminal-text.ts';
-import type { Pane } from './panes.ts';
+import type { Area, Pane } from './panes.ts';
 import { type Line, plain } from './styled-line.ts';
 
 /** The last entries of the leader's log, newest first, without their contents. */
-export function logPane(
-  state: DashboardState,
-  { width, height }: { readonly width: number; readonly height: number },
-): Pane {
+export function logPane(state: DashboardState, { width, height }: Area): Pane {
   const { latest } = state.raft;
   const failure = failureText(state.raft, state);
   const below = failure === undefined ? [] : [plain(` ${failure}`, 'bad')];

@@ -57,8 +57,18 @@ export function changeText(change: Change): string {
   switch (change.type) {
     case 'set':
       return `Set ${change.key} to ${change.value.length} bytes`;
+    case 'copy':
+      return `Copy ${change.key} to ${change.to}`;
+    case 'rename':
+      return `Rename ${change.key} to ${change.to}`;
+    case 'ttl':
+      return `Change the time to live of ${change.key}`;
     case 'delete':
       return `Delete ${change.key}`;
+    case 'deletePrefix':
+      return `Delete all keys below ${change.prefix}`;
+    case 'revokeLease':
+      return `Revoke lease ${change.leaseId}`;
     case 'transferLeadership':
       return change.target === undefined
         ? 'Transfer leadership'

@@ -10,6 +10,12 @@ export interface Pane {
   readonly lines: readonly Line[];
 }
 
+/** The inside of a pane. The width is in cells, with the one for a mark. */
+export interface Area {
+  readonly width: number;
+  readonly height: number;
+}
+
 /** One or two panes beside each other; `height` is without borders. */
 export interface Band {
   readonly panes: readonly [Pane] | readonly [Pane, Pane];
@@ -28,15 +34,18 @@ export function splitAt(width: number): number {
 
 /**
  * Draws bands below each other. The result has one line more than the sum of the heights and the
- * number of bands.
+ * number of bands. `foot` stands in the last line.
  */
 export function drawBands(
   bands: readonly Band[],
-  width: number,
-  charset: Charset,
+  {
+    width,
+    charset,
+    foot = [],
+  }: { readonly width: number; readonly charset: Charset; readonly foot?: Line },
 ): readonly Line[] {
   const glyphs = glyphsOf(charset);
-  const frame = { width, charset, glyphs };
+  const frame = { width, charset, glyphs, foot };
   const lines = bands.flatMap((band, at) => [
     border(frame, { above: bands[at - 1], below: band }),
     ...Array.from({ length: band.height }, (_, row) => bandLine(frame, band, row)),
@@ -48,10 +57,11 @@ interface FrameStyle {
   readonly width: number;
   readonly charset: Charset;
   readonly glyphs: Glyphs;
+  readonly foot: Line;
 }
 
 function border(
-  { width, charset, glyphs }: FrameStyle,
+  { width, charset, glyphs, foot }: FrameStyle,
   { above, below }: { readonly above: Band | undefined; readonly below: Band | undefined },
 ): Line {
   const [left, right] =
@@ -60,7 +70,10 @@ function border(
       : below === undefined
         ? [glyphs.bottomLeft, glyphs.bottomRight]
         : [glyphs.middleLeft, glyphs.middleRight];
-  const joint = jointOf(glyphs, isSplit(above), isSplit(below));
+  const joint =
+    below === undefined && foot.length > 0
+      ? undefined
+      : jointOf(glyphs, isSplit(above), isSplit(below));
   const at = splitAt(width);
   const rule = (title: Line, cells: number): Line => {
     const shown = clipLine(title, cells, charset);
@@ -71,7 +84,7 @@ function border(
   return [
     { text: left, tone: 'dim' },
     ...(joint === undefined
-      ? rule(first?.title ?? [], width - 2)
+      ? rule(first?.title ?? foot, width - 2)
       : [
           ...rule(first?.title ?? [], at - 1),
           { text: joint, tone: 'dim' } as const,

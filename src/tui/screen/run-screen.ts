@@ -25,7 +25,7 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
     exitOnCtrlC: false,
     alternateScreen: true,
     incrementalRendering: true,
-    maxFps: 10,
+    maxFps: 30,
     // Nothing in mokv writes to the console.
     patchConsole: false,
     // Ink would otherwise not be interactive where the environment says CI.

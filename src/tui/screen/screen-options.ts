@@ -1,3 +1,4 @@
+import type { CommandShell } from '../../cli/repl/run-line.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 
@@ -11,15 +12,9 @@ export interface ScreenOptions {
   readonly colorLevel: 0 | 1 | 2 | 3;
   /** Aborted by SIGINT, SIGTERM or SIGHUP. */
   readonly signal: AbortSignal;
-  /**
-   * Runs a line of the shell, passes on each line of its output, and resolves with its exit code.
-   */
-  readonly runLine: (
-    line: string,
-    output: { readonly columns: number; readonly onLine: (line: string) => void },
-  ) => Promise<number>;
-  /** The editor for the key `e`; undefined when none is set. */
-  readonly editor: string | undefined;
+  readonly shell: CommandShell;
+  /** The editor for the key `e`; it may be a command with arguments. */
+  readonly editor: string;
   /** The directory for the files of Ctrl-S. */
   readonly saveDirectory: string;
 }
@@ -29,8 +24,8 @@ export interface ScreenOptions {
  * (`subscriptionsOf`), so that the screen only dispatches actions. Failures are MokvErrors.
  */
 export interface DashboardSource {
-  /** Connects at once instead of waiting for the next attempt. */
-  reconnect(): void;
+  /** Asks for everything at once, and connects without waiting for the next attempt. */
+  refresh(): void;
   /** Describes what a change would do, without making it. */
   previewChange(change: Change): Promise<ChangePreview>;
   /**
@@ -38,9 +33,21 @@ export interface DashboardSource {
    * that is unknown.
    */
   perform(change: Change): Promise<string>;
-  /**
-   * The whole value and its revision, to copy or edit it. Rejects with NOT_FOUND when the key does
-   * not exist.
-   */
-  readValue(key: string): Promise<{ readonly value: Uint8Array; readonly revision: number }>;
+  /** The whole value and its revision, to copy or edit it; undefined when the key does not exist. */
+  readValue(key: string): Promise<StoredValue | undefined>;
+}
+
+export interface StoredValue {
+  readonly value: Uint8Array;
+  readonly revision: number;
+}
+
+/** What the screen can do with its terminal besides drawing. */
+export interface TerminalControl {
+  /** Ends the screen. */
+  exit(): void;
+  /** Draws everything again. */
+  repaint(): void;
+  /** Gives the terminal to `use` in its original mode, and takes it back afterwards. */
+  lend(use: () => Promise<void>): Promise<void>;
 }

@@ -13,20 +13,20 @@ const addr = '10.0.0.2:8400';
 describe('previewChange', () => {
   it.each([
     [
-      { type: 'set', key: 'a', value, condition: undefined },
+      { type: 'set', key: 'a', value, revision: undefined },
       'careful',
-      ['"a" is replaced: 3 bytes of revision 5 by 5 bytes'],
+      ['"a" will be replaced: 3 bytes of revision 5 by 5 bytes'],
     ],
     [
-      { type: 'set', key: 'b\x1b', value, condition: undefined },
+      { type: 'set', key: 'b\x1b', value, revision: undefined },
       'careful',
-      ['"b\\x1b" is made, 5 bytes'],
+      ['"b\\x1b" will be made, 5 bytes'],
     ],
     [
       { type: 'delete', key: 'a', revision: 4 },
       'dangerous',
       [
-        '"a" is deleted: 3 bytes of revision 5',
+        '"a" will be deleted: 3 bytes of revision 5',
         'it has changed since: the deletion of revision 4 will be refused',
       ],
     ],
@@ -84,7 +84,7 @@ describe('previewChange', () => {
 describe('performChange', () => {
   it.each([
     [
-      { type: 'set', key: 'k', value, condition: undefined },
+      { type: 'set', key: 'k', value, revision: undefined },
       'set k',
       '"k" is set, 5 bytes, revision 7',
     ],

@@ -3,13 +3,13 @@ import { escapeLine } from '../../cli/output/escape-control.ts';
 import { count } from '../../cli/output/format-quantity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
-import { quoted } from '../../shared/quoted.ts';
 import type { NodeRow } from '../lists/nodes.ts';
-import type { Change, ChangePreview, ClusterState } from '../state/model.ts';
+import type { Change, ChangePreview, ClusterChange, ClusterState } from '../state/model.ts';
 import { printable } from '../terminal-text.ts';
+import { changeKeys, isKeyChange, previewKeyChange } from './key-changes.ts';
 import type { SourceClient } from './source-context.ts';
 
-const limits = { callMs: 3000, keysMs: 5000, clusterMs: 30_000 } as const;
+const limits = { callMs: 3000, clusterMs: 30_000 } as const;
 
 type Severity = ChangePreview['severity'];
 
@@ -19,15 +19,29 @@ export async function previewChange(
   change: Change,
   cluster: ClusterState | undefined,
 ): Promise<ChangePreview> {
+  const { severity, lines } = isKeyChange(change)
+    ? await previewKeyChange(client, change)
+    : await previewClusterChange(client, change, cluster);
+  return { severity, lines: lines.map((text) => printable(text, 'unicode')) };
+}
+
+/** Makes a change. @returns what was done, on one escaped line. */
+export async function performChange(client: SourceClient, change: Change): Promise<string> {
+  return escapeLine(
+    await (isKeyChange(change) ? changeKeys(client, change) : changeCluster(client, change)),
+  );
+}
+
+async function previewClusterChange(
+  client: SourceClient,
+  change: ClusterChange,
+  cluster: ClusterState | undefined,
+): Promise<ChangePreview> {
   const lines = (severity: Severity, ...texts: string[]): ChangePreview => ({
     severity,
-    lines: texts.map((text) => printable(text, 'unicode')),
+    lines: texts,
   });
   switch (change.type) {
-    case 'set':
-      return lines('careful', ...(await setLines(client, change)));
-    case 'delete':
-      return lines('dangerous', ...(await deleteLines(client, change)));
     case 'transferLeadership': {
       const to = change.target ?? 'the voter that holds most of the log';
       const from = cluster?.leaderId ?? 'nobody';
@@ -97,7 +111,7 @@ async function withoutNode(
   const texts = [...own, ...leads, ...(answer === undefined ? [] : [answer.reason])];
   return {
     severity: answer?.ok === false || change.type === 'removeMember' ? 'dangerous' : 'careful',
-    lines: texts.map((text) => printable(text, 'unicode')),
+    lines: texts,
   };
 }
 
@@ -121,93 +135,36 @@ async function requestOkToStop(
   }
 }
 
-async function setLines(
-  client: SourceClient,
-  { key, value }: Extract<Change, { readonly type: 'set' }>,
-): Promise<readonly string[]> {
-  const before = await current(client, key);
-  const size = count(value.length, 'byte');
-  return before === undefined
-    ? [`"${key}" is made, ${size}`]
-    : [
-        `"${key}" is replaced: ${count(before.value.length, 'byte')} of revision ${before.modRevision} by ${size}`,
-      ];
-}
-
-async function deleteLines(
-  client: SourceClient,
-  { key, revision }: Extract<Change, { readonly type: 'delete' }>,
-): Promise<readonly string[]> {
-  const before = await current(client, key);
-  if (before === undefined) return [`"${key}" does not exist any more`];
-  const changed =
-    revision !== undefined && revision !== before.modRevision
-      ? [`it has changed since: the deletion of revision ${revision} will be refused`]
-      : [];
-  return [
-    `"${key}" is deleted: ${count(before.value.length, 'byte')} of revision ${before.modRevision}`,
-    ...changed,
-  ];
-}
-
-async function current(client: SourceClient, key: string) {
-  try {
-    return await client.get(key, { deadline: Date.now() + limits.callMs });
-  } catch (error) {
-    if (error instanceof MokvError && error.code === 'NOT_FOUND') return undefined;
-    throw error;
-  }
-}
-
-/** Makes a change. @returns what was done, on one escaped line. */
-export async function performChange(client: SourceClient, change: Change): Promise<string> {
+async function changeCluster(client: SourceClient, change: ClusterChange): Promise<string> {
   switch (change.type) {
-    case 'set': {
-      const { key, value, condition } = change;
-      const deadline = Date.now() + limits.keysMs;
-      const { revision } = await client.set(key, value, { condition, deadline });
-      return `${name(key)} is set, ${count(value.length, 'byte')}, revision ${revision}`;
-    }
-    case 'delete': {
-      const { key, revision } = change;
-      const condition =
-        revision === undefined ? undefined : ({ type: 'revision', revision } as const);
-      const deadline = Date.now() + limits.keysMs;
-      const { deleted } = await client.delete(key, { condition, deadline });
-      return deleted ? `${name(key)} is deleted` : `${name(key)} did not exist any more`;
-    }
     case 'transferLeadership': {
       const leader = await client.cluster.transferLeadership(change.target, clusterCall());
-      return `${escapeLine(leader)} leads`;
+      return `${leader} leads`;
     }
     case 'promoteMember':
       await client.cluster.promoteMember(change.id, clusterCall());
-      return `${escapeLine(change.id)} is a voter`;
+      return `${change.id} is a voter`;
     case 'demoteMember':
       await client.cluster.demoteMember(change.id, clusterCall());
-      return `${escapeLine(change.id)} is a non-voter`;
+      return `${change.id} is a non-voter`;
     case 'removeMember':
       await client.cluster.removeMember(change.id, clusterCall());
-      return `${escapeLine(change.id)} is removed`;
+      return `${change.id} is removed`;
     case 'addMember': {
       const { id, addr } = change;
       await client.cluster.addMember({ id, addr }, clusterCall());
-      return `${escapeLine(id)} is a voter`;
+      return `${id} is a voter`;
     }
     case 'drain':
     case 'undrain': {
       const { id, addr, type } = change;
       const call = { at: parseEndpoint(addr), ...clusterCall() };
       await client.cluster.drain(type === 'drain', call);
-      return `${escapeLine(id)} is ${type === 'drain' ? 'drained' : 'in service again'}`;
+      return `${id} is ${type === 'drain' ? 'drained' : 'in service again'}`;
     }
   }
 }
 
 function clusterCall() {
   return { deadline: Date.now() + limits.clusterMs };
-}
-
-function name(key: string): string {
-  return escapeLine(quoted(key));
 }

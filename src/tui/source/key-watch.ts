@@ -1,16 +1,19 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { previewOf } from '../value-preview.ts';
-import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { expiryOf, failureOf, retryMs, type SourceContext } from './source-context.ts';
 
 const limits = {
   historyMax: 50,
+  /** Versions from before the key was opened; each is a call. */
+  earlierMax: 10,
   /** The maximum of bytes that are kept of the current value, and of each older version. */
   valueBytes: 64 * 1024,
   versionBytes: 4 * 1024,
 } as const;
 
-/** Watches one key, and remembers its changes during this session. */
+/** Watches one key, and remembers its last versions. */
 export class KeyWatch {
   readonly #context: SourceContext;
   readonly #key: string;
@@ -31,6 +34,7 @@ export class KeyWatch {
       for await (const message of this.#context.client.watch(range, { initial: true, signal })) {
         this.#failures = 0;
         this.#onMessage(message);
+        if (message.type === 'initialEnd') await this.#readEarlier(signal);
       }
       return this.#context.intervalMs();
     } catch (error) {
@@ -49,10 +53,10 @@ export class KeyWatch {
         return;
       case 'changes':
         for (const event of message.events) this.#onEvent(event);
-        this.#publish();
+        this.#publish('soon');
         return;
       case 'initialEnd':
-        this.#publish();
+        this.#publish('now');
         return;
       case 'created':
       case 'progress':
@@ -60,10 +64,33 @@ export class KeyWatch {
     }
   }
 
+  /** Goes back from version to version, as far as the server remembers. */
+  async #readEarlier(signal: AbortSignal): Promise<void> {
+    try {
+      for (;;) {
+        const oldest = this.#history.at(-1);
+        const isFirst =
+          oldest === undefined ||
+          oldest.revision <= (this.#item?.createRevision ?? oldest.revision);
+        if (isFirst || this.#history.length > limits.earlierMax) break;
+        const item = await this.#context.client.get(this.#key, {
+          revision: oldest.revision - 1,
+          signal,
+        });
+        const change = { type: 'set', value: versionOf(item) } as const;
+        this.#history = [...this.#history, { revision: item.modRevision, change }];
+      }
+    } catch (error) {
+      if (!(error instanceof MokvError) || !['COMPACTED', 'NOT_FOUND'].includes(error.code))
+        throw error;
+    }
+    this.#publish('soon');
+  }
+
   #onInitialItem(item: Item): void {
     if (this.#item?.revision === item.modRevision) return;
     this.#setItem(item);
-    this.#remember(item.modRevision, { type: 'read', value: versionOf(item) });
+    this.#remember(item.modRevision, { type: 'set', value: versionOf(item) });
   }
 
   #onEvent(event: WatchEvent): void {
@@ -77,22 +104,23 @@ export class KeyWatch {
   }
 
   #setItem(item: Item): void {
-    const { createRevision, modRevision, version, expiresAtMs, leaseId } = item;
+    const { createRevision, modRevision, version, leaseId } = item;
     this.#item = {
       value: previewOf(item.value, limits.valueBytes),
       revision: modRevision,
-      ...{ createRevision, version, expiresAtMs, leaseId },
+      expiresAtMs: expiryOf(item),
+      ...{ createRevision, version, leaseId },
     };
   }
 
   #remember(revision: number, change: KeyVersion['change']): void {
-    const version: KeyVersion = { atMs: Date.now(), revision, change };
+    const version: KeyVersion = { revision, change };
     this.#history = [version, ...this.#history].slice(0, limits.historyMax);
   }
 
-  #publish(): void {
+  #publish(when: 'now' | 'soon'): void {
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
-    this.#context.updates.add({ type: 'keyDetail', detail }, 'soon');
+    this.#context.updates.add({ type: 'keyDetail', detail }, when);
   }
 }
 

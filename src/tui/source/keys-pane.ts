@@ -1,90 +1,91 @@
-import type { KeyRange, RangeEntry } from '../../client/kv-api.ts';
-import type { KeyEntry, KeysPage, KeysQuery } from '../lists/keys.ts';
+import type { KeyRange, RangeEntry, RangeResult, WatchEvent } from '../../client/kv-api.ts';
+import { compilePattern } from '../../shared/key-pattern.ts';
+import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/keys.ts';
 import { delimiter } from '../state/subscriptions.ts';
 import { previewOf } from '../value-preview.ts';
-import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { Polling } from './polling.ts';
+import { expiryOf, failureOf, restMs, retryMs, type SourceContext } from './source-context.ts';
 
 const limits = {
   /** The minimum time between two pages, however often the keys change. */
   pageMs: 250,
   /** The same while values are shown, because pages are large then. */
   valuesPageMs: 1000,
-  countMs: 2000,
+  /** A lease is kept alive without a change of its keys, so their time to live is read anew. */
+  leasedMs: 2000,
+  /** Shows what changed while the watch was cut off, and what new access rules allow. */
+  idleMs: 60_000,
   /** The maximum of keys whose last change is remembered. */
   changedMax: 1000,
   previewBytes: 256,
 } as const;
 
+type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
+
 /**
- * Loads the visible page of the keys with one prefix, again after each change below the prefix.
+ * Loads the visible page of the keys with one prefix, again after each change that concerns it.
  * Only the page is kept in memory, however many keys there are.
  */
 export class KeysPane {
   readonly #context: SourceContext;
-  readonly #prefix: string;
-  #query: KeysQuery;
   readonly #changed = new Map<string, number>();
-  #isDirty = true;
-  #isCounted = false;
+  #query: KeysQuery;
+  #matches: (key: string) => boolean;
+  /** The names on the page; undefined while it is being read. */
+  #shown: ReadonlySet<string> | undefined;
   #total: number | undefined;
-  /** Ends the pause of the loop that reads pages. */
-  #arrived: () => void = () => undefined;
+  #isCounted = false;
+  #isOutdated = false;
+  readonly #waiting = new Polling();
+  /** Aborted when the user wants another page, or this one at once. */
+  #turn = new AbortController();
   #failures = 0;
 
   constructor(context: SourceContext, query: KeysQuery) {
     this.#context = context;
     this.#query = query;
-    this.#prefix = query.prefix;
+    this.#matches = matcherOf(query);
   }
 
   /** Requests another page with the same prefix. */
   turnTo(query: KeysQuery): void {
     if (JSON.stringify(query) === JSON.stringify(this.#query)) return;
-    this.#query = query;
-    this.#touch();
-  }
-
-  async readPage(signal: AbortSignal): Promise<number> {
-    const { client, updates } = this.#context;
-    if (!this.#isDirty) await this.#whenDirty(signal);
-    if (signal.aborted) return 0;
-    this.#isDirty = false;
-    const query = this.#query;
-    try {
-      const { entries, revision, more } = await client.range(rangeOf(query), {
-        limit: 2 * query.rows,
-        reverse: isBackward(query),
-        keysOnly: query.values === 'hidden',
-        ...(query.layout === 'tree' ? { delimiter } : {}),
-        signal,
-      });
-      this.#failures = 0;
-      // The user has moved on; the next page follows at once.
-      if (query !== this.#query) return 0;
-      updates.add({ type: 'keys', page: this.#pageOf({ entries, revision, more }) }, 'soon');
-      return query.values === 'hidden' ? limits.pageMs : limits.valuesPageMs;
-    } catch (error) {
-      return this.#failed(error, signal);
-    }
-  }
-
-  async countKeys(signal: AbortSignal): Promise<number> {
-    if (this.#isCounted) return limits.countMs;
-    this.#isCounted = true;
-    try {
-      const { count } = await this.#context.client.count({ prefix: this.#prefix }, { signal });
-      if (count !== this.#total) {
-        this.#total = count;
-        this.#touch();
-        // The page must be drawn with the new total, which does not change the number of keys.
-        this.#isCounted = true;
-      }
-    } catch (error) {
-      // readPage reports the same failure.
+    if (query.search !== this.#query.search) {
+      this.#matches = matcherOf(query);
+      this.#total = undefined;
       this.#isCounted = false;
-      if (!signal.aborted) failureOf(error, Date.now());
     }
-    return limits.countMs;
+    this.#query = query;
+    this.refresh();
+  }
+
+  /** Reads the page at once, without the rest that follows each reading. */
+  refresh(): void {
+    this.#turn.abort();
+  }
+
+  /** Reads the page, and waits until there is a reason to read it again. */
+  async readPage(paneSignal: AbortSignal): Promise<number> {
+    const isAwaited = this.#turn.signal.aborted || this.#total === undefined;
+    this.#turn = new AbortController();
+    const signal = AbortSignal.any([paneSignal, this.#turn.signal]);
+    const startedMs = performance.now();
+    try {
+      const { entries } = await this.#show(isAwaited ? 'now' : 'soon', signal);
+      this.#failures = 0;
+      const leastMs = this.#query.values === 'hidden' ? limits.pageMs : limits.valuesPageMs;
+      await this.#context.polling.pause(restMs(startedMs, leastMs), signal);
+      const isLeased = entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
+      if (!this.#isOutdated)
+        await this.#waiting.pause(isLeased ? limits.leasedMs : limits.idleMs, signal);
+    } catch (error) {
+      if (signal.aborted) return 0;
+      const failure = failureOf(error, Date.now());
+      this.#context.updates.add({ type: 'failure', part: 'keys', failure }, 'soon');
+      this.#failures += 1;
+      await this.#context.polling.pause(retryMs(failure, this.#failures), signal);
+    }
+    return 0;
   }
 
   /**
@@ -94,38 +95,92 @@ export class KeysPane {
   async followChanges(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const range = { prefix: this.#prefix };
+      const range = { prefix: this.#query.prefix };
       for await (const message of client.watch(range, { keysOnly: true, signal })) {
-        if (message.type === 'changes') {
-          for (const event of message.events) {
-            this.#noteChange(event.type === 'set' ? event.item.key : event.key);
-          }
-        }
         // The page must be read after the watch has begun, to have all earlier changes.
-        this.#touch();
+        if (message.type === 'created') this.#outdate('count');
+        if (message.type === 'changes') for (const event of message.events) this.#onEvent(event);
       }
     } catch (error) {
       if (!signal.aborted) failureOf(error, Date.now());
     }
-    this.#touch();
+    this.#outdate('count');
     return intervalMs();
   }
 
-  #touch(): void {
-    this.#isDirty = true;
-    this.#isCounted = false;
-    this.#arrived();
+  #onEvent(event: WatchEvent): void {
+    const key = event.type === 'set' ? event.item.key : event.key;
+    if (!this.#matches(key)) return;
+    this.#noteChange(key);
+    if (event.type === 'delete' || event.item.version === 1) this.#outdate('count');
+    else if (this.#shown?.has(key) ?? true) this.#outdate('page');
   }
 
-  #whenDirty(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const end = (): void => {
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      signal.addEventListener('abort', end, { once: true });
-      this.#arrived = end;
+  #outdate(what: 'page' | 'count'): void {
+    this.#isOutdated = true;
+    if (what === 'count') this.#isCounted = false;
+    this.#waiting.wake();
+  }
+
+  /** Shows the page as soon as it is there, and again with the total, which may take longer. */
+  async #show(when: 'now' | 'soon', signal: AbortSignal): Promise<Page> {
+    const { client, updates } = this.#context;
+    const query = this.#query;
+    this.#isOutdated = false;
+    this.#shown = undefined;
+    const page = await this.#read(query, signal);
+    signal.throwIfAborted();
+    this.#shown = new Set(page.entries.map(nameOf));
+    const isWhole = !page.more && !page.earlier;
+    if (isWhole)
+      this.#total = page.entries.reduce(
+        (sum, one) => sum + (one.type === 'group' ? one.keys : 1),
+        0,
+      );
+    updates.add({ type: 'keys', page: { ...page, query, total: this.#total } }, when);
+    if (isWhole || this.#isCounted) return page;
+    const { count } = await client.count({ prefix: query.prefix }, { ...searchOf(query), signal });
+    signal.throwIfAborted();
+    this.#total = count;
+    this.#isCounted = !this.#isOutdated;
+    updates.add({ type: 'keys', page: { ...page, query, total: count } }, 'soon');
+    return page;
+  }
+
+  async #read(query: KeysQuery, signal: AbortSignal): Promise<Page> {
+    const { prefix, anchor, rows } = query;
+    const side = (bound: KeyRange, reverse: boolean, limit: number): Promise<RangeResult> =>
+      this.#context.client.range(
+        { prefix, ...bound },
+        {
+          ...{ limit, reverse, signal, ...searchOf(query) },
+          keysOnly: query.values === 'hidden',
+          delimiter: query.layout === 'tree' ? delimiter : undefined,
+        },
+      );
+    const pageOf = (before: RangeResult | undefined, after: RangeResult | undefined): Page => ({
+      entries: [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])].map((entry) =>
+        this.#entryOf(entry),
+      ),
+      earlier: before?.more ?? anchor.type === 'from',
+      more: after?.more ?? anchor.type === 'before',
+      revision: (after ?? before)?.revision ?? 0,
     });
+    switch (anchor.type) {
+      case 'first':
+        return pageOf(undefined, await side({}, false, 2 * rows));
+      case 'from':
+        return pageOf(undefined, await side({ start: anchor.key }, false, 2 * rows));
+      case 'around':
+        return pageOf(
+          await side({ end: anchor.key }, true, rows),
+          await side({ start: anchor.key }, false, rows),
+        );
+      case 'before':
+        return pageOf(await side({ end: anchor.key }, true, 2 * rows), undefined);
+      case 'last':
+        return pageOf(await side({}, true, 2 * rows), undefined);
+    }
   }
 
   #noteChange(key: string): void {
@@ -136,62 +191,31 @@ export class KeysPane {
     if (oldest !== undefined) this.#changed.delete(oldest);
   }
 
-  #pageOf(read: {
-    readonly entries: readonly RangeEntry[];
-    readonly revision: number;
-    readonly more: boolean;
-  }): KeysPage {
-    const query = this.#query;
-    const backward = isBackward(query);
-    const ordered = backward ? read.entries.toReversed() : read.entries;
-    return {
-      query,
-      entries: ordered.map((entry) => this.#entryOf(entry)),
-      more: backward ? query.anchor.type === 'before' : read.more,
-      earlier: backward ? read.more : query.anchor.type === 'from',
-      revision: read.revision,
-      total: this.#total,
-    };
-  }
-
   #entryOf(entry: RangeEntry): KeyEntry {
     if (entry.type === 'group') return { type: 'group', prefix: entry.prefix, keys: entry.keys };
-    const { key, rawKey, value, modRevision, version, expiresAtMs, leaseId } = entry;
+    const { key, rawKey, value, modRevision, version, leaseId } = entry;
     return {
       type: 'key',
       // Keys that are not UTF-8 differ only in their bytes.
       key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
       revision: modRevision,
       version,
-      expiresAtMs,
+      expiresAtMs: expiryOf(entry),
       leaseId,
       value: this.#query.values === 'hidden' ? undefined : previewOf(value, limits.previewBytes),
       changedAtMs: this.#changed.get(key),
     };
   }
-
-  #failed(error: unknown, signal: AbortSignal): number {
-    if (signal.aborted) return 0;
-    const failure = failureOf(error, Date.now());
-    this.#isDirty = true;
-    this.#context.updates.add({ type: 'failure', part: 'keys', failure }, 'soon');
-    this.#failures += 1;
-    return retryMs(failure, this.#failures);
-  }
 }
 
-function isBackward({ anchor }: KeysQuery): boolean {
-  return anchor.type === 'before' || anchor.type === 'last';
+/** A search finds its text anywhere in a key. Brackets are common in keys, so they are no pattern here. */
+function searchOf({ search }: KeysQuery): { readonly match?: string; readonly ignoreCase?: true } {
+  return search === ''
+    ? {}
+    : { match: `*${search.replace(/[[\]\\]/g, '\\$&')}*`, ignoreCase: true };
 }
 
-function rangeOf({ prefix, anchor }: KeysQuery): KeyRange {
-  switch (anchor.type) {
-    case 'first':
-    case 'last':
-      return { prefix };
-    case 'from':
-      return { prefix, start: anchor.key };
-    case 'before':
-      return { prefix, end: anchor.key };
-  }
+function matcherOf(query: KeysQuery): (key: string) => boolean {
+  const { match } = searchOf(query);
+  return match === undefined ? () => true : compilePattern(match, { ignoreCase: true });
 }

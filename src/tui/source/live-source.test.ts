@@ -3,6 +3,8 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
+import { nameOf } from '../lists/keys.ts';
+import { selectedEntry, shownPage } from '../lists/lists.ts';
 import { type DashboardState, initialState } from '../state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -24,6 +26,8 @@ beforeEach(() => {
       writes: 'off',
     }),
   );
+  // A view without keys.
+  store.dispatch({ type: 'viewChosen', view: 'events' });
   source = new LiveSource({ client, store, subscriptionsOf });
   ending = new AbortController();
 });
@@ -106,7 +110,7 @@ describe('the cluster', () => {
       () => client.asked.filter((one) => one === 'status').length > 3 || undefined,
     );
     client.failures.delete('status');
-    source.reconnect();
+    source.refresh();
     await shows('that it is live', (state) => state.connection.type === 'live' || undefined);
   });
 
@@ -265,6 +269,40 @@ describe('the keys', () => {
     expect(page.entries.at(-1)).toMatchObject({ key: 'k499' });
   });
 
+  it('are searched on the server, all of them, in any case and wherever the user is', async () => {
+    client.put('z/App[CFG]1', 'v');
+    store.dispatch({ type: 'viewChosen', view: 'keys' });
+    store.dispatch({ type: 'prefixEntered', prefix: 'cfg/' });
+    store.dispatch({ type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' });
+    start();
+    const search = async (text: string) => {
+      store.dispatch({ type: 'promptEdited', text, cursor: 0 });
+      return (await shows(text, shownPage)).entries.map(nameOf);
+    };
+    expect(await search('cfg')).toEqual(['cfg/a', 'z/App[CFG]1']);
+    expect(await search('[cfg]')).toEqual(['z/App[CFG]1']);
+    expect(await search('k*499')).toEqual(['k499']);
+  });
+
+  it('are read around one that is to be shown', async () => {
+    store.dispatch({ type: 'keyShown', key: 'k300' });
+    start();
+    expect(await shows('the page', shownPage)).toMatchObject({ earlier: true, more: true });
+    expect(selectedEntry(store.getState())).toMatchObject({ key: 'k300' });
+  });
+
+  it('show what changed while the screen was frozen, when it goes on', async () => {
+    store.dispatch({ type: 'viewChosen', view: 'keys' });
+    start();
+    await shows('the page', (state) => state.cluster.latest && shownPage(state)?.total);
+    store.dispatch({ type: 'freezeToggled' });
+    client.put('a-new-one', 'v');
+    store.dispatch({ type: 'freezeToggled' });
+    await expect
+      .poll(() => shownPage(store.getState())?.entries[0])
+      .toMatchObject({ key: 'a-new-one' });
+  });
+
   it('that are denied say so in their pane', async () => {
     client.failures.set('range', denied);
     store.dispatch({ type: 'viewChosen', view: 'keys' });
@@ -275,9 +313,63 @@ describe('the keys', () => {
   });
 });
 
+describe('the changes', () => {
+  it('begin with the oldest that the cluster remembers, and say that earlier ones are missing', async () => {
+    const metadata = { compacted_revision: '40', revision: '50' };
+    client.failures.set('watch a/ from 8', new MokvError('COMPACTED', 'forgotten', { metadata }));
+    const previous = client.put('a/x', 'old', 3);
+    const item = { ...client.put('a/x', 'new', 41), version: 2 };
+    client.watched.push({
+      type: 'changes',
+      revision: 41,
+      events: [{ type: 'set', item, previous }],
+    });
+    store.dispatch({
+      type: 'changesShown',
+      prefix: 'a/',
+      since: { type: 'revision', revision: 7 },
+    });
+    start();
+    const { rows, forgottenUntil } = await shows(
+      'the change',
+      ({ changes }) => changes.latest?.value,
+    );
+    expect(client.asked).toContain('watch a/ from 41');
+    expect(forgottenUntil).toBe(40);
+    expect(rows).toMatchObject([{ type: 'changed', key: 'a/x', before: { sizeBytes: 3 } }]);
+  });
+});
+
+describe('the locks', () => {
+  it('are found by their leases, of mokv and of etcd, and are held by the oldest key', async () => {
+    const places = [
+      { key: 'job/26', leaseId: 26, createRevision: 9, isVisible: true },
+      { key: 'job/3', leaseId: 3, createRevision: 5, isVisible: false },
+      { key: 'etcd/ff', leaseId: 255, createRevision: 7, isVisible: true },
+      { key: 'service/a', leaseId: 4, createRevision: 8, isVisible: true },
+    ];
+    for (const { key, leaseId, createRevision, isVisible } of places) {
+      client.keys.set(key, { ...client.put(key, ''), leaseId, createRevision });
+      const times = { ttlMs: 9000, expiresAtMs: 1, remainingMs: 5000 };
+      if (isVisible)
+        client.granted.push({ id: leaseId, owner: 'ops', keysCount: 1, keys: [key], ...times });
+    }
+    store.dispatch({ type: 'viewChosen', view: 'locks' });
+    const startedMs = Date.now();
+    start();
+    const { locks, leases } = await shows('the locks', (state) => state.leases.latest?.value);
+    expect(locks.map(({ key, place, lease }) => [key, place, lease?.owner])).toEqual([
+      ['etcd/ff', 0, 'ops'],
+      ['job/3', 0, undefined],
+      ['job/26', 1, 'ops'],
+    ]);
+    expect(leases[0]?.expiresAtMs).toBeGreaterThanOrEqual(startedMs + 5000);
+  });
+});
+
 describe('details', () => {
-  it('of a key hold what this session saw of it', async () => {
-    const item = client.put('a', 'one', 5);
+  it('of a key hold its changes since they were opened', async () => {
+    const item = { ...client.put('a', 'one', 5), createRevision: 5 };
     const detail = { type: 'key', key: 'a', format: 'auto', scroll: 0 } as const;
     store.dispatch({ type: 'detailOpened', detail });
     client.watched.push(
@@ -295,7 +387,7 @@ describe('details', () => {
     );
     expect(seen.history.map(({ revision, change }) => [revision, change.type])).toEqual([
       [6, 'expired'],
-      [5, 'read'],
+      [5, 'set'],
     ]);
   });
 
@@ -322,7 +414,7 @@ it('nothing runs on behind the end', async () => {
   await running;
   await until('their end', () => client.openStreams === 0 || undefined);
   const { length } = client.asked;
-  source.reconnect();
+  source.refresh();
   await new Promise((resolve) => setImmediate(resolve));
   expect(client.asked.length).toBe(length);
 });

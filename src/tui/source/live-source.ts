@@ -1,13 +1,15 @@
 import { parseHostPort } from '../../shared/host-port.ts';
-import type { DashboardSource } from '../screen/screen-options.ts';
+import type { DashboardSource, StoredValue } from '../screen/screen-options.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
+import { ChangeWatch } from './change-watch.ts';
 import { performChange, previewChange } from './changes.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
+import { pollLeases, pollSessions } from './lease-polls.ts';
 import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
 import { Polling } from './polling.ts';
@@ -21,6 +23,9 @@ interface Task {
   readonly name: string;
   readonly controller: AbortController;
 }
+
+/** One run of a loop. Resolves with the milliseconds to wait before the next. */
+type Job = (signal: AbortSignal) => Promise<number>;
 
 /**
  * Fills the store from a cluster. Each request and each stream has a loop of its own, so that none
@@ -37,6 +42,7 @@ export class LiveSource implements DashboardSource {
   #keysPane: KeysPane | undefined;
   readonly #controller = new AbortController();
   #intervalMs: number;
+  #isFrozen = false;
   #fail: (error: unknown) => void = () => undefined;
 
   constructor(options: {
@@ -83,7 +89,8 @@ export class LiveSource implements DashboardSource {
     }
   }
 
-  reconnect(): void {
+  refresh(): void {
+    this.#keysPane?.refresh();
     this.#context.polling.wake();
   }
 
@@ -96,15 +103,18 @@ export class LiveSource implements DashboardSource {
     return performChange(this.#client, change);
   }
 
-  async readValue(key: string): Promise<{ readonly value: Uint8Array; readonly revision: number }> {
-    const { value, modRevision: revision } = await this.#client.get(key);
-    return { value, revision };
+  async readValue(key: string): Promise<StoredValue | undefined> {
+    const item = await this.#client.find(key);
+    return item && { value: item.value, revision: item.modRevision };
   }
 
   #follow(): void {
     const intervalMs = this.#context.intervalMs();
     if (intervalMs < this.#intervalMs) this.#context.polling.wake();
     this.#intervalMs = intervalMs;
+    const wasFrozen = this.#isFrozen;
+    this.#isFrozen = this.#store.getState().ui.position.type === 'frozen';
+    if (wasFrozen && !this.#isFrozen) this.refresh();
     this.#applySubscriptions();
   }
 
@@ -130,47 +140,52 @@ export class LiveSource implements DashboardSource {
 
   /** Starts and stops loops when the subscriptions change. */
   #applySubscriptions(): void {
-    const { keys, raft, nodeDetail, keyDetail } = this.#subscriptionsOf(this.#store.getState());
-    this.#show('keys', keys && { name: keys.prefix, value: keys }, (query, signal) => {
-      const pane = new KeysPane(this.#context, query);
+    const context = this.#context;
+    const wanted = this.#subscriptionsOf(this.#store.getState());
+    this.#show('keys', wanted.keys, (query) => {
+      const pane = new KeysPane(context, query);
       this.#keysPane = pane;
-      this.#repeat((own) => pane.readPage(own), signal);
-      this.#repeat((own) => pane.followChanges(own), signal);
-      this.#repeat((own) => pane.countKeys(own), signal);
+      return [(own) => pane.readPage(own), (own) => pane.followChanges(own)];
     });
-    if (keys !== undefined) this.#keysPane?.turnTo(keys);
-    this.#show('raft', raft && { name: '', value: undefined }, (_, signal) =>
-      this.#repeat((own) => pollRaftLog(this.#context, own), signal),
-    );
-    this.#show('nodeDetail', named(nodeDetail), (id, signal) =>
-      this.#repeat((own) => pollNodeInfo(this.#context, id, own), signal),
-    );
-    this.#show('keyDetail', named(keyDetail), (key, signal) => {
-      const watch = new KeyWatch(this.#context, key);
-      this.#repeat((own) => watch.follow(own), signal);
+    if (wanted.keys !== undefined) this.#keysPane?.turnTo(wanted.keys);
+    this.#show('raft', wanted.raft, () => [(own) => pollRaftLog(context, own)]);
+    this.#show('leases', wanted.leases, () => [(own) => pollLeases(context, own)]);
+    this.#show('sessions', wanted.sessions, () => [(own) => pollSessions(context, own)]);
+    this.#show('nodeDetail', wanted.nodeDetail, (id) => [(own) => pollNodeInfo(context, id, own)]);
+    this.#show('changes', wanted.changes, (query) => {
+      const watch = new ChangeWatch(context, query);
+      return [(own) => watch.follow(own)];
+    });
+    this.#show('keyDetail', wanted.keyDetail, (key) => {
+      const watch = new KeyWatch(context, key);
+      return [(own) => watch.follow(own)];
     });
   }
 
-  #show<Value>(
-    pane: keyof Subscriptions,
-    wanted: { readonly name: string; readonly value: Value } | undefined,
-    begin: (value: Value, signal: AbortSignal) => void,
+  /** Keeps the loops of a pane while it is about the same, and else begins them anew. */
+  #show<Pane extends keyof Subscriptions>(
+    pane: Pane,
+    wanted: Subscriptions[Pane],
+    jobsOf: (wanted: NonNullable<Subscriptions[Pane]>) => readonly Job[],
   ): void {
+    const name = wanted ? nameOf(wanted) : undefined;
     const running = this.#panes.get(pane);
-    if (running?.name === wanted?.name) return;
+    if (running?.name === name) return;
     running?.controller.abort();
+    this.#context.updates.drop(pane);
     this.#panes.delete(pane);
-    if (wanted === undefined) return;
+    if (!wanted || name === undefined) return;
     const controller = new AbortController();
-    this.#panes.set(pane, { name: wanted.name, controller });
-    begin(wanted.value, controller.signal);
+    this.#panes.set(pane, { name, controller });
+    for (const job of jobsOf(wanted)) this.#repeat(job, controller.signal);
   }
 
-  #repeat(job: (signal: AbortSignal) => Promise<number>, signal: AbortSignal): void {
+  #repeat(job: Job, signal: AbortSignal): void {
     this.#context.polling.repeat(() => job(signal), signal).catch((error) => this.#fail(error));
   }
 }
 
-function named(name: string | undefined) {
-  return name === undefined ? undefined : { name, value: name };
+/** The keys pane turns to other pages of its prefix by itself. */
+function nameOf(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
+  return typeof wanted === 'object' && 'anchor' in wanted ? wanted.prefix : JSON.stringify(wanted);
 }

@@ -3,14 +3,12 @@ import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import type { NodeDetail } from '../state/model.ts';
-import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { poll, type SourceContext } from './source-context.ts';
 
 const limits = {
   callMs: 2000,
   logEntries: 20,
   logLines: 50,
-  /** The minimum interval, because these answers are large. */
-  intervalMsMin: 1000,
 } as const;
 
 /**
@@ -22,7 +20,7 @@ export function pollRaftLog(context: SourceContext, signal: AbortSignal): Promis
     const nodeId = context.stateOf().cluster.latest?.value.leaderId;
     const call = { at: addressOf(context, nodeId), ...limitsOf(signal) };
     const response = await context.client.cluster.raftLog(limits.logEntries, call);
-    context.updates.add({ type: 'raft', tail: tailOf(nodeId ?? '', response) }, 'later');
+    context.updates.add({ type: 'raft', tail: tailOf(nodeId ?? '', response) }, 'soon');
   });
 }
 
@@ -39,23 +37,6 @@ export function pollNodeInfo(
     const response = await context.client.cluster.nodeInfo(limits.logLines, call);
     context.updates.add({ type: 'nodeDetail', detail: detailOf(id, response) }, 'soon');
   });
-}
-
-async function poll(
-  { updates, intervalMs }: SourceContext,
-  part: 'raft' | 'nodeDetail',
-  signal: AbortSignal,
-  request: () => Promise<void>,
-): Promise<number> {
-  try {
-    await request();
-    return Math.max(intervalMs(), limits.intervalMsMin);
-  } catch (error) {
-    if (signal.aborted) return 0;
-    const failure = failureOf(error, Date.now());
-    updates.add({ type: 'failure', part, failure }, 'soon');
-    return Math.max(retryMs(failure, 0), limits.intervalMsMin);
-  }
 }
 
 function limitsOf(signal: AbortSignal) {

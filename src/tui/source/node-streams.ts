@@ -86,10 +86,21 @@ export class NodeStreams {
 }
 
 function bucketOf(bucket: mokv.v1.StatsBucket): LoadBucket {
-  const { second, loopDelayUs, rssBytes, heapBytes, keys, watchEvents, cpuPermille } = bucket;
+  const { second, revision, loopDelayUs, rssBytes, heapBytes, keys, watchEvents, cpuPermille } =
+    bucket;
   const operations = bucket.operations.map(loadOf).filter((load) => load !== undefined);
   return {
-    ...{ second, operations, loopDelayUs, rssBytes, heapBytes, keys, watchEvents, cpuPermille },
+    ...{
+      second,
+      revision,
+      operations,
+      loopDelayUs,
+      rssBytes,
+      heapBytes,
+      keys,
+      watchEvents,
+      cpuPermille,
+    },
   };
 }
 

@@ -2,6 +2,7 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { ResourceName } from '../state/actions.ts';
 import type { Failure } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { Polling } from './polling.ts';
@@ -20,7 +21,19 @@ export interface SourceContext {
 /** The part of the client that the dashboard uses. */
 export type SourceClient = Pick<
   KvClient,
-  'range' | 'count' | 'watch' | 'get' | 'set' | 'delete'
+  | 'range'
+  | 'count'
+  | 'watch'
+  | 'get'
+  | 'find'
+  | 'set'
+  | 'delete'
+  | 'deleteRange'
+  | 'touch'
+  | 'txn'
+  | 'leases'
+  | 'revokeLease'
+  | 'sessions'
 > & {
   readonly cluster: Pick<
     ClusterClient,
@@ -42,7 +55,12 @@ export type SourceClient = Pick<
 };
 
 /** Milliseconds to wait after a failure; the time doubles up to `mostMs`. */
-export const retryLimits = { firstMs: 500, mostMs: 5000, deniedMs: 30_000 } as const;
+export const retryLimits = {
+  firstMs: 500,
+  mostMs: 5000,
+  deniedMs: 30_000,
+  pollMsMin: 1000,
+} as const;
 
 /** Throws an unexpected error. `nowMs` is in Unix milliseconds. */
 export function failureOf(error: unknown, nowMs: number): Failure {
@@ -55,4 +73,40 @@ export function failureOf(error: unknown, nowMs: number): Failure {
 export function retryMs(failure: Failure, failures: number): number {
   if (failure.type === 'denied') return retryLimits.deniedMs;
   return Math.min(retryLimits.firstMs * 2 ** Math.min(failures, 10), retryLimits.mostMs);
+}
+
+/**
+ * How long to rest after a request that began at `startedMs` (of `performance.now`). One that goes
+ * through a million keys keeps its server busy for a tenth of the time at most.
+ */
+export function restMs(startedMs: number, leastMs: number): number {
+  return Math.max(leastMs, 9 * (performance.now() - startedMs));
+}
+
+/** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */
+export async function poll(
+  { updates, intervalMs }: SourceContext,
+  part: ResourceName,
+  signal: AbortSignal,
+  request: () => Promise<void>,
+): Promise<number> {
+  const startedMs = performance.now();
+  try {
+    await request();
+    return restMs(startedMs, Math.max(intervalMs(), retryLimits.pollMsMin));
+  } catch (error) {
+    if (signal.aborted) return 0;
+    const failure = failureOf(error, Date.now());
+    updates.add({ type: 'failure', part, failure }, 'soon');
+    return Math.max(retryMs(failure, 0), retryLimits.pollMsMin);
+  }
+}
+
+/** When something expires by the clock of this machine, which may differ from that of the cluster. */
+export function expiryOf({
+  remainingMs,
+}: {
+  readonly remainingMs?: number | undefined;
+}): number | undefined {
+  return remainingMs === undefined ? undefined : Date.now() + remainingMs;
 }

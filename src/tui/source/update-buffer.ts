@@ -1,5 +1,5 @@
 import type { EventRow } from '../lists/events.ts';
-import type { Update } from '../state/actions.ts';
+import type { ResourceName, Update } from '../state/actions.ts';
 import type { LoadBucket } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 
@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 /**
- * Collects updates and passes them to the store, at most four times a second. Of each kind, only
+ * Collects updates and passes them to the store, usually four times a second at most. Of each kind, only
  * the newest is kept.
  */
 export class UpdateBuffer {
@@ -40,12 +40,18 @@ export class UpdateBuffer {
     clearInterval(this.#timer);
   }
 
-  /** Passes the update on at the next tick, or at the next full second. */
-  add(update: Exclude<Update, { type: 'load' | 'events' }>, when: 'soon' | 'later'): void {
+  /** Passes the update on at once (the user waits for it), at the next tick, or at the next full second. */
+  add(update: Exclude<Update, { type: 'load' | 'events' }>, when: 'now' | 'soon' | 'later'): void {
     const slot = slotOf(update);
     this.#latest.delete(slot);
     this.#latest.set(slot, update);
-    if (when === 'soon') this.#isSoon = true;
+    if (when !== 'later') this.#isSoon = true;
+    if (when === 'now') this.#tick();
+  }
+
+  /** Forgets what waits for a pane that is about something else now. */
+  drop(part: ResourceName): void {
+    this.#latest.delete(part);
   }
 
   addBucket(nodeId: string, bucket: LoadBucket): void {
@@ -86,15 +92,10 @@ function slotOf(update: Exclude<Update, { type: 'load' | 'events' }>): string {
   switch (update.type) {
     case 'failure':
       return update.part;
-    case 'cluster':
-      return 'cluster';
     case 'connected':
     case 'disconnected':
       return 'connection';
-    case 'keys':
-    case 'raft':
-    case 'nodeDetail':
-    case 'keyDetail':
+    default:
       return update.type;
   }
 }

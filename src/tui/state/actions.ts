@@ -1,6 +1,9 @@
+import type { SessionsResult } from '../../client/kv-api.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeysPage } from '../lists/keys.ts';
+import type { Leases } from '../lists/leases.ts';
 import type { RaftTail } from '../lists/peers.ts';
+import type { WatchedChanges } from '../lists/watched.ts';
 import type {
   Change,
   ChangePreview,
@@ -10,7 +13,8 @@ import type {
   LoadBucket,
   NodeDetail,
 } from './model.ts';
-import type { Detail, ListView, Notice, View } from './state.ts';
+import type { Moment } from './moments.ts';
+import type { Detail, ListView, Notice, Purpose, View } from './state.ts';
 
 /**
  * Everything that changes the state. Only `received` comes from the source; all others come from
@@ -22,7 +26,17 @@ export type Action =
   | UiAction;
 
 /** The kinds of data that can fail on their own. */
-type ResourceName = 'cluster' | 'load' | 'events' | 'keys' | 'raft' | 'nodeDetail' | 'keyDetail';
+export type ResourceName =
+  | 'cluster'
+  | 'load'
+  | 'events'
+  | 'keys'
+  | 'raft'
+  | 'changes'
+  | 'leases'
+  | 'sessions'
+  | 'nodeDetail'
+  | 'keyDetail';
 
 export type Update =
   | { readonly type: 'cluster'; readonly cluster: ClusterState }
@@ -34,6 +48,9 @@ export type Update =
   | { readonly type: 'events'; readonly events: readonly EventRow[] }
   | { readonly type: 'keys'; readonly page: KeysPage }
   | { readonly type: 'raft'; readonly tail: RaftTail }
+  | { readonly type: 'changes'; readonly changes: WatchedChanges }
+  | { readonly type: 'leases'; readonly leases: Leases }
+  | { readonly type: 'sessions'; readonly sessions: SessionsResult }
   | { readonly type: 'nodeDetail'; readonly detail: NodeDetail }
   | { readonly type: 'keyDetail'; readonly detail: KeyDetail }
   | { readonly type: 'failure'; readonly part: ResourceName; readonly failure: Failure }
@@ -66,17 +83,23 @@ export type UiAction =
   | { readonly type: 'prefixEntered'; readonly prefix: string }
   /** Goes up to the previous "/". */
   | { readonly type: 'prefixLeft' }
+  /** Selects a key, wherever it is. */
+  | { readonly type: 'keyShown'; readonly key: string }
+  /** Shows the changes from now on beside every view. */
+  | { readonly type: 'watchPinned'; readonly prefix: string }
+  | { readonly type: 'watchEnded' }
+  | { readonly type: 'changesShown'; readonly prefix: string; readonly since: Moment }
   | { readonly type: 'detailOpened'; readonly detail: Detail }
   | { readonly type: 'formatStepped' }
-  /**
-   * Scrolls the topmost of dialog, pager and detail. `lines` is their length, `page` the number of
-   * visible lines.
-   */
+  /** `lines` is the length of the pane, `page` the number of its visible lines. */
   | {
       readonly type: 'scrolled';
       readonly to: Movement;
       readonly page: number;
       readonly lines: number;
+      /** The number of lines above the pane now. */
+      readonly from: number;
+      readonly pane: 'help' | 'output' | 'detail';
     }
   | { readonly type: 'helpOpened' }
   | { readonly type: 'sortOpened'; readonly columns: readonly string[] }
@@ -94,20 +117,32 @@ export type UiAction =
   | { readonly type: 'answerToggled' }
   | { readonly type: 'answerTyped'; readonly text: string }
   | { readonly type: 'changeStarted' }
-  | { readonly type: 'changeDone'; readonly text: string }
-  | { readonly type: 'changeFailed'; readonly message: string }
-  | { readonly type: 'promptOpened'; readonly prompt: 'filter' | 'command' }
+  | { readonly type: 'changeEnded' }
+  | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
-  /** Keeps a filter. Closes a command, which the caller runs. */
+  /** Ignored when the user has typed on since `text`. */
+  | {
+      readonly type: 'promptAdvised';
+      readonly text: string;
+      readonly hint?: string;
+      readonly candidates?: readonly string[];
+    }
+  /** Closes the prompt; a filter stays. */
   | { readonly type: 'promptAccepted' }
-  | { readonly type: 'pagerOpened'; readonly title: string }
-  | { readonly type: 'pagerWritten'; readonly lines: readonly string[] }
-  | { readonly type: 'pagerEnded'; readonly exitCode: number }
+  | { readonly type: 'outputOpened'; readonly title: string }
+  /** The lines are not escaped yet. */
+  | { readonly type: 'outputWritten'; readonly lines: readonly string[] }
+  | { readonly type: 'outputEnded'; readonly exitCode: number }
+  | { readonly type: 'outputToggled' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }
   /**
-   * For Esc: closes the topmost of prompt, dialog, pager and detail. Then it clears the filter, the
+   * For Esc: closes the topmost of prompt, dialog, output and detail. Then it clears the filter, the
    * freeze and the prefix.
    */
   | { readonly type: 'dismissed' };
 
 export type Movement = 'up' | 'down' | 'pageUp' | 'pageDown' | 'first' | 'last';
+
+export function noticed(severity: Notice['severity'], text: string): UiAction {
+  return { type: 'noticed', notice: { severity, text } };
+}

@@ -9,6 +9,7 @@ const nowMs = 1_000_000;
 function bucket(second: number, ...operations: readonly OperationLoad[]): LoadBucket {
   return {
     second,
+    revision: 0,
     operations,
     loopDelayUs: second % 10,
     ...{ rssBytes: 0, heapBytes: 0, keys: 0, watchEvents: 0, cpuPermille: 0 },
@@ -58,6 +59,7 @@ describe('loadSummary', () => {
       ],
       all: expect.objectContaining({ perSecond: 35 }),
       writes: expect.objectContaining({ perSecond: 35, p99Us: 900 }),
+      p99sUs: [undefined, 200, undefined, 900],
       loopDelayUs: 8,
     });
   });

@@ -26,6 +26,8 @@ export interface LoadSummary {
   readonly all: Rates;
   /** The operations set, delete and txn. */
   readonly writes: Rates;
+  /** The largest p99 of each second, oldest first; undefined without data. */
+  readonly p99sUs: readonly (number | undefined)[];
   /** The longest delay of an event loop. */
   readonly loopDelayUs: number;
 }
@@ -83,6 +85,11 @@ export function loadSummary(
     })),
     all: ratesOf(bySecond, answeredKinds),
     writes: ratesOf(bySecond, ['set', 'delete', 'txn']),
+    p99sUs: bySecond.map((buckets) =>
+      buckets.length === 0
+        ? undefined
+        : Math.max(0, ...operationsOf(buckets, answeredKinds).map(({ p99Us }) => p99Us)),
+    ),
     loopDelayUs: Math.max(0, ...bySecond.flat().map(({ loopDelayUs }) => loopDelayUs)),
   };
 }

@@ -1,4 +1,3 @@
-import type { Condition } from '../../client/kv-api.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
 import type { ValuePreview } from '../value-preview.ts';
@@ -70,6 +69,8 @@ export interface LoadSeries {
 export interface LoadBucket {
   /** Unix seconds. */
   readonly second: number;
+  /** Of the store at the end of the second; 0 from a node that does not say. */
+  readonly revision: number;
   /** Only the kinds that occurred. */
   readonly operations: readonly OperationLoad[];
   readonly loopDelayUs: number;
@@ -106,15 +107,14 @@ export interface KeyDetail {
         readonly leaseId: number;
       }
     | undefined;
-  /** The versions that this session has seen, newest first, at most 50. */
+  /** The last versions, newest first and with the present one. */
   readonly history: readonly KeyVersion[];
 }
 
 export interface KeyVersion {
-  readonly atMs: number;
   readonly revision: number;
   readonly change:
-    | { readonly type: 'read' | 'set'; readonly value: ValuePreview }
+    | { readonly type: 'set'; readonly value: ValuePreview }
     | { readonly type: 'deleted' | 'expired' };
 }
 
@@ -138,16 +138,26 @@ export interface NodeDetail {
   readonly log: readonly string[];
 }
 
-/** A change that the user requests. Each needs a confirmation. */
-export type Change =
+/** A change that the user requests. */
+export type Change = KeyChange | ClusterChange;
+
+export type KeyChange =
+  /** The key keeps its time to live and its lease. */
   | {
       readonly type: 'set';
       readonly key: string;
       readonly value: Uint8Array;
-      /** Undefined: the value is set in any case. */
-      readonly condition: Condition | undefined;
+      /** The revision that the key must still have; undefined: it must not exist. */
+      readonly revision: number | undefined;
     }
+  | { readonly type: 'copy' | 'rename'; readonly key: string; readonly to: string }
+  /** 0: the key does not expire. */
+  | { readonly type: 'ttl'; readonly key: string; readonly ttlMs: number }
   | { readonly type: 'delete'; readonly key: string; readonly revision: number | undefined }
+  | { readonly type: 'deletePrefix'; readonly prefix: string }
+  | { readonly type: 'revokeLease'; readonly leaseId: number };
+
+export type ClusterChange =
   | { readonly type: 'transferLeadership'; readonly target: string | undefined }
   | { readonly type: 'promoteMember'; readonly id: string }
   | { readonly type: 'demoteMember'; readonly id: string }

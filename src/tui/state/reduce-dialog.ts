@@ -1,5 +1,6 @@
 import type { UiAction } from './actions.ts';
 import type { Change } from './model.ts';
+import { refusalOfChanges } from './selectors.ts';
 import { type Confirmation, type DashboardState, withNotice, withUi } from './state.ts';
 
 type DialogAction = Extract<
@@ -16,8 +17,7 @@ type DialogAction = Extract<
       | 'answerToggled'
       | 'answerTyped'
       | 'changeStarted'
-      | 'changeDone'
-      | 'changeFailed';
+      | 'changeEnded';
   }
 >;
 
@@ -57,13 +57,19 @@ export function reduceDialog(state: DashboardState, action: DialogAction): Dashb
       return answered(state, () => ({ typed: action.text }));
     case 'changeStarted':
       return answered(state, (confirmation) =>
-        isConfirmed(confirmation) ? { progress: { type: 'running' } } : {},
+        isConfirmed(confirmation) ? { progress: 'running' } : {},
       );
-    case 'changeDone':
-      return withNotice(withUi(state, { dialog: undefined }), 'info', action.text);
-    case 'changeFailed':
-      return failed(state, action.message);
+    case 'changeEnded':
+      return isUnderWay(state) ? withUi(state, { dialog: undefined }) : state;
   }
+}
+
+/**
+ * The user has typed such a change and ended it with Enter, and it replaces nothing unseen. Only a
+ * production cluster asks again.
+ */
+export function isTyped({ type }: Change): boolean {
+  return type === 'set' || type === 'copy' || type === 'rename' || type === 'ttl';
 }
 
 /** The user has chosen to confirm and, on a production cluster, has typed its name. */
@@ -73,7 +79,7 @@ export function isConfirmed({ choice, mustType, typed }: Confirmation): boolean 
 
 /** A running change cannot be cancelled, so its dialog stays open until the answer arrives. */
 export function isUnderWay({ ui: { dialog } }: DashboardState): boolean {
-  return dialog?.type === 'confirm' && dialog.confirmation.progress.type === 'running';
+  return dialog?.type === 'confirm' && dialog.confirmation.progress === 'running';
 }
 
 function chosen(
@@ -87,17 +93,15 @@ function chosen(
 }
 
 function proposed(state: DashboardState, change: Change): DashboardState {
-  if (state.ui.writes === 'off') return withNotice(state, 'warning', 'read-only: W allows changes');
-  if (state.ui.position.type === 'frozen') {
-    return withNotice(state, 'warning', 'frozen: z shows the present, which changes are about');
-  }
+  const refusal = refusalOfChanges(state);
+  if (refusal !== undefined) return withNotice(state, 'warning', refusal);
   const confirmation: Confirmation = {
     change,
     preview: { latest: undefined, failure: undefined },
     mustType: state.setup.isProduction ? state.setup.clusterName : undefined,
     typed: '',
-    choice: 'cancel',
-    progress: { type: 'asking' },
+    choice: isTyped(change) ? 'confirm' : 'cancel',
+    progress: 'asking',
   };
   return withUi(state, { dialog: { type: 'confirm', confirmation } });
 }
@@ -122,13 +126,4 @@ function answered(
   if (dialog?.type !== 'confirm' || isUnderWay(state)) return state;
   const { confirmation } = dialog;
   return withConfirmation(state, confirmation.change, fieldsOf(confirmation));
-}
-
-function failed(state: DashboardState, message: string): DashboardState {
-  const { dialog } = state.ui;
-  if (dialog?.type !== 'confirm') return withNotice(state, 'warning', message);
-  return withConfirmation(state, dialog.confirmation.change, {
-    progress: { type: 'failed', message },
-    choice: 'cancel',
-  });
 }

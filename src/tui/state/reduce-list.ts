@@ -2,14 +2,7 @@ import { mayBeInexact } from '../../shared/byte-string.ts';
 import { type KeysAnchor, nameOf } from '../lists/keys.ts';
 import { listOf, shownEntries } from '../lists/lists.ts';
 import type { Movement, UiAction } from './actions.ts';
-import {
-  type DashboardState,
-  type ListView,
-  type Prompt,
-  withList,
-  withNotice,
-  withUi,
-} from './state.ts';
+import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
 import { delimiter } from './subscriptions.ts';
 
 type ListAction = Extract<
@@ -20,9 +13,7 @@ type ListAction = Extract<
       | 'selected'
       | 'sorted'
       | 'sortReversed'
-      | 'promptOpened'
-      | 'promptEdited'
-      | 'promptAccepted'
+      | 'keyShown'
       | 'prefixEntered'
       | 'prefixLeft'
       | 'keysLayoutToggled'
@@ -30,7 +21,7 @@ type ListAction = Extract<
   }
 >;
 
-/** Selects, sorts and filters rows, and moves through the keys. */
+/** Selects and sorts rows, and moves through the keys. */
 export function reduceList(state: DashboardState, action: ListAction): DashboardState {
   const { ui } = state;
   switch (action.type) {
@@ -42,12 +33,8 @@ export function reduceList(state: DashboardState, action: ListAction): Dashboard
       return sorted(state, action.view, action.column);
     case 'sortReversed':
       return ui.view === 'load' ? state : reversed(state, ui.view);
-    case 'promptOpened':
-      return opened(state, action.prompt);
-    case 'promptEdited':
-      return edited(state, action);
-    case 'promptAccepted':
-      return withUi(state, { prompt: undefined });
+    case 'keyShown':
+      return withKeyShown(state, action.key);
     case 'prefixEntered':
       return withPrefix(state, action.prefix, undefined);
     case 'prefixLeft':
@@ -61,14 +48,6 @@ export function reduceList(state: DashboardState, action: ListAction): Dashboard
       return withUi(state, { keys: { ...ui.keys, values } });
     }
   }
-}
-
-/** Esc closes a prompt and restores the previous filter. */
-export function withoutPrompt(state: DashboardState, { type, before }: Prompt): DashboardState {
-  const closed = withUi(state, { prompt: undefined });
-  const { view } = state.ui;
-  if (type === 'command' || view === 'load') return closed;
-  return withList(closed, view, { filter: before });
 }
 
 /**
@@ -90,6 +69,18 @@ function withPrefix(
 ): DashboardState {
   const keys = { ...state.ui.keys, prefix, anchor: { type: 'first' } as const };
   return withList(withUi(state, { keys }), 'keys', { selectedId, filter: '' });
+}
+
+function withKeyShown(state: DashboardState, key: string): DashboardState {
+  const { keys } = state.ui;
+  const parent = key.slice(0, key.lastIndexOf(delimiter) + 1);
+  const prefix = keys.layout === 'flat' && key.startsWith(keys.prefix) ? keys.prefix : parent;
+  const shown = withUi(state, {
+    view: 'keys',
+    detail: undefined,
+    keys: { ...keys, prefix, anchor: { type: 'around', key } },
+  });
+  return withList(shown, 'keys', { selectedId: `key ${key}`, filter: '' });
 }
 
 function moved(
@@ -177,25 +168,4 @@ function reversed(state: DashboardState, view: ListView): DashboardState {
   if (sort === undefined) return withNotice(state, 'info', 's chooses what to sort by first');
   const direction = sort.direction === 'up' ? 'down' : 'up';
   return withList(state, view, { sort: { ...sort, direction } });
-}
-
-function opened(state: DashboardState, type: Prompt['type']): DashboardState {
-  const { view, lists } = state.ui;
-  if (type === 'command') {
-    return withUi(state, { prompt: { type, text: '', cursor: 0, before: '' } });
-  }
-  if (view === 'load') return withNotice(state, 'info', 'there are no rows to filter here');
-  const text = lists[view].filter;
-  return withUi(state, { prompt: { type, text, cursor: [...text].length, before: text } });
-}
-
-function edited(
-  state: DashboardState,
-  { text, cursor }: { readonly text: string; readonly cursor: number },
-): DashboardState {
-  const { prompt, view } = state.ui;
-  if (prompt === undefined) return state;
-  const typed = withUi(state, { prompt: { ...prompt, text, cursor } });
-  if (prompt.type === 'command' || view === 'load') return typed;
-  return withList(typed, view, { filter: text });
 }

@@ -1,16 +1,26 @@
+import { formatTimeOfDay } from '../quantity.ts';
 import { valueFormats } from '../value-preview.ts';
 import type { Movement, UiAction } from './actions.ts';
+import { type Moment, startOf } from './moments.ts';
 import { isUnderWay } from './reduce-dialog.ts';
-import { withoutPrompt, withParentPrefix } from './reduce-list.ts';
+import { withParentPrefix } from './reduce-list.ts';
+import { withFilter, withoutPrompt } from './reduce-prompt.ts';
 import { shownCluster } from './selectors.ts';
-import { type DashboardState, type Detail, views, withList, withNotice, withUi } from './state.ts';
+import {
+  type DashboardState,
+  type Detail,
+  nothing,
+  type View,
+  views,
+  withNotice,
+  withUi,
+} from './state.ts';
 
-const limits = { pagerLinesMax: 5000 } as const;
+/** The view Changes begins with all that the nodes know the time of. */
+const recently: Moment = { type: 'ago', ms: 14 * 60_000 };
 
 /** The possible poll intervals in milliseconds. */
 const intervalsMs = [500, 1000, 2000, 5000, 10_000, 30_000, 60_000] as const;
-
-const empty = { latest: undefined, failure: undefined } as const;
 
 type PaneAction = Extract<
   UiAction,
@@ -28,9 +38,9 @@ type PaneAction = Extract<
       | 'detailOpened'
       | 'formatStepped'
       | 'scrolled'
-      | 'pagerOpened'
-      | 'pagerWritten'
-      | 'pagerEnded'
+      | 'watchPinned'
+      | 'watchEnded'
+      | 'changesShown'
       | 'noticed';
   }
 >;
@@ -42,15 +52,15 @@ export function reducePane(state: DashboardState, action: PaneAction): Dashboard
     case 'resized':
       return withUi(state, { size: { columns: action.columns, rows: action.rows } });
     case 'viewChosen':
-      return withUi(state, { view: action.view, detail: undefined });
+      return withView(state, action.view);
     case 'viewStepped': {
       const index = (views.indexOf(ui.view) + action.by + views.length) % views.length;
-      return withUi(state, { view: views[index] ?? ui.view, detail: undefined });
+      return withView(state, views[index] ?? ui.view);
     }
     case 'intervalChanged':
       return withUi(state, { intervalMs: nextInterval(ui.intervalMs, action.by) });
     case 'writesToggled':
-      return withUi(state, { writes: ui.writes === 'off' ? 'on' : 'off' });
+      return withUi(state, { writes: ui.writes === 'off' ? 'on' : 'off', notice: undefined });
     case 'freezeToggled':
       return ui.position.type === 'frozen'
         ? withUi(state, { position: { type: 'live' } })
@@ -67,22 +77,12 @@ export function reducePane(state: DashboardState, action: PaneAction): Dashboard
       return withNextFormat(state);
     case 'scrolled':
       return scrolled(state, action);
-    case 'pagerOpened': {
-      const { title } = action;
-      return withUi(state, {
-        pager: { title, lines: [], status: { type: 'running' }, scroll: 0 },
-      });
-    }
-    case 'pagerWritten': {
-      if (ui.pager === undefined) return state;
-      const lines = [...ui.pager.lines, ...action.lines].slice(0, limits.pagerLinesMax);
-      return withUi(state, { pager: { ...ui.pager, lines } });
-    }
-    case 'pagerEnded': {
-      if (ui.pager === undefined) return state;
-      const status = { type: 'done', exitCode: action.exitCode } as const;
-      return withUi(state, { pager: { ...ui.pager, status } });
-    }
+    case 'watchPinned':
+      return withPinnedWatch(state, action.prefix);
+    case 'watchEnded':
+      return withoutPin(state);
+    case 'changesShown':
+      return withChanges(state, action.prefix, action.since);
     case 'noticed':
       return withNotice(state, action.notice.severity, action.notice.text);
   }
@@ -90,15 +90,48 @@ export function reducePane(state: DashboardState, action: PaneAction): Dashboard
 
 /** Esc closes one thing at a time, starting with the topmost. */
 export function dismiss(state: DashboardState): DashboardState {
-  const { prompt, dialog, pager, detail, view, lists, position } = state.ui;
+  const { prompt, dialog, output, detail, view, lists, position } = state.ui;
   if (isUnderWay(state)) return state;
   if (prompt !== undefined) return withoutPrompt(state, prompt);
   if (dialog !== undefined) return withUi(state, { dialog: undefined });
-  if (pager !== undefined) return withUi(state, { pager: undefined });
+  if (output !== undefined) return withUi(state, { output: undefined });
   if (detail !== undefined) return withUi(state, { detail: undefined });
-  if (view !== 'load' && lists[view].filter !== '') return withList(state, view, { filter: '' });
+  if (view !== 'load' && lists[view].filter !== '') return withFilter(state, '');
   if (view === 'keys' && state.ui.keys.prefix !== '') return withParentPrefix(state);
   return position.type === 'frozen' ? withUi(state, { position: { type: 'live' } }) : state;
+}
+
+/** A watch that is not pinned ends with its view, and so does an output that has ended. */
+function withView(state: DashboardState, view: View): DashboardState {
+  const { watch, output } = state.ui;
+  const isKept = watch?.isPinned || view === state.ui.view;
+  const chosen = withUi(state, {
+    view,
+    detail: undefined,
+    watch: isKept ? watch : undefined,
+    output: output?.exitCode === undefined ? output : undefined,
+  });
+  return view === 'changes' && !isKept ? withChanges(chosen, '', recently) : chosen;
+}
+
+function withChanges(state: DashboardState, prefix: string, since: Moment): DashboardState {
+  const isPinned = state.ui.watch?.isPinned ?? false;
+  const watch = { prefix, ...startOf(state, since), isPinned };
+  return withUi({ ...state, changes: nothing }, { view: 'changes', detail: undefined, watch });
+}
+
+function withPinnedWatch(state: DashboardState, prefix: string): DashboardState {
+  const since = `since ${formatTimeOfDay(state.nowMs)}`;
+  const watch = { prefix, fromRevision: undefined, since, isPinned: true };
+  return withUi({ ...state, changes: nothing }, { watch });
+}
+
+/** In its own view the watch goes on. */
+function withoutPin(state: DashboardState): DashboardState {
+  const { view, watch } = state.ui;
+  return withUi(state, {
+    watch: view === 'changes' && watch ? { ...watch, isPinned: false } : undefined,
+  });
 }
 
 function nextInterval(intervalMs: number, by: 1 | -1): number {
@@ -127,7 +160,7 @@ function nextLoadNode({ ui, load }: DashboardState): string | undefined {
 /** Clears the old data, which belong to another node or key. */
 function openedDetail(state: DashboardState, detail: Detail): DashboardState {
   const part = detail.type === 'node' ? 'nodeDetail' : 'keyDetail';
-  return withUi({ ...state, [part]: empty }, { detail });
+  return withUi({ ...state, [part]: nothing }, { detail });
 }
 
 function withNextFormat(state: DashboardState): DashboardState {
@@ -138,27 +171,22 @@ function withNextFormat(state: DashboardState): DashboardState {
   return withUi(state, { detail: { ...detail, format, scroll: 0 } });
 }
 
-interface Scrolling {
-  readonly to: Movement;
-  readonly page: number;
-  readonly lines: number;
-}
+type Scrolling = Extract<UiAction, { readonly type: 'scrolled' }>;
 
 function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
-  const { dialog, pager, detail } = state.ui;
-  if (dialog !== undefined) {
-    if (dialog.type !== 'help') return state;
-    const scroll = scrollOf(dialog.scroll, scrolling);
-    return withUi(state, { dialog: { ...dialog, scroll } });
+  const { output, detail } = state.ui;
+  const scroll = scrollOf(scrolling);
+  switch (scrolling.pane) {
+    case 'help':
+      return withUi(state, { dialog: { type: 'help', scroll } });
+    case 'output':
+      return withUi(state, { output: output && { ...output, scroll } });
+    case 'detail':
+      return withUi(state, { detail: detail && { ...detail, scroll } });
   }
-  if (pager !== undefined) {
-    return withUi(state, { pager: { ...pager, scroll: scrollOf(pager.scroll, scrolling) } });
-  }
-  if (detail === undefined) return state;
-  return withUi(state, { detail: { ...detail, scroll: scrollOf(detail.scroll, scrolling) } });
 }
 
-function scrollOf(scroll: number, { to, page, lines }: Scrolling): number {
+function scrollOf({ from, to, page, lines }: Scrolling): number {
   const steps: Readonly<Record<Movement, number>> = {
     up: -1,
     down: 1,
@@ -167,5 +195,5 @@ function scrollOf(scroll: number, { to, page, lines }: Scrolling): number {
     first: -lines,
     last: lines,
   };
-  return Math.max(Math.min(scroll + steps[to], lines - page), 0);
+  return Math.max(Math.min(from + steps[to], lines - page), 0);
 }

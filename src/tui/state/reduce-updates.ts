@@ -1,8 +1,9 @@
 import type { EventRow } from '../lists/events.ts';
-import type { KeysPage } from '../lists/keys.ts';
-import type { Update } from './actions.ts';
+import type { KeyEntry, KeysPage } from '../lists/keys.ts';
+import { entryId, shownEntries } from '../lists/lists.ts';
+import type { ResourceName, Update } from './actions.ts';
 import type { ClusterState, Failure, LoadBucket, LoadSeries, Resource } from './model.ts';
-import type { DashboardState } from './state.ts';
+import { type DashboardState, withList } from './state.ts';
 
 const limits = {
   recordedMs: 15 * 60_000,
@@ -31,12 +32,15 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       return { ...state, events: loaded(mergeEvents(before, update.events), nowMs) };
     }
     case 'keys':
-      return acceptsPage(state, update.page)
-        ? { ...state, keys: loaded(update.page, nowMs) }
-        : state;
+      return acceptsPage(state, update.page) ? withPage(state, update.page) : state;
     case 'raft':
-      if (state.ui.position.type === 'frozen') return state;
-      return { ...state, raft: loaded(update.tail, nowMs) };
+      return unlessFrozen(state, 'raft', update.tail);
+    case 'changes':
+      return unlessFrozen(state, 'changes', update.changes);
+    case 'leases':
+      return unlessFrozen(state, 'leases', update.leases);
+    case 'sessions':
+      return unlessFrozen(state, 'sessions', update.sessions);
     case 'nodeDetail':
       return { ...state, nodeDetail: loaded(update.detail, nowMs) };
     case 'keyDetail':
@@ -57,6 +61,27 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
 
 function loaded<Value>(value: Value, atMs: number): Resource<Value> {
   return { latest: { value, atMs }, failure: undefined };
+}
+
+/** A frozen screen takes only the first answer for a pane. */
+function unlessFrozen<Part extends ResourceName>(
+  state: DashboardState,
+  part: Part,
+  value: NonNullable<DashboardState[Part]['latest']>['value'],
+): DashboardState {
+  if (state.ui.position.type === 'frozen' && state[part].latest !== undefined) return state;
+  return { ...state, [part]: loaded(value, state.nowMs) };
+}
+
+/** When the selected key is gone, the one that takes its place is selected. */
+function withPage(state: DashboardState, page: KeysPage): DashboardState {
+  const next = { ...state, keys: loaded(page, state.nowMs) };
+  const isSelected = (entry: KeyEntry): boolean =>
+    entryId(entry) === state.ui.lists.keys.selectedId;
+  const index = shownEntries(state).findIndex(isSelected);
+  if (index < 0 || page.entries.some(isSelected)) return next;
+  const heir = page.entries[index] ?? page.entries.at(-1);
+  return withList(next, 'keys', { selectedId: heir && entryId(heir) });
 }
 
 function recorded(

@@ -45,3 +45,15 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   const cluster = shownCluster(state);
   return cluster === undefined ? 'nothing has been heard of the cluster' : cluster.alarms[0];
 }
+
+/** Why nothing may be changed now; undefined when it may. */
+export function refusalOfChanges({ ui }: DashboardState): string | undefined {
+  if (ui.writes === 'off') return 'read-only: W allows changes';
+  if (ui.position.type === 'frozen') return 'frozen: z shows the present, which changes are about';
+  return undefined;
+}
+
+/** Whether a key that was opened or is watched shows its value. In production that takes `v`. */
+export function showsValues({ ui, setup }: DashboardState): boolean {
+  return ui.keys.values === 'shown' || !setup.isProduction;
+}

@@ -1,6 +1,9 @@
+import type { SessionsResult } from '../../client/kv-api.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeysAnchor, KeysPage } from '../lists/keys.ts';
+import type { Leases } from '../lists/leases.ts';
 import type { RaftTail } from '../lists/peers.ts';
+import type { WatchedChanges, WatchQuery } from '../lists/watched.ts';
 import type { Charset } from '../terminal-text.ts';
 import type { ValueFormat } from '../value-preview.ts';
 import type {
@@ -29,6 +32,9 @@ export interface DashboardState {
   readonly events: Resource<readonly EventRow[]>;
   readonly keys: Resource<KeysPage>;
   readonly raft: Resource<RaftTail>;
+  readonly changes: Resource<WatchedChanges>;
+  readonly leases: Resource<Leases>;
+  readonly sessions: Resource<SessionsResult>;
   /** The details of what `ui.detail` names. */
   readonly nodeDetail: Resource<NodeDetail>;
   readonly keyDetail: Resource<KeyDetail>;
@@ -55,7 +61,17 @@ type ConnectionState =
       readonly reason: string;
     };
 
-export const views = ['nodes', 'load', 'events', 'keys', 'raft'] as const;
+export const views = [
+  'nodes',
+  'load',
+  'events',
+  'keys',
+  'raft',
+  'changes',
+  'leases',
+  'locks',
+  'sessions',
+] as const;
 export type View = (typeof views)[number];
 
 /** Views with rows to select, sort and filter. */
@@ -71,11 +87,13 @@ interface UiState {
   readonly loadNodeId: string | undefined;
   readonly lists: Readonly<Record<ListView, ListState>>;
   readonly keys: KeysUi;
+  /** What the view Changes shows. While it is pinned, the other views show it, too. */
+  readonly watch: (WatchQuery & { readonly isPinned: boolean }) | undefined;
   readonly wide: boolean;
   readonly detail: Detail | undefined;
   readonly dialog: Dialog | undefined;
   readonly prompt: Prompt | undefined;
-  readonly pager: Pager | undefined;
+  readonly output: Output | undefined;
   /** One line that replaces the footer for some seconds. */
   readonly notice: Notice | undefined;
 }
@@ -90,7 +108,10 @@ interface ListState {
   readonly selectedId: string | undefined;
   /** Undefined: the natural order of the list. */
   readonly sort: { readonly column: string; readonly direction: 'up' | 'down' } | undefined;
-  /** `text`, `!text` for rows without it, or `column:text`. Empty shows all rows. */
+  /**
+   * `text`, `!text` for rows without it, or `column:text`. For the keys it is what the server
+   * searches for. Empty shows all rows.
+   */
   readonly filter: string;
 }
 
@@ -124,31 +145,43 @@ export interface Confirmation {
   readonly mustType: string | undefined;
   readonly typed: string;
   readonly choice: 'cancel' | 'confirm';
-  readonly progress:
-    | { readonly type: 'asking' }
-    | { readonly type: 'running' }
-    | { readonly type: 'failed'; readonly message: string };
+  readonly progress: 'asking' | 'running';
 }
 
 /** A line that the user types. */
 export interface Prompt {
-  readonly type: 'filter' | 'command';
+  readonly purpose: Purpose;
   readonly text: string;
   /** Position in characters (code points) from the start. */
   readonly cursor: number;
-  /** The previous filter, which Esc restores. */
-  readonly before: string;
+  /** Shown behind the text: what may follow, or why the text is refused. */
+  readonly hint: string;
+  /** What Tab has found, when that is more than one word. */
+  readonly candidates: readonly string[];
 }
 
-/** The output of a command in a pane of its own. */
-export interface Pager {
+export type Purpose =
+  /** `before` is the previous filter, which Esc restores. */
+  | { readonly type: 'filter'; readonly before: string }
+  /** `answer` is for a question of the running command, `since` for the moment of Changes. */
+  | { readonly type: 'command' | 'answer' | 'since' | 'newKey' }
+  /** Without a revision the key is new. */
+  | { readonly type: 'value'; readonly key: string; readonly revision: number | undefined }
+  | { readonly type: 'copy' | 'rename' | 'ttl'; readonly key: string };
+
+/** What a command has printed, or another text that is too long for a notice. */
+export interface Output {
   readonly title: string;
-  /** Escaped lines, at most 5,000. */
+  /** Escaped, and wrapped at the width that the screen had. */
   readonly lines: readonly string[];
-  readonly status:
-    | { readonly type: 'running' }
-    | { readonly type: 'done'; readonly exitCode: number };
-  readonly scroll: number;
+  /** How many lines came after the last one that is kept. */
+  readonly dropped: number;
+  /** Undefined while the command runs. */
+  readonly exitCode: number | undefined;
+  /** Undefined until the user scrolls: the end is shown while the command runs, then the start. */
+  readonly scroll: number | undefined;
+  /** Whether it covers the other panes. */
+  readonly isLarge: boolean;
 }
 
 export interface Notice {
@@ -157,7 +190,7 @@ export interface Notice {
   readonly untilMs: number;
 }
 
-const nothing: Resource<never> = { latest: undefined, failure: undefined };
+export const nothing: Resource<never> = { latest: undefined, failure: undefined };
 const plainList: ListState = { selectedId: undefined, sort: undefined, filter: '' };
 
 /** The state before the first answer. The default size is that of a terminal that reports none. */
@@ -184,6 +217,9 @@ export function initialState({
     events: nothing,
     keys: nothing,
     raft: nothing,
+    changes: nothing,
+    leases: nothing,
+    sessions: nothing,
     nodeDetail: nothing,
     keyDetail: nothing,
     ui: {
@@ -193,13 +229,23 @@ export function initialState({
       writes,
       position: { type: 'live' },
       loadNodeId: undefined,
-      lists: { nodes: plainList, events: plainList, keys: plainList, raft: plainList },
+      lists: {
+        nodes: plainList,
+        events: plainList,
+        keys: plainList,
+        raft: plainList,
+        changes: plainList,
+        leases: plainList,
+        locks: plainList,
+        sessions: plainList,
+      },
       keys: { prefix: '', layout: 'tree', anchor: { type: 'first' }, values: 'hidden' },
+      watch: undefined,
       wide: false,
       detail: undefined,
       dialog: undefined,
       prompt: undefined,
-      pager: undefined,
+      output: undefined,
       notice: undefined,
     },
   };

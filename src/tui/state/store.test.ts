@@ -147,7 +147,7 @@ describe('rows', () => {
   it('are filtered while the filter is typed; Esc brings the filter back that was before', () => {
     const typed = played(
       state,
-      { type: 'promptOpened', prompt: 'filter' },
+      { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },
       { type: 'promptEdited', text: 'gossip:sus', cursor: 10 },
     );
     expect(listOf(typed, 'nodes').ids).toEqual(['n3']);
@@ -218,6 +218,15 @@ describe('keys', () => {
     expect(selectedEntry(withPage(end, ['y', 'z'], { more: false }))).toMatchObject({ key: 'z' });
   });
 
+  it('select the next one when the selected one is gone', () => {
+    const second = played(withPage(keys, ['a', 'b', 'c'], { more: false }), {
+      type: 'selectionMoved',
+      to: 'down',
+      page: 10,
+    });
+    expect(selectedEntry(withPage(second, ['a', 'c']))).toMatchObject({ key: 'c' });
+  });
+
   it('tell a key from the group of the same name', () => {
     const group = { type: 'group', prefix: 'a/', keys: 2 } as const;
     const entry = selectedEntry(withPage(keys, ['a/']));
@@ -247,19 +256,14 @@ describe('changes', () => {
       mustType: undefined,
       typed: '',
       choice: 'cancel',
-      progress: { type: 'asking' },
+      progress: 'asking',
     };
     expect(asked.ui.dialog).toEqual({ type: 'confirm', confirmation });
     expect(played(asked, { type: 'changeStarted' }).ui.dialog).toEqual(asked.ui.dialog);
     const started = played(asked, { type: 'answerToggled' }, { type: 'changeStarted' });
-    expect(started.ui.dialog).toMatchObject({ confirmation: { progress: { type: 'running' } } });
+    expect(started.ui.dialog).toMatchObject({ confirmation: { progress: 'running' } });
     expect(played(started, { type: 'dismissed' })).toBe(started);
-    const failed = played(started, { type: 'changeFailed', message: 'no leader' });
-    expect(failed.ui.dialog).toMatchObject({
-      confirmation: { choice: 'cancel', progress: { type: 'failed', message: 'no leader' } },
-    });
-    const done = played(started, { type: 'changeDone', text: 'n3 is removed' });
-    expect(done.ui).toMatchObject({ dialog: undefined, notice: { text: 'n3 is removed' } });
+    expect(played(started, { type: 'changeEnded' }).ui.dialog).toBeUndefined();
   });
 
   it('of a production cluster are confirmed by its name', () => {
@@ -296,28 +300,29 @@ describe('panes', () => {
       state,
       { type: 'freezeToggled' },
       { type: 'detailOpened', detail: { type: 'node', id: 'n1', scroll: 0 } },
-      { type: 'pagerOpened', title: 'status' },
+      { type: 'outputOpened', title: 'status' },
       { type: 'helpOpened' },
     );
     const closed: string[] = [];
     while (open.ui.position.type === 'frozen') {
-      const { dialog, pager, detail } = open.ui;
-      closed.push(dialog ? 'dialog' : pager ? 'pager' : detail ? 'detail' : 'freeze');
+      const { dialog, output, detail } = open.ui;
+      closed.push(dialog ? 'dialog' : output ? 'output' : detail ? 'detail' : 'freeze');
       open = played(open, { type: 'dismissed' });
     }
-    expect(closed).toEqual(['dialog', 'pager', 'detail', 'freeze']);
+    expect(closed).toEqual(['dialog', 'output', 'detail', 'freeze']);
   });
 
   it('scroll from the first line to the last and no further', () => {
     const help = played(state, { type: 'helpOpened' });
-    const scroll = (to: 'down' | 'last' | 'pageUp'): Action => {
-      return { type: 'scrolled', to, page: 10, lines: 25 };
-    };
-    const scrolls = [scroll('down'), scroll('last'), scroll('down'), scroll('pageUp')];
-    const positions = scrolls.map((_, at) => played(help, ...scrolls.slice(0, at + 1)).ui.dialog);
-    expect(positions).toEqual(
-      [1, 15, 15, 5].map((position) => ({ type: 'help', scroll: position })),
-    );
+    const scrolled = (from: number, to: 'down' | 'last' | 'pageUp') =>
+      played(help, { type: 'scrolled', pane: 'help', from, to, page: 10, lines: 25 }).ui.dialog;
+    const positions = [
+      scrolled(0, 'down'),
+      scrolled(1, 'last'),
+      scrolled(15, 'down'),
+      scrolled(5, 'pageUp'),
+    ];
+    expect(positions).toEqual([1, 15, 15, 0].map((scroll) => ({ type: 'help', scroll })));
   });
 
   it('forget one node when the detail of another is opened', () => {
@@ -331,7 +336,7 @@ describe('panes', () => {
   });
 
   it('come around with Tab, and the interval stops at its ends', () => {
-    expect(played(state, { type: 'viewStepped', by: -1 }).ui.view).toBe('raft');
+    expect(played(state, { type: 'viewStepped', by: -1 }).ui.view).toBe('sessions');
     const slow = played(state, ...Array(9).fill({ type: 'intervalChanged', by: 1 }));
     expect(slow.ui.intervalMs).toBe(60_000);
     const fast = played(slow, ...Array(9).fill({ type: 'intervalChanged', by: -1 }));

@@ -2,6 +2,7 @@ import type { Action } from './actions.ts';
 import { reduceDialog } from './reduce-dialog.ts';
 import { reduceList } from './reduce-list.ts';
 import { dismiss, reducePane } from './reduce-pane.ts';
+import { reducePrompt } from './reduce-prompt.ts';
 import { reduceUpdate } from './reduce-updates.ts';
 import type { DashboardState } from './state.ts';
 
@@ -43,9 +44,7 @@ export function reduce(state: DashboardState, action: Action): DashboardState {
     case 'selected':
     case 'sorted':
     case 'sortReversed':
-    case 'promptOpened':
-    case 'promptEdited':
-    case 'promptAccepted':
+    case 'keyShown':
     case 'prefixEntered':
     case 'prefixLeft':
     case 'keysLayoutToggled':
@@ -61,9 +60,17 @@ export function reduce(state: DashboardState, action: Action): DashboardState {
     case 'answerToggled':
     case 'answerTyped':
     case 'changeStarted':
-    case 'changeDone':
-    case 'changeFailed':
+    case 'changeEnded':
       return reduceDialog(state, action);
+    case 'promptOpened':
+    case 'promptEdited':
+    case 'promptAdvised':
+    case 'promptAccepted':
+    case 'outputOpened':
+    case 'outputWritten':
+    case 'outputEnded':
+    case 'outputToggled':
+      return reducePrompt(state, action);
     case 'dismissed':
       return dismiss(state);
     default:

@@ -210,6 +210,15 @@ const exampleEvents: readonly EventRow[] = [
   },
 ];
 
+const exampleLease = {
+  id: 7,
+  owner: 'batch',
+  ttlMs: 60_000,
+  expiresAtMs: exampleNowMs + 30_000,
+  keysCount: 1,
+  keys: ['job/7'],
+};
+
 /** What the panes of their own show when they are opened. */
 export const exampleDetails: readonly Update[] = [
   {
@@ -225,6 +234,71 @@ export const exampleDetails: readonly Update[] = [
         commands: at === 3 ? 0 : 1 + (at % 4),
         committed: at < 19,
       })),
+    },
+  },
+  {
+    type: 'changes',
+    changes: {
+      rows: [
+        {
+          revision: 48_213,
+          key: 'greeting',
+          type: 'changed',
+          before: previewOf('hi'),
+          after: previewOf('hello'),
+        },
+        {
+          revision: 48_100,
+          key: 'cfg/a',
+          type: 'deleted',
+          before: previewOf('1'),
+          after: undefined,
+        },
+        {
+          revision: 47_000,
+          key: 'lock\n',
+          type: 'created',
+          before: undefined,
+          after: previewOf('{}'),
+        },
+      ],
+      total: 3,
+      forgottenUntil: undefined,
+    },
+  },
+  {
+    type: 'leases',
+    leases: {
+      leases: [exampleLease],
+      locks: [
+        {
+          name: 'job',
+          key: 'job/7',
+          place: 0,
+          fencingToken: 47_000,
+          leaseId: 7,
+          lease: exampleLease,
+          value: previewOf('n1'),
+        },
+        {
+          name: 'job',
+          key: 'job/9',
+          place: 1,
+          fencingToken: 47_100,
+          leaseId: 9,
+          lease: undefined,
+          value: previewOf(''),
+        },
+      ],
+      hasMoreLeases: false,
+      hasMoreLocks: false,
+    },
+  },
+  {
+    type: 'sessions',
+    sessions: {
+      sessions: [{ user: 'batch', client: 'c-1', lastSequence: 412, answers: 2, idleMs: 3000 }],
+      total: 1,
     },
   },
   {
@@ -262,14 +336,12 @@ export const exampleDetails: readonly Update[] = [
       },
       history: [
         {
-          atMs: exampleNowMs - 2000,
           revision: 48_001,
           change: { type: 'set', value: previewOf('{"owner":"n1","of":[1,2]}') },
         },
         {
-          atMs: exampleNowMs - 9000,
           revision: 47_000,
-          change: { type: 'read', value: previewOf('{}') },
+          change: { type: 'set', value: previewOf('{}') },
         },
       ],
     },
@@ -286,6 +358,7 @@ function exampleBuckets(perSecond: number): readonly LoadBucket[] {
     const count = ago < 5 ? perSecond : Math.round(perSecond * wave);
     return {
       second: end - ago,
+      revision: 48_213 - 10 * ago,
       operations: [
         { kind: 'set', count, errors: 0, p50Us: 600, p99Us: 3100, maxUs: 41_000 },
         { kind: 'get', count: count * 4, errors: 0, p50Us: 300, p99Us: 900, maxUs: 12_000 },

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
@@ -39,12 +40,8 @@ export async function startExampleScreen(
     stdout: terminal.stdout,
     colorLevel: 1,
     signal: abort.signal,
-    runLine: async (line, { onLine }) => {
-      asked.push(`run ${line}`);
-      onLine(`output of ${line}`);
-      return 3;
-    },
-    editor: undefined,
+    shell: exampleShell(asked),
+    editor: 'false',
     saveDirectory: '/nonexistent',
     ...change,
   });
@@ -82,9 +79,34 @@ function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
   );
 }
 
-function exampleSource(asked: string[]): DashboardSource {
+/** `fail` fails, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
+function exampleShell(asked: string[]): ScreenOptions['shell'] {
+  const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
-    reconnect: () => void asked.push('reconnect'),
+    history: { entries, add: async (line) => void entries.unshift(line) },
+    run: async (line, { onLine, ask, signal }) => {
+      asked.push(`run ${line}`);
+      if (line === 'many') for (let at = 1; at <= 50; at += 1) onLine(`row\t${at}`);
+      else if (line === 'ask') onLine(`you said "${await ask('Delete 2 keys? [y/N] ')}"`);
+      else onLine(`output of ${line}`);
+      if (line === 'stream') await once(signal, 'abort');
+      return line === 'fail' ? 3 : 0;
+    },
+    complete: async (line) => {
+      const typed = line.split(' ').at(-1) ?? '';
+      return {
+        typed,
+        candidates: ['cfg/alpha ', 'cfg/also '].filter((word) => word.startsWith(typed)),
+      };
+    },
+    hint: async (line) => (line === 'set ' ? '<key> [value]' : ''),
+    close: async () => undefined,
+  };
+}
+
+export function exampleSource(asked: string[]): DashboardSource {
+  return {
+    refresh: () => undefined,
     previewChange: async (change): Promise<ChangePreview> => {
       asked.push(`preview of ${change.type}`);
       const isGrave = change.type === 'removeMember';
@@ -94,7 +116,8 @@ function exampleSource(asked: string[]): DashboardSource {
       };
     },
     perform: async (change) => {
-      asked.push(`perform ${JSON.stringify(change)}`);
+      const value = change.type === 'set' && { value: Buffer.from(change.value).toString() };
+      asked.push(`perform ${JSON.stringify({ ...change, ...value })}`);
       return `done: ${change.type}`;
     },
     readValue: async (key) => {

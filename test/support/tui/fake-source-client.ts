@@ -1,6 +1,7 @@
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { Item, RangeEntry, WatchMessage } from '../../../src/client/kv-api.ts';
+import type { Item, LeaseInfo, RangeEntry, WatchMessage } from '../../../src/client/kv-api.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { compilePattern } from '../../../src/shared/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 
 /** What a call ends with; 'silence' never answers, until its deadline. */
@@ -54,6 +55,7 @@ export class FakeSourceClient implements SourceClient {
   readonly happened = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
   readonly watched = new FakeFeed<WatchMessage>();
   readonly keys = new Map<string, Item>();
+  readonly granted: LeaseInfo[] = [];
   pool: mokv.v1.IMembersResponse;
   okToStopAnswer: mokv.v1.IOkToStopResponse = { ok: true, reason: '2 of 3 stay' };
   /** Each call, with its argument. */
@@ -134,10 +136,11 @@ export class FakeSourceClient implements SourceClient {
     { prefix = '', start = '', end }: Parameters<SourceClient['range']>[0],
     options: Parameters<SourceClient['range']>[1] = {},
   ) {
-    const { limit = 0, reverse = false, delimiter } = options;
+    const { limit = 0, reverse = false, delimiter, match = '*', ignoreCase = false } = options;
     await this.#answer('range', `${prefix} ${limit}`, options);
     const found = [...this.keys.values()]
       .filter(({ key }) => key.startsWith(prefix) && key >= start)
+      .filter(({ key }) => compilePattern(match, { ignoreCase })(key))
       .filter(({ key }) => end === undefined || key < end)
       .toSorted((left, right) => (left.key < right.key ? -1 : 1));
     const entries = grouped(found, prefix, delimiter);
@@ -160,9 +163,10 @@ export class FakeSourceClient implements SourceClient {
 
   watch(
     { prefix, start }: { prefix?: string | undefined; start?: string | undefined },
-    call: Call = {},
+    call: Call & { fromRevision?: number | undefined } = {},
   ) {
-    return this.#stream('watch', prefix ?? start ?? '', this.watched, call.signal);
+    const from = call.fromRevision === undefined ? '' : ` from ${call.fromRevision}`;
+    return this.#stream('watch', `${prefix ?? start ?? ''}${from}`, this.watched, call.signal);
   }
 
   async get(key: string, call: Call = {}) {
@@ -171,6 +175,21 @@ export class FakeSourceClient implements SourceClient {
     if (item === undefined) throw new MokvError('NOT_FOUND', `key "${key}" not found`);
     return { ...item, revision: 1, ageMs: undefined };
   }
+
+  async find(key: string, call: Call = {}) {
+    return this.keys.has(key) ? this.get(key, call) : undefined;
+  }
+
+  async leases({ leaseId }: { leaseId?: number | undefined } = {}) {
+    if (leaseId !== undefined) return this.granted.filter(({ id }) => id === leaseId);
+    return this.granted.map((lease) => ({ ...lease, keys: [] }));
+  }
+
+  readonly touch = unexpected;
+  readonly deleteRange = unexpected;
+  readonly txn = unexpected;
+  readonly revokeLease = unexpected;
+  readonly sessions = unexpected;
 
   async set(key: string, value: Uint8Array, options: Call = {}) {
     await this.#answer('set', key, options);
@@ -213,6 +232,11 @@ export class FakeSourceClient implements SourceClient {
       this.openStreams -= 1;
     }
   }
+}
+
+/** For calls that only the tests with a real cluster make. */
+function unexpected(): never {
+  throw new Error('the fake cluster has no such call');
 }
 
 const examplePeers = ['n2', 'n3'].map((id) => ({

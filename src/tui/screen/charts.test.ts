@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { widthOf } from '../terminal-text.ts';
-import { sparkline } from './load-pane.ts';
+import { barChart, sparkline } from './charts.ts';
 
 it.each([
   [[0, 1, 4, 8], 4, 'unicode', '▁▂▅█'],
@@ -22,4 +22,10 @@ it('is as wide as it was asked to be', () => {
       expect(widthOf(sparkline(values, width, 'unicode'))).toBe(width);
     }),
   );
+});
+
+it('draws bars of several lines, in which 0 differs from a second without data', () => {
+  const { lines, largest } = barChart([undefined, 0, 5, 10], { width: 5, height: 2 }, 'unicode');
+  expect(lines).toEqual(['   ▁█', '  ▁██']);
+  expect(largest).toBe(10);
 });

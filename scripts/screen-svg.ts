@@ -1,0 +1,109 @@
+import type { IBufferCell, Terminal } from '@xterm/headless';
+
+/** Sizes in pixels. */
+const cell = { width: 8, height: 17, font: 13.3, baseline: 13 } as const;
+const margin = 12;
+
+const background = '#16181d';
+const foreground = '#d7dae0';
+/** The first eight colours of a terminal. */
+const palette = [
+  '#3b4048',
+  '#ef6b73',
+  '#8fd18b',
+  '#e5c07b',
+  '#61afef',
+  '#d292f0',
+  '#56c8d8',
+  foreground,
+];
+
+/** The arms of each border character: left, right, up, down. */
+const arms: Readonly<Record<string, string>> = {
+  '─': 'lr',
+  '│': 'ud',
+  '┌': 'rd',
+  '┐': 'ld',
+  '└': 'ru',
+  '┘': 'lu',
+  '├': 'rud',
+  '┤': 'lud',
+  '┬': 'lrd',
+  '┴': 'lru',
+  '┼': 'lrud',
+};
+const bars = '▁▂▃▄▅▆▇█';
+
+interface Run {
+  readonly column: number;
+  readonly first: IBufferCell;
+  text: string;
+}
+
+/** Draws the screen of a terminal. Borders and bars are shapes, because fonts leave gaps between them. */
+export function svgOf(screen: Terminal): string {
+  const rows = screen.rows - 1;
+  const shapes = Array.from({ length: rows }, (_, row) =>
+    runsOf(screen, row)
+      .map((run) => shapeOf(run, row))
+      .join(''),
+  );
+  const [width, height] = [screen.cols * cell.width + 2 * margin, rows * cell.height + 2 * margin];
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" role="img">`,
+    '<title>mokv top</title>',
+    `<rect width="${width}" height="${height}" rx="6" fill="${background}"/>`,
+    `<g transform="translate(${margin} ${margin})" font-size="${cell.font}" font-family="Menlo, Consolas, 'DejaVu Sans Mono', monospace">`,
+    ...shapes,
+    '</g></svg>\n',
+  ].join('\n');
+}
+
+/** Joins neighbours of one style and kind. */
+function runsOf(screen: Terminal, row: number): readonly Run[] {
+  const runs: Run[] = [];
+  const styleOf = (one: IBufferCell): string => {
+    const text = one.getChars() || ' ';
+    const kind = text in arms || text === ' ' ? text : bars.includes(text) ? 'bar' : 'text';
+    return [colorOf(one), one.isBold(), one.isDim(), one.isInverse(), kind].join();
+  };
+  for (let column = 0; column < screen.cols; column += 1) {
+    const next = screen.buffer.active.getLine(row)?.getCell(column);
+    const last = runs.at(-1);
+    if (next === undefined) break;
+    if (last !== undefined && styleOf(last.first) === styleOf(next))
+      last.text += next.getChars() || ' ';
+    else runs.push({ column, first: next, text: next.getChars() || ' ' });
+  }
+  return runs;
+}
+
+function colorOf(one: IBufferCell): string {
+  return (one.isFgPalette() && palette[one.getFgColor()]) || foreground;
+}
+
+function shapeOf({ column, first, text }: Run, row: number): string {
+  const [x, y, width] = [column * cell.width, row * cell.height, text.length * cell.width];
+  const color = colorOf(first);
+  const faint = first.isDim() ? ' opacity=".55"' : '';
+  const sides = arms[first.getChars()];
+  if (sides !== undefined) {
+    const ends = { l: `H${x}`, r: `H${x + width}`, u: `V${y}`, d: `V${y + cell.height}` };
+    const lines = Object.entries(ends).filter(([side]) => sides.includes(side));
+    const path = lines.map(([, end]) => `M${x + width / 2} ${y + cell.height / 2}${end}`).join('');
+    return `<path d="${path}" stroke="${color}"${faint}/>`;
+  }
+  if (bars.includes(text.charAt(0))) {
+    const steps = [...text].map(
+      (bar) => `V${y + (cell.height * (7 - bars.indexOf(bar))) / 8}h${cell.width}`,
+    );
+    return `<path d="M${x} ${y + cell.height}${steps.join('')}V${y + cell.height}z" fill="${color}" shape-rendering="crispEdges"/>`;
+  }
+  const behind = first.isInverse()
+    ? `<rect x="${x}" y="${y}" width="${width}" height="${cell.height}" fill="${color}" shape-rendering="crispEdges"/>`
+    : '';
+  if (text.trim() === '') return behind;
+  const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+  const style = `fill="${first.isInverse() ? background : color}"${first.isBold() ? ' font-weight="bold"' : ''}${faint}`;
+  return `${behind}<text x="${x}" y="${y + cell.baseline}" textLength="${width}" ${style}>${escaped}</text>`;
+}

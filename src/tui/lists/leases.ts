@@ -1,0 +1,100 @@
+import { formatAge } from '../../cli/output/format-quantity.ts';
+import type { SessionInfo } from '../../client/kv-api.ts';
+import { previewText, type ValuePreview } from '../value-preview.ts';
+import { type Column, numberColumn } from './table.ts';
+
+/** What clients hold in the cluster: leases, the locks that rest on them, and sessions. */
+
+export interface Leases {
+  readonly leases: readonly LeaseRow[];
+  /** By name, each holder before those who wait for it. */
+  readonly locks: readonly LockRow[];
+  /** Whether there may be more leases than these, and whether there are too many to find all locks. */
+  readonly hasMoreLeases: boolean;
+  readonly hasMoreLocks: boolean;
+}
+
+export interface LeaseRow {
+  readonly id: number;
+  readonly owner: string;
+  readonly ttlMs: number;
+  /** By the clock of this machine. */
+  readonly expiresAtMs: number;
+  readonly keysCount: number;
+  /** Empty when they were not looked at. */
+  readonly keys: readonly string[];
+}
+
+/** A place in the queue of a lock or an election. */
+export interface LockRow {
+  readonly name: string;
+  readonly key: string;
+  /** 0 holds the lock. */
+  readonly place: number;
+  readonly fencingToken: number;
+  readonly leaseId: number;
+  /** Undefined for a lease that the user may not see. */
+  readonly lease: LeaseRow | undefined;
+  /** What a candidate of an election says of itself. */
+  readonly value: ValuePreview;
+}
+
+export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
+  return [
+    numberColumn('LEASE', 0, ({ id }) => id),
+    { name: 'OWNER', align: 'left', hideOrder: 3, text: ({ owner }) => owner },
+    numberColumn('TTL', 2, ({ ttlMs }) => ttlMs, formatAge),
+    numberColumn('LEFT', 0, (lease) => leftMs(lease, nowMs), formatAge),
+    numberColumn('KEYS', 4, ({ keysCount }) => keysCount),
+    {
+      name: 'NAMES',
+      align: 'left',
+      hideOrder: 1,
+      flexible: { min: 16 },
+      text: ({ keys }) => keys.join(' '),
+    },
+  ];
+}
+
+export function lockColumns(nowMs: number, showsValues: boolean): readonly Column<LockRow>[] {
+  return [
+    { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
+    {
+      name: 'STATE',
+      align: 'left',
+      hideOrder: 0,
+      text: ({ place }) => (place === 0 ? 'holds' : `waits #${place}`),
+      tone: ({ place }) => (place === 0 ? 'good' : 'dim'),
+      sortKey: ({ place }) => place,
+    },
+    { name: 'OWNER', align: 'left', hideOrder: 5, text: ({ lease }) => lease?.owner ?? '-' },
+    numberColumn('TOKEN', 2, ({ fencingToken }) => fencingToken),
+    numberColumn('LEASE', 3, ({ leaseId }) => leaseId),
+    numberColumn('LEFT', 4, ({ lease }) => lease && leftMs(lease, nowMs), formatAge),
+    {
+      name: 'VALUE',
+      align: 'left',
+      hideOrder: 1,
+      flexible: { min: 8 },
+      text: ({ value }) => (showsValues ? previewText(value) : ''),
+    },
+  ];
+}
+
+export const sessionColumns: readonly Column<SessionInfo>[] = [
+  { name: 'USER', align: 'left', hideOrder: 0, text: ({ user }) => user },
+  {
+    name: 'CLIENT',
+    align: 'left',
+    hideOrder: 0,
+    flexible: { min: 16 },
+    text: ({ client }) => client,
+  },
+  numberColumn('LAST WRITE', 2, ({ lastSequence }) => lastSequence),
+  numberColumn('ANSWERS KEPT', 1, ({ answers }) => answers),
+  numberColumn('IDLE', 3, ({ idleMs }) => idleMs, formatAge),
+];
+
+function leftMs({ expiresAtMs }: LeaseRow, nowMs: number): number {
+  return Math.max(expiresAtMs - nowMs, 0);
+}

@@ -1,0 +1,81 @@
+import { formatTimeOfDay } from '../quantity.ts';
+import { previewText, type ValuePreview } from '../value-preview.ts';
+import { type Column, numberColumn, type Tone } from './table.ts';
+
+/** Which changes are wanted. */
+export interface WatchQuery {
+  readonly prefix: string;
+  /** Undefined: from the next change on. */
+  readonly fromRevision: number | undefined;
+  /** The same in words, such as "since 12:03:39". */
+  readonly since: string;
+}
+
+export interface WatchedChanges {
+  /** The last changes, newest first. */
+  readonly rows: readonly ChangeRow[];
+  /** With those that are no longer among the rows. */
+  readonly total: number;
+  /** The cluster has forgotten changes up to this revision; undefined when none is missing. */
+  readonly forgottenUntil: number | undefined;
+}
+
+export interface ChangeRow {
+  readonly revision: number;
+  readonly key: string;
+  readonly type: 'created' | 'changed' | 'deleted' | 'expired';
+  /** Undefined where there is no value, or values are hidden. */
+  readonly before: ValuePreview | undefined;
+  readonly after: ValuePreview | undefined;
+}
+
+const tones: Readonly<Record<ChangeRow['type'], Tone>> = {
+  created: 'good',
+  changed: 'normal',
+  deleted: 'bad',
+  expired: 'warning',
+};
+
+export function changeId({ revision, key }: ChangeRow): string {
+  return `${revision} ${key}`;
+}
+
+export function changeColumns(
+  timeOf: (revision: number) => number | undefined,
+): readonly Column<ChangeRow>[] {
+  const time = ({ revision }: ChangeRow): string => {
+    const atMs = timeOf(revision);
+    return atMs === undefined ? '-' : formatTimeOfDay(atMs);
+  };
+  return [
+    { name: 'TIME', align: 'left', hideOrder: 3, text: time, sortKey: ({ revision }) => revision },
+    numberColumn('REV', 2, ({ revision }) => revision),
+    {
+      name: 'CHANGE',
+      align: 'left',
+      hideOrder: 0,
+      text: ({ type }) => type,
+      tone: ({ type }) => tones[type],
+    },
+    { name: 'KEY', align: 'left', hideOrder: 0, flexible: { min: 20 }, text: ({ key }) => key },
+    {
+      name: 'VALUE',
+      align: 'left',
+      hideOrder: 4,
+      flexible: { min: 12 },
+      text: ({ after }) => textOf(after),
+    },
+    {
+      name: 'WAS',
+      align: 'left',
+      hideOrder: 1,
+      flexible: { min: 12 },
+      text: ({ before }) => textOf(before),
+      tone: () => 'dim',
+    },
+  ];
+}
+
+function textOf(value: ValuePreview | undefined): string {
+  return value === undefined ? '' : previewText(value);
+}

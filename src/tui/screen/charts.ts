@@ -1,0 +1,57 @@
+import type { Charset } from '../terminal-text.ts';
+
+/** One value for each second or cell, oldest first; undefined without data. */
+export type Series = readonly (number | undefined)[];
+
+/** Averages neighbours, so that at most so many values remain. */
+export function averaged(counts: Series, cells: number): Series {
+  const each = Math.ceil(counts.length / cells);
+  return Array.from({ length: Math.ceil(counts.length / each) }, (_, cell) => {
+    const end = counts.length - cell * each;
+    const known = counts.slice(Math.max(end - each, 0), end).filter((count) => count !== undefined);
+    if (known.length === 0) return undefined;
+    return known.reduce((sum, count) => sum + count, 0) / known.length;
+  }).toReversed();
+}
+
+const bars = { unicode: '▁▂▃▄▅▆▇█', ascii: '.:-=+*%#' } as const;
+
+/**
+ * Draws one cell for each of the last `width` values, the largest at full height. Undefined values
+ * are blank.
+ */
+export function sparkline(values: Series, width: number, charset: Charset): string {
+  const shown = values.slice(-Math.max(width, 0));
+  const levels = [...bars[charset]];
+  const largest = Math.max(1, ...shown.map((value) => value ?? 0));
+  const cells = shown.map((value) => {
+    if (value === undefined) return ' ';
+    if (value <= 0) return levels[0];
+    return levels[Math.ceil((value / largest) * (levels.length - 1))];
+  });
+  return width <= 0 ? '' : cells.join('').padStart(width);
+}
+
+/** Draws the last `width` values as bars of `height` lines, top line first. `largest` reaches the top. */
+export function barChart(
+  values: Series,
+  { width, height }: { readonly width: number; readonly height: number },
+  charset: Charset,
+): { readonly lines: readonly string[]; readonly largest: number } {
+  const shown = width <= 0 ? [] : values.slice(-width);
+  const levels = [' ', ...bars[charset]];
+  const steps = levels.length - 1;
+  const largest = Math.max(0, ...shown.map((value) => value ?? 0));
+  // The lowest step stands for 0, so that a quiet second differs from one without data.
+  const tops = shown.map((value) =>
+    value === undefined ? 0 : 1 + Math.ceil((value / (largest || 1)) * (steps * height - 1)),
+  );
+  const lines = Array.from({ length: height }, (_, line) => {
+    const below = (height - 1 - line) * steps;
+    return tops
+      .map((top) => levels[Math.min(Math.max(top - below, 0), steps)])
+      .join('')
+      .padStart(width);
+  });
+  return { lines, largest };
+}

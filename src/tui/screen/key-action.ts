@@ -1,0 +1,25 @@
+import type { UiAction } from '../state/actions.ts';
+import type { Change } from '../state/model.ts';
+
+/** What a key does: it changes the state, or has an effect outside of it. */
+export type KeyAction = UiAction | { readonly type: 'effect'; readonly effect: Effect };
+
+/** Effects are run by effects.ts, not by the reducer. */
+export type Effect =
+  | { readonly type: 'quit' | 'suspend' | 'redraw' | 'reconnect' | 'saveFrame' }
+  | { readonly type: 'copy'; readonly text: string; readonly what: string }
+  | { readonly type: 'copyValue'; readonly key: string }
+  | { readonly type: 'editInEditor' | 'editInLine'; readonly key: string }
+  /** Makes a change, after a dialog where it needs one. */
+  | { readonly type: 'change'; readonly change: Change }
+  /** Makes the change of the open dialog. */
+  | { readonly type: 'confirm' }
+  | { readonly type: 'runLine'; readonly line: string }
+  | { readonly type: 'answer'; readonly text: string }
+  | { readonly type: 'stopCommand' | 'complete' }
+  | { readonly type: 'recall'; readonly which: 'older' | 'newer' | 'containing' }
+  | { readonly type: 'print'; readonly title: string; readonly lines: readonly string[] };
+
+export function effect(wanted: Effect): KeyAction {
+  return { type: 'effect', effect: wanted };
+}

@@ -1,0 +1,104 @@
+import type { Item, WatchEvent } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
+import { previewOf, type ValuePreview } from '../value-preview.ts';
+import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+
+const limits = {
+  rowsMax: 1000,
+  previewBytes: 256,
+  /** Rows are copied for the screen this often at most, however many changes there are. */
+  publishMs: 100,
+  /** A frozen screen takes no rows; they are offered again with each progress message. */
+  progressMs: 1000,
+} as const;
+
+/** Watches the keys with a prefix, and keeps the last of their changes. */
+export class ChangeWatch {
+  readonly #context: SourceContext;
+  readonly #query: WatchQuery & { readonly hasValues: boolean };
+  /** Oldest first. */
+  #rows: ChangeRow[] = [];
+  #total = 0;
+  #nextRevision: number | undefined;
+  #forgottenUntil: number | undefined;
+  #publishing: NodeJS.Timeout | undefined;
+  #failures = 0;
+
+  constructor(context: SourceContext, query: WatchQuery & { readonly hasValues: boolean }) {
+    this.#context = context;
+    this.#query = query;
+    this.#nextRevision = query.fromRevision;
+  }
+
+  /** @returns how many milliseconds to wait before the next attempt. */
+  async follow(signal: AbortSignal): Promise<number> {
+    const { client, updates, intervalMs } = this.#context;
+    const { prefix, hasValues } = this.#query;
+    const options = {
+      fromRevision: this.#nextRevision,
+      keysOnly: !hasValues,
+      previous: hasValues,
+      progressIntervalMs: limits.progressMs,
+      signal,
+    };
+    try {
+      for await (const message of client.watch({ prefix }, options)) {
+        this.#failures = 0;
+        this.#nextRevision = Math.max(this.#nextRevision ?? 0, message.revision + 1);
+        if (message.type === 'changes') this.#add(message.events);
+        this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
+      }
+      return intervalMs();
+    } catch (error) {
+      if (signal.aborted) return 0;
+      this.#failures += 1;
+      if (error instanceof MokvError && error.code === 'COMPACTED')
+        return this.#skipForgotten(error);
+      const failure = failureOf(error, Date.now());
+      updates.add({ type: 'failure', part: 'changes', failure }, 'soon');
+      return retryMs(failure, this.#failures);
+    } finally {
+      clearTimeout(this.#publishing);
+      this.#publishing = undefined;
+    }
+  }
+
+  /** A busy cluster forgets more while it is asked again, so each further attempt skips further. */
+  #skipForgotten({ metadata }: MokvError): number {
+    const present = Number(metadata.revision ?? 0);
+    const compacted = Number(metadata.compacted_revision ?? present);
+    const margin = 1000 * (this.#failures - 1);
+    this.#forgottenUntil = Math.max(Math.min(compacted + margin, present), compacted);
+    this.#nextRevision = this.#forgottenUntil + 1;
+    return this.#failures > 10 ? this.#context.intervalMs() : 0;
+  }
+
+  #add(events: readonly WatchEvent[]): void {
+    this.#total += events.length;
+    for (const event of events.slice(-limits.rowsMax)) this.#rows.push(this.#rowOf(event));
+    if (this.#rows.length > 2 * limits.rowsMax) this.#rows = this.#rows.slice(-limits.rowsMax);
+  }
+
+  #rowOf(event: WatchEvent): ChangeRow {
+    const before = this.#previewOf(event.previous);
+    if (event.type === 'delete') {
+      const { revision, key, expired } = event;
+      return { revision, key, type: expired ? 'expired' : 'deleted', before, after: undefined };
+    }
+    const { modRevision: revision, key, version } = event.item;
+    const type = version === 1 ? 'created' : 'changed';
+    return { revision, key, type, before, after: this.#previewOf(event.item) };
+  }
+
+  #previewOf(item: Item | undefined): ValuePreview | undefined {
+    return item && this.#query.hasValues ? previewOf(item.value, limits.previewBytes) : undefined;
+  }
+
+  #publish(): void {
+    this.#publishing = undefined;
+    const rows = this.#rows.slice(-limits.rowsMax).reverse();
+    const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
+    this.#context.updates.add({ type: 'changes', changes }, 'soon');
+  }
+}

@@ -1,0 +1,46 @@
+import { beforeAll, expect, it } from 'vitest';
+import { exampleDashboard, exampleNowMs } from '../../../test/support/tui/example-dashboard.ts';
+import { parseMoment, startOf, timeOfRevisions } from './moments.ts';
+
+// In the example it is 12:04:00, and there were ten revisions in each second up to 48,213.
+const state = exampleDashboard({ size: { columns: 80, rows: 24 } });
+
+beforeAll(() => {
+  process.env.TZ = 'UTC';
+});
+
+it.each([
+  ['5m', { type: 'ago', ms: 300_000 }],
+  ['12:03', { type: 'ago', ms: 60_000 }],
+  ['12:03:50', { type: 'ago', ms: 10_000 }],
+  ['13:04', { type: 'ago', ms: 23 * 3_600_000 }],
+  ['48000', { type: 'revision', revision: 48_000 }],
+  ['25:00', undefined],
+  ['soon', undefined],
+  ['', undefined],
+])('%j is the moment %j', (text, moment) => {
+  expect(parseMoment(text, exampleNowMs)).toEqual(moment);
+});
+
+it('begins after the revision that the nodes had then, whatever the clock of this machine says', () => {
+  for (const nowMs of [exampleNowMs, exampleNowMs + 3_600_000]) {
+    expect(startOf({ ...state, nowMs }, { type: 'ago', ms: 60_000 }).fromRevision).toBe(47_614);
+  }
+});
+
+it('leaves nothing out for a moment that is too long ago', () => {
+  expect(startOf(state, { type: 'ago', ms: 3_600_000 })).toEqual({
+    fromRevision: 1,
+    since: 'all that are remembered',
+  });
+});
+
+it('knows the second of a revision as far back as the nodes do', () => {
+  const timeOf = timeOfRevisions(state);
+  expect([48_213, 48_204, 48_203, 1].map(timeOf)).toEqual([
+    exampleNowMs,
+    exampleNowMs,
+    exampleNowMs - 1000,
+    undefined,
+  ]);
+});

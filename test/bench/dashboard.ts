@@ -1,0 +1,107 @@
+// What `mokv top` costs on three nodes with many keys, while somebody works in it and others write. Linux only.
+//   node scripts/build.ts && node test/bench/dashboard.ts --keys 1000000 --minutes 10
+import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { RealDashboard, startRealCluster } from '../support/tui/real-dashboard.ts';
+
+const limits = { writesPerSecond: 100, betweenKeysMs: 400, groups: 100 } as const;
+
+const { values } = parseArgs({
+  options: {
+    keys: { type: 'string', default: '1000000' },
+    minutes: { type: 'string', default: '10' },
+  },
+});
+const [keys, minutes] = [Number(values.keys), Number(values.minutes)];
+const keyOf = (at: number): string =>
+  `g${`${at % limits.groups}`.padStart(2, '0')}/item-${`${at}`.padStart(7, '0')}`;
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+const delaysMs = new Map<string, number[]>();
+
+await using cluster = await startRealCluster();
+await cluster.client.import(items(), { timeoutMs: 600_000 });
+await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
+print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} ms`);
+const pids = { top: await top.pid(), nodes: cluster.nodes.map(({ pid }) => pid ?? 0) };
+const ending = new AbortController();
+const writing = write(ending.signal);
+await delay(10_000);
+await phase('left alone', 0.5, () => delay(1000));
+await top.press('4', /▸g00\//);
+for (let minute = 1; minute <= minutes; minute += 1) await phase(`minute ${minute}`, 1, work);
+ending.abort();
+await writing;
+for (const [name, all] of delaysMs) {
+  const sorted = all.toSorted((left, right) => left - right);
+  const at = (share: number): number =>
+    Math.round(sorted[Math.ceil(share * sorted.length) - 1] ?? 0);
+  print(
+    `${name.padEnd(32)}median ${at(0.5)} ms, p99 ${at(0.99)} ms, max ${at(1)} ms, of ${all.length}`,
+  );
+}
+
+function* items(): Generator<{ key: string; value: string }> {
+  for (let at = 0; at < keys; at += 1) yield { key: keyOf(at), value: 'x'.repeat(128) };
+}
+
+function note(name: string, ms: number): void {
+  delaysMs.set(name, [...(delaysMs.get(name) ?? []), ms]);
+}
+
+/** Every tenth write makes a new key, which outdates the counts on the screen. */
+async function write(signal: AbortSignal): Promise<void> {
+  const times: number[] = [];
+  for (let turn = 0; !signal.aborted; turn += 1) {
+    const startedMs = performance.now();
+    const key = turn % 10 === 0 ? `new/${turn}` : keyOf((turn * 7919) % keys);
+    const written = cluster.client
+      .set(key, `${turn}`)
+      .then(() => times.push(performance.now() - startedMs));
+    await Promise.all([written, delay(1000 / limits.writesPerSecond)]);
+  }
+  delaysMs.set('a set of another client', times);
+}
+
+/** Moves, opens a prefix and a key, searches for one key among all, and runs a command. */
+async function work(): Promise<void> {
+  const step = async (name: string, typed: string, wanted: RegExp): Promise<void> => {
+    await delay(limits.betweenKeysMs);
+    note(name, await top.press(typed, wanted));
+  };
+  for (let row = 1; row <= 5; row += 1) await step('key to frame', 'j', new RegExp(`▸g0${row}/`));
+  await step('open a prefix', '\r', /▸item-0000005/);
+  await step('open a key', '\r', /B as text/);
+  await step('key to frame', '\x1b[D', /^(?!.*B as text)/s);
+  await step('back to the top of the tree', '\x1b[D', /▸g05\//);
+  const sought = keyOf(Math.floor(Math.random() * keys));
+  await step('key to frame', '/', /^\/ *$/m);
+  await step('search all keys', sought.slice(-12), new RegExp(`▸${sought}`));
+  await top.press('\x1b', /▸g00\//);
+  await step('key to frame', ':', /Tab completes/);
+  await step(':get', `get ${sought}\r`, new RegExp(`:get ${sought} +[x\\d]|:get ${sought} ─`));
+  await top.press('\x1b', /^(?!.*:get)/s);
+}
+
+async function phase(
+  name: string,
+  lengthMinutes: number,
+  job: () => Promise<unknown>,
+): Promise<void> {
+  const cpuMs = () => [cpuMsOf(pids.top), pids.nodes.reduce((sum, pid) => sum + cpuMsOf(pid), 0)];
+  const [startedMs, before] = [performance.now(), cpuMs()];
+  while (performance.now() - startedMs < lengthMinutes * 60_000) await job();
+  const [own, nodes] = cpuMs().map((ms, at) =>
+    Math.round((100 * (ms - (before[at] ?? 0))) / (performance.now() - startedMs)),
+  );
+  const kiB = Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pids.top}/status`, 'utf8'))?.[1]);
+  print(
+    `${name.padEnd(12)}top ${own} % of a core, ${Math.round(kiB / 1024)} MiB; the three nodes ${nodes} %`,
+  );
+}
+
+/** User and system time, which proc(5) has in hundredths of a second. */
+function cpuMsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
+  return 10 * (Number(fields[11]) + Number(fields[12]));
+}

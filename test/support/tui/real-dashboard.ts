@@ -1,0 +1,105 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import headless from '@xterm/headless';
+import { connect } from '../../../src/client/connect.ts';
+import type { KvClient } from '../../../src/client/kv-client.ts';
+import { type NodeProcess, presentProgram } from '../processes/mokv-process.ts';
+import { createGossipCluster, untilReady, untilVoters } from '../processes/node-clusters.ts';
+
+const limits = { waitMs: 60_000 } as const;
+
+export interface RealCluster extends AsyncDisposable {
+  readonly home: string;
+  readonly nodes: readonly [NodeProcess, ...NodeProcess[]];
+  readonly client: KvClient;
+}
+
+/** Three nodes of the built program, which the context `demo` names. */
+export async function startRealCluster(): Promise<RealCluster> {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-top-'));
+  const nodes = await createGossipCluster(home);
+  for (const node of nodes) node.spawn();
+  await untilReady(nodes);
+  await untilVoters(nodes[0], ['n1', 'n2', 'n3']);
+  const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
+  await nodes[0].run(['context', 'add', 'demo', '-e', endpoints]);
+  const pem = (name: string) => readFile(join(home, '.mokv', `${name}.pem`));
+  const tls = {
+    ca: await pem('ca'),
+    cert: await pem('root-client'),
+    key: await pem('root-client-key'),
+  };
+  const client = await connect(endpoints, tls);
+  const end = async (): Promise<void> => {
+    client.close();
+    for (const node of nodes) await node.end('SIGKILL');
+    await rm(home, { recursive: true });
+  };
+  return { home, nodes, client, [Symbol.asyncDispose]: end };
+}
+
+/**
+ * `mokv top` on a pseudo-terminal of script(1), whose screen is in this process. Unlike with tmux,
+ * a wait ends at the moment at which the screen has changed.
+ */
+export class RealDashboard implements AsyncDisposable {
+  readonly screen: InstanceType<typeof headless.Terminal>;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #pidFile: string;
+
+  constructor(
+    { home }: RealCluster,
+    { columns, rows }: { readonly columns: number; readonly rows: number },
+  ) {
+    this.screen = new headless.Terminal({ cols: columns, rows, allowProposedApi: true });
+    this.#pidFile = join(home, 'top.pid');
+    const command = `stty cols ${columns} rows ${rows}; echo $$ > "$PID_FILE"; exec "$NODE" "$MOKV" top`;
+    const env = {
+      ...{ PATH: process.env.PATH, HOME: home, LANG: 'C.UTF-8', TERM: 'xterm-256color' },
+      ...{ PID_FILE: this.#pidFile, NODE: process.execPath, MOKV: presentProgram },
+    };
+    this.#child = spawn('script', ['-qfc', command, '/dev/null'], { env });
+    this.#child.stdout.on('data', (chunk: Buffer) => this.screen.write(chunk));
+  }
+
+  async pid(): Promise<number> {
+    return Number(await readFile(this.#pidFile, 'utf8'));
+  }
+
+  text(): string {
+    const { active } = this.screen.buffer;
+    return Array.from({ length: this.screen.rows }, (_, row) =>
+      active.getLine(row)?.translateToString(true),
+    ).join('\n');
+  }
+
+  /** Types keys. @returns the milliseconds until the screen matches. */
+  async press(keys: string, wanted: RegExp): Promise<number> {
+    const shown = Promise.withResolvers<void>();
+    const look = (): void => void (wanted.test(this.text()) && shown.resolve());
+    const listener = this.screen.onWriteParsed(look);
+    const timer = setTimeout(
+      () => shown.reject(new Error(`${wanted} is not in\n${this.text()}`)),
+      limits.waitMs,
+    );
+    const startedMs = performance.now();
+    this.#child.stdin.write(keys);
+    if (keys === '') look();
+    try {
+      await shown.promise;
+      return performance.now() - startedMs;
+    } finally {
+      clearTimeout(timer);
+      listener.dispose();
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const ended = once(this.#child, 'exit');
+    process.kill(await this.pid(), 'SIGTERM');
+    await ended;
+  }
+}
