@@ -2,7 +2,7 @@ import type { api, mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { permissionDenied } from '../access/authorization.ts';
-import { boundsOf, type KeyBounds } from '../access/key-bounds.ts';
+import { boundsOf } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
 
@@ -83,21 +83,4 @@ export function rangeDenied(
       : `user "${user}" may not ${action} this range of keys`,
     { hint: denial.hint },
   );
-}
-
-/**
- * Decides by the policy of the moment whether the user may read a key of these bounds. To ask the policy for each key
- * would take most of the time of a search, so it is spared when one rule allows them all.
- */
-export function readRightIn(
-  authorization: { readonly policy: Policy },
-  user: string,
-  bounds: KeyBounds,
-): (key: string) => boolean {
-  const { policy: first } = authorization;
-  const isWhole = first.mayRange(user, 'consume', bounds);
-  return (key) => {
-    const { policy } = authorization;
-    return (isWhole && policy === first) || policy.mayKey(user, 'consume', key);
-  };
 }

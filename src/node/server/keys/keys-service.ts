@@ -15,7 +15,6 @@ import {
   checkWholeRange,
   checkWrite,
   type KeyWrite,
-  readRightIn,
 } from './check-rights.ts';
 import {
   checkKeySize,
@@ -144,7 +143,7 @@ function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
     handle: async (request, stream, user) => {
       using _place = lists.take(user);
       const { view, age } = await reads.view(request);
-      const allows = readRightIn(authorization, user, boundsOf(request.range));
+      const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
       await rangeKeys({ request, view, age, allows, clock: node }, stream);
     },
   });

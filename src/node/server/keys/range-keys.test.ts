@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, type mokv } from '../../../api/gen/messages.js';
@@ -6,8 +6,6 @@ import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { boundsOf } from '../access/key-bounds.ts';
-import { readRightIn } from './check-rights.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
 const policy = `p, root, *, produce
@@ -59,13 +57,6 @@ describe('Range', () => {
     expect(await keysOf({ match: '[ab]' })).toEqual(['a', 'b']);
     const { response } = await range({ match: '[ab]', limit: 1 }, 'reader');
     expect(response).toMatchObject([{ items: [], count: 0, more: false, matched: true }]);
-  });
-
-  it('gives no further key once the right to the whole range is gone', async () => {
-    const allows = readRightIn(server.authorization, 'reader', boundsOf({ prefix: 'app/' }));
-    expect(allows('app/1')).toBe(true);
-    await server.replacePolicy('p, reader, app/x/*, consume\n');
-    expect(['app/2', 'app/x/1'].filter(allows)).toEqual(['app/x/1']);
   });
 
   it('refuses a pattern that is too long', async () => {
@@ -280,6 +271,20 @@ describe('a search', () => {
     const node = new FakeNode();
     node.putAll(['a', 'b/1', 'b/2', 'c'].map((key) => [key, '']));
     expect(await visited(node.view(), 'b/*x')).toEqual(['b/1', 'b/2']);
+  });
+
+  it('sends what it has found while it goes on', async () => {
+    let nowMs = 0;
+    using _now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    const allows = () => ++nowMs > 0;
+    const sent: unknown[] = [];
+    const write = ({ items }: mokv.v1.IRangeResponse) =>
+      sent.push(items?.map(({ key }) => key)) > 0;
+    await rangeKeys(
+      { request: { match: '* 7' }, view: viewOf(600), age: {}, clock: { timeMs: 0 }, allows },
+      { cancelled: false, write, drained: async () => undefined },
+    );
+    expect(sent).toEqual([['key 7'], [], []]);
   });
 
   it('lets others in though it finds nothing, and ends when its caller is gone', async () => {

@@ -17,6 +17,8 @@ const limits = {
   /** What a key takes in a message beside its bytes, about. */
   itemBytes: 32,
   patternBytesMax: 1024,
+  /** A search sends a message this often, even an empty one: its caller may give up on a silent server. */
+  searchSilenceMs: 250,
   /** Matching takes up to the length of the key times that of the pattern. So much counts as a step of a slice. */
   comparisonsPerStep: 4096,
 } as const;
@@ -65,27 +67,34 @@ export async function rangeKeys(
   const { request, view, allows } = query;
   const page = new Page(query);
   const slices = new TimeSlices();
-  const { bounds, matches } = searchOf(request);
+  const { entries, matches } = searchOf(request, view);
   const stepsPerByte = (request.match?.length ?? 0) / limits.comparisonsPerStep;
-  for (const [key, item] of bounds ? entriesOf(view, bounds, request.reverse ?? false) : []) {
+  for (const [key, item] of entries) {
     const text = textOf(key);
     // The right comes first: the time that a pattern takes would tell something about the name of a hidden key.
     if (allows(text) && matches(text) && !page.add(key, item)) break;
-    if (page.isChunkFull && !stream.write(...page.takeChunk())) await stream.drained();
-    if (slices.isOver(1 + key.length * stepsPerByte)) await slices.next();
+    const isOver = slices.isOver(1 + key.length * stepsPerByte);
+    const isDue = page.isChunkFull || (isOver && page.isOverdue);
+    if (isDue && !stream.write(...page.takeChunk())) await stream.drained();
+    if (isOver) await slices.next();
     if (stream.cancelled) return;
   }
   stream.write(...page.takeLast());
 }
 
 interface Search {
-  /** Undefined when no key of the range can match. */
-  readonly bounds: KeyBounds | undefined;
+  /** Those of the range that begin as the pattern does. */
+  readonly entries: Iterable<ItemEntry>;
   readonly matches: (key: string) => boolean;
 }
 
-function searchOf({ range, match, ignoreCase }: mokv.v1.IRangeRequest): Search {
-  if (typeof match !== 'string') return { bounds: boundsOf(range), matches: () => true };
+function searchOf(
+  { range, reverse, match, ignoreCase }: mokv.v1.IRangeRequest,
+  view: StoreView,
+): Search {
+  const within = (bounds: KeyBounds | undefined) =>
+    bounds ? entriesOf(view, bounds, reverse ?? false) : [];
+  if (typeof match !== 'string') return { entries: within(boundsOf(range)), matches: () => true };
   const bytes = Buffer.byteLength(match);
   if (bytes > limits.patternBytesMax) {
     throw new MokvError(
@@ -94,8 +103,9 @@ function searchOf({ range, match, ignoreCase }: mokv.v1.IRangeRequest): Search {
     );
   }
   const options = { ignoreCase: ignoreCase ?? false };
+  const prefix = literalPrefix(match, options);
   return {
-    bounds: intersection(boundsOf(range), boundsOf({ prefix: literalPrefix(match, options) })),
+    entries: within(intersection(boundsOf(range), boundsOf({ prefix }))),
     matches: compilePattern(match, options),
   };
 }
@@ -144,6 +154,7 @@ class Page {
   #listed = 0;
   #count = 0;
   #more = false;
+  #takenAt = performance.now();
 
   constructor({ request, view, age, clock }: RangeQuery) {
     this.#request = request;
@@ -157,6 +168,12 @@ class Page {
 
   get isChunkFull(): boolean {
     return this.#bytes >= limits.chunkBytesMin;
+  }
+
+  get isOverdue(): boolean {
+    return (
+      Boolean(this.#common.matched) && performance.now() - this.#takenAt >= limits.searchSilenceMs
+    );
   }
 
   /** Returns false when the limit was reached before this key. */
@@ -185,6 +202,7 @@ class Page {
     this.#items = [];
     this.#groups = [];
     this.#bytes = 0;
+    this.#takenAt = performance.now();
     return [response, bytes];
   }
 
