@@ -73,12 +73,13 @@ describe('parsePolicy', () => {
   });
 
   it('takes any line ends and empty rows, and warns of names that are not what they seem', () => {
-    const text = '# mine\rp, a, k\u00A0l, consume\r\n,,,\ng, b, a # new';
+    const text = '# mine\rp, a, k\u00A0l, consume\r\n,,,\ng, b, a # new\ng, e\u0301, a';
     expect(parsePolicy(text, 'p', withRoles)).toMatchObject({
       rules: [{ subject: 'a', object: 'k\u00A0l' }],
       warnings: [
         'p:2: a name has the character U+00A0, which looks like a space or like nothing',
         'p:4: the role is "a # new": a comment needs a line of its own',
+        'p:5: a name has an accent as a character of its own, and matches only names that do, too',
       ],
     });
   });

@@ -91,6 +91,9 @@ function doubtsAbout(fields: readonly string[]): string[] {
   if (section === 'g' && /\s#/.test(role)) {
     return [`the role is ${quoted(role)}: a comment needs a line of its own`];
   }
+  if (fields.some((field) => field !== field.normalize())) {
+    return ['a name has an accent as a character of its own, and matches only names that do, too'];
+  }
   const hidden = /[\u00A0\u200B\uFEFF]/.exec(fields.join())?.[0];
   if (hidden === undefined) return [];
   const code = hidden.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
