@@ -20,20 +20,7 @@ export function canBootDebian(what: string): boolean {
 /** Installs a small Debian with systemd and without Node into a directory. */
 export async function installDebian(directory: string): Promise<void> {
   const packages = '--include=systemd,systemd-sysv,sudo,man-db';
-  // These stay in force on the machines. They need no syncs, and no manual but that of mokv, which man-db would index.
-  const ofDpkg = [
-    'force-unsafe-io',
-    ...['doc', 'info', 'locale', 'man'].map((name) => `path-exclude=/usr/share/${name}/*`),
-    'path-include=/usr/share/*mokv*',
-  ].map((option) => `--dpkgopt=${option}`);
-  await execute('mmdebstrap', [
-    '--quiet',
-    '--variant=apt',
-    packages,
-    ...ofDpkg,
-    'bookworm',
-    directory,
-  ]);
+  await execute('mmdebstrap', ['--quiet', '--variant=apt', packages, 'bookworm', directory]);
 }
 
 /** Runs a program to its end, whatever its exit code. */
