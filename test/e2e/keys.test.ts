@@ -60,7 +60,7 @@ describe('keys with a time to live', () => {
 describe('leases', () => {
   it('are kept over changes of the leader and a restart of all nodes, and end when nobody keeps them', async () => {
     const prefix = ownPrefix();
-    const kept = await client.grantLease(10_000);
+    const kept = await client.grantLease(15_000);
     const left = await client.grantLease(1500);
     await client.set(`${prefix}kept`, text('x'), { leaseId: kept.id });
     await client.set(`${prefix}left`, text('x'), { leaseId: left.id });
