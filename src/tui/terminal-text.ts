@@ -60,10 +60,9 @@ export function wrapLine(text: string, width: number): readonly string[] {
 
 /** Puts blanks in place of tabs, up to the next multiple of 8 cells. */
 export function expandTabs(text: string): string {
-  return text.replace(
-    /([^\t]*)\t/g,
-    (_, cell: string) => cell + ' '.repeat(8 - (widthOf(cell) % 8)),
-  );
+  const cells = text.split('\t');
+  const last = cells.pop();
+  return cells.map((cell) => cell + ' '.repeat(8 - (widthOf(cell) % 8))).join('') + last;
 }
 
 function isAscii(text: string): boolean {

@@ -26,12 +26,15 @@ print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} 
 const pids = { top: await top.pid(), nodes: cluster.nodes.map(({ pid }) => pid ?? 0) };
 const ending = new AbortController();
 const writing = write(ending.signal);
-await delay(10_000);
-await phase('left alone', 0.5, () => delay(1000));
-await top.press('4', /▸g00\//);
-for (let minute = 1; minute <= minutes; minute += 1) await phase(`minute ${minute}`, 1, work);
-ending.abort();
-await writing;
+try {
+  await delay(10_000);
+  await phase('left alone', 0.5, () => delay(1000));
+  await top.press('4', /▸g00\//);
+  for (let minute = 1; minute <= minutes; minute += 1) await phase(`minute ${minute}`, 1, work);
+} finally {
+  ending.abort();
+  await writing;
+}
 for (const [name, all] of delaysMs) {
   const sorted = all.toSorted((left, right) => left - right);
   const at = (share: number): number =>

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { Drafts } from '../../tui/screen/drafts.ts';
 import { LiveSource } from '../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../tui/state/selectors.ts';
 import { initialState } from '../../tui/state/state.ts';
@@ -212,6 +213,7 @@ async function showScreen(
     { ...context, environment, signal },
     () => store.getState().ui.writes === 'on',
   );
+  const drafts = new Drafts();
   try {
     await runScreen({
       store,
@@ -222,10 +224,13 @@ async function showScreen(
       signal,
       shell,
       editor: environment.visual ?? environment.editor ?? 'vi',
+      drafts,
       saveDirectory: process.cwd(),
     });
   } finally {
     await shell.close();
+    for (const line of await drafts.close())
+      await write(context.stderr, `mokv: ${escapeLine(line)}\n`);
   }
 }
 

@@ -56,6 +56,13 @@ describe('a line of the shell', () => {
     expect(server.items.has('c')).toBe(true);
   });
 
+  it('says that a write in a transaction is not sent yet', async () => {
+    expect((await run('multi; set e 1', true)).lines).toEqual([
+      expect.stringContaining('not sent yet'),
+    ]);
+    expect(server.items.has('e')).toBe(false);
+  });
+
   it.each([
     ['serve', 'no command of the shell'],
     ['lock a -- true', 'no command of the shell'],

@@ -39,6 +39,9 @@ export interface CommandShell {
 
 /** Stays with the cluster on the screen, and leaves the terminal to the dashboard. */
 class DashboardSession extends Session {
+  /** It ends with the dashboard, and not at an `exit` in a line or a script. */
+  override leave(): void {}
+
   override async useContext(): Promise<void> {
     throw new MokvError('USAGE', 'the dashboard stays with its cluster', {
       hint: "'mokv top -c NAME' shows another",
@@ -101,6 +104,8 @@ export async function openCommandShell(
         );
       } finally {
         for (const stream of [stdout, stderr]) stream.endLine();
+        if (session.isInTransaction)
+          given.onLine('mokv: not sent yet: exec sends the transaction, discard forgets it');
         terminal = undefined;
       }
     },

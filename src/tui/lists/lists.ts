@@ -63,7 +63,7 @@ export function listOf(state: DashboardState, view: ListView): List {
       const rows = state.changes.latest?.value.rows ?? [];
       return build(state, view, {
         rows,
-        columns: changeColumns(timeOfRevisions(state)),
+        columns: changeColumns(timeOfRevisions(state), showsValues(state)),
         idOf: changeId,
       });
     }

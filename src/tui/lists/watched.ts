@@ -24,7 +24,7 @@ export interface ChangeRow {
   readonly revision: number;
   readonly key: string;
   readonly type: 'created' | 'changed' | 'deleted' | 'expired';
-  /** Undefined where there is no value, or values are hidden. */
+  /** Undefined where there is no value. */
   readonly before: ValuePreview | undefined;
   readonly after: ValuePreview | undefined;
 }
@@ -42,11 +42,14 @@ export function changeId({ revision, key }: ChangeRow): string {
 
 export function changeColumns(
   timeOf: (revision: number) => number | undefined,
+  showsValues: boolean,
 ): readonly Column<ChangeRow>[] {
   const time = ({ revision }: ChangeRow): string => {
     const atMs = timeOf(revision);
     return atMs === undefined ? '-' : formatTimeOfDay(atMs);
   };
+  const textOf = (value: ValuePreview | undefined): string =>
+    value && showsValues ? previewText(value) : '';
   return [
     { name: 'TIME', align: 'left', hideOrder: 3, text: time, sortKey: ({ revision }) => revision },
     numberColumn('REV', 2, ({ revision }) => revision),
@@ -74,8 +77,4 @@ export function changeColumns(
       tone: () => 'dim',
     },
   ];
-}
-
-function textOf(value: ValuePreview | undefined): string {
-  return value === undefined ? '' : previewText(value);
 }

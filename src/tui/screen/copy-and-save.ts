@@ -56,7 +56,7 @@ export async function copyValue(options: ScreenOptions, key: string): Promise<st
 }
 
 /** Writes a file that only its owner can read, with the time in its name. Returns its path. */
-export async function saveFile(
+async function saveFile(
   directory: string,
   ending: string,
   content: string | Uint8Array,

@@ -66,13 +66,11 @@ async function runEffect(
     case 'copyValue':
       return notify(await copyValue(options, wanted.key));
     case 'editInEditor':
-      return changes.editInEditor(wanted.key);
+      return changes.editInEditor(wanted.key, wanted.mustBeNew ?? false);
     case 'editInLine':
       return changes.editInLine(wanted.key);
     case 'change':
       return changes.request(wanted.change);
-    case 'confirm':
-      return changes.confirm();
     case 'runLine':
       return commandLine.run(wanted.line);
     case 'answer':

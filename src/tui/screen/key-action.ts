@@ -9,11 +9,10 @@ export type Effect =
   | { readonly type: 'quit' | 'suspend' | 'redraw' | 'reconnect' | 'saveFrame' }
   | { readonly type: 'copy'; readonly text: string; readonly what: string }
   | { readonly type: 'copyValue'; readonly key: string }
-  | { readonly type: 'editInEditor' | 'editInLine'; readonly key: string }
+  | { readonly type: 'editInEditor'; readonly key: string; readonly mustBeNew?: boolean }
+  | { readonly type: 'editInLine'; readonly key: string }
   /** Makes a change, after a dialog where it needs one. */
   | { readonly type: 'change'; readonly change: Change }
-  /** Makes the change of the open dialog. */
-  | { readonly type: 'confirm' }
   | { readonly type: 'runLine'; readonly line: string }
   | { readonly type: 'answer'; readonly text: string }
   | { readonly type: 'stopCommand' | 'complete' }

@@ -89,7 +89,7 @@ function confirmActions(
     case 'backspace':
       return [{ type: 'answerTyped', text: [...typed].slice(0, -1).join('') }];
     case 'enter':
-      return [choice === 'cancel' ? { type: 'dismissed' } : effect({ type: 'confirm' })];
+      return [choice === 'cancel' ? { type: 'dismissed' } : { type: 'changeStarted' }];
     default:
       return [];
   }

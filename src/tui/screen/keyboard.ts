@@ -33,6 +33,7 @@ export class Keyboard {
   }
 
   start(): void {
+    if (this.#isOn) return;
     this.#isOn = true;
     this.#stdin.setEncoding('utf8').setRawMode(true).on('data', this.#take).resume();
     this.#stdout.write(bracketedPaste.on);

@@ -1,6 +1,6 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import {
@@ -14,6 +14,7 @@ import {
   exampleSource,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
+import { Drafts } from './drafts.ts';
 import type { ScreenOptions } from './screen-options.ts';
 
 const enter = '\r';
@@ -144,7 +145,7 @@ describe('keys', () => {
     await press('\x1b[200~x\rq\x1b[201~');
     expect(store.getState().ui.dialog).toBeUndefined();
     await press(':', '\x1b[200~get a\nget b\x1b[201~');
-    expect(store.getState().ui.prompt?.text).toBe('get a; get b');
+    expect(store.getState().ui.prompt?.text).toBe('get a\nget b');
   });
 
   it('copy a name by OSC 52', async () => {
@@ -281,18 +282,53 @@ describe('keys', () => {
     expect(at.terminal.isAlternate).toBe(true);
   });
 
-  it('keep what was written in the editor when it cannot be set', async () => {
+  it.each([
+    ['cannot be set', ['e'], false],
+    ['was typed and cannot be set', ['i', '\x15', 'edited', enter], false],
+    ['is cancelled in the dialog', ['e'], true],
+  ])('keep a value that %s, and say where, also at the end', async (_, keys, isProduction) => {
     const source = {
       ...exampleSource([]),
       perform: () => Promise.reject(new Error('it has changed')),
     };
-    const at = await onGreeting({}, { editor: 'echo edited >', source });
-    await at.press('e');
-    await at.shows('it has changed');
-    const [, path = ''] =
-      /is in (.*)/.exec(at.store.getState().ui.output?.lines.join('') ?? '') ?? [];
+    const drafts = new Drafts();
+    const at = await onGreeting({ isProduction }, { editor: 'printf edited >', source, drafts });
+    await at.press(...keys);
+    if (isProduction) {
+      await at.shows('type the name of the cluster');
+      await at.press(esc);
+    }
+    await at.shows('what you wrote is in');
+    const [, path = ''] = /"greeting" is in (.*)/.exec((await drafts.close()).join()) ?? [];
     expect(await readFile(path, 'utf8')).toBe('edited');
-    await rm(path);
+    await rm(dirname(path), { recursive: true });
+  });
+
+  it('open one editor, however often they ask for it, and leave no file behind', async () => {
+    const drafts = new Drafts();
+    const at = await onGreeting({}, { editor: 'echo edited >', drafts });
+    await at.press('ee');
+    await at.shows('done: set');
+    expect(at.asked.filter((one) => one.startsWith('read'))).toHaveLength(1);
+    await expect.poll(() => drafts.close()).toEqual([]);
+  });
+
+  it('do not open a key that exists as a new one', async () => {
+    const at = await onGreeting({}, { editor: 'echo edited >' });
+    await at.press('n', 'greeting', enter, enter);
+    await at.shows('"greeting" exists');
+    expect(at.asked).toEqual(['read greeting']);
+  });
+
+  it('do not take a name that is not UTF-8 for the key that it looks like', async () => {
+    const at = await onGreeting();
+    const page = at.store.getState().keys.latest?.value;
+    const entries = [{ type: 'group', prefix: 'a\ufffd/', keys: 1 }] as const;
+    const updates = page ? [{ type: 'keys', page: { ...page, entries } } as const] : [];
+    at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
+    await at.press('d');
+    await at.shows('this name is not UTF-8');
+    expect(at.asked).toEqual([]);
   });
 
   it('say that the editor failed, and change nothing', async () => {
@@ -301,7 +337,7 @@ describe('keys', () => {
     answerKeys(at);
     await at.shows('greeting');
     await at.press('jj', 'e');
-    await at.shows('nothing is changed: "false" ended with 1');
+    await at.shows('"false" ended with 1');
     expect(at.asked).toEqual(['read greeting']);
   });
 

@@ -1,13 +1,15 @@
+import { mayBeInexact } from '../../shared/byte-string.ts';
 import { nameOf } from '../lists/keys.ts';
 import { listOf, selectedEntry, selectedIdOf } from '../lists/lists.ts';
 import { formatTimeOfDay } from '../quantity.ts';
+import { noticed } from '../state/actions.ts';
 import { shownEvents } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { keysQuery } from '../state/subscriptions.ts';
 import { effect, type KeyAction } from './key-action.ts';
 import { type KeyPress, keyName, movementOf } from './key-press.ts';
 import { listPageOf } from './layout.ts';
-import { selectedKey, selectedNodeId, selectFirst } from './selection.ts';
+import { selectedKey, selectedName, selectedNodeId, selectFirst } from './selection.ts';
 import { writeActions } from './write-keys.ts';
 
 /** The actions of a key in a view. Also used in a detail for keys that it does not handle itself. */
@@ -19,8 +21,27 @@ export function listActions(state: DashboardState, press: KeyPress): readonly Ke
   if (view !== undefined) return [{ type: 'viewChosen', view }];
   const fixed = fixedActions.get(key);
   if (fixed !== undefined) return [fixed];
-  return actionsByKey.get(key)?.(state) ?? writeActions(state, key);
+  const actions = actionsByKey.get(key)?.(state) ?? writeActions(state, key);
+  if (!namingKeys.has(key) || actions.length === 0 || !mayBeInexact(selectedName(state) ?? ''))
+    return actions;
+  return [noticed('warning', "this name is not UTF-8, so only etcd's API reaches the key")];
 }
+
+/** These send the selected name to the cluster, where it must be exact. */
+const namingKeys = new Set([
+  'enter',
+  'right',
+  'w',
+  'y',
+  'e',
+  'i',
+  'C',
+  'R',
+  'T',
+  'd',
+  'ctrl-d',
+  'delete',
+]);
 
 const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
   ['q', effect({ type: 'quit' })],
@@ -141,8 +162,7 @@ function watchActions(state: DashboardState): readonly KeyAction[] {
 }
 
 function copyActions(state: DashboardState): readonly KeyAction[] {
-  const entry = state.ui.view === 'keys' ? selectedEntry(state) : undefined;
-  const key = selectedKey(state) ?? (entry && nameOf(entry));
+  const key = selectedName(state);
   if (key !== undefined) return [effect({ type: 'copy', text: key, what: 'the key' })];
   const id = selectedNodeId(state);
   return [

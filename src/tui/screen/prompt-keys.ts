@@ -45,7 +45,7 @@ export function promptActions(
   return action === undefined ? [] : [action];
 }
 
-/** Pasted text is never taken for keys. Only a value keeps its line ends and tabs. */
+/** Pasted text is never taken for keys. A value keeps its line ends, and so does a command, where they may be in quotes. */
 export function pasteActions(
   { ui: { prompt } }: DashboardState,
   text: string,
@@ -55,14 +55,8 @@ export function pasteActions(
   const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;
   if (type === 'value') return insertActions(prompt, lines);
-  const between = type === 'command' ? '; ' : ' ';
-  return insertActions(
-    prompt,
-    lines
-      .replace(/\n+$/, '')
-      .replace(/\n+/g, between)
-      .replace(/\p{Cc}/gu, ' '),
-  );
+  const inner = lines.replace(/\n+$/, '');
+  return insertActions(prompt, type === 'command' ? inner : inner.replace(/\p{Cc}+/gu, ' '));
 }
 
 function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
@@ -105,7 +99,8 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'value': {
       const { key, revision } = purpose;
       // An empty value must be meant: it is set in the editor, or with `:set KEY ''`.
-      if (text === '') return [accepted, effect({ type: 'editInEditor', key })];
+      if (text === '')
+        return [accepted, effect({ type: 'editInEditor', key, mustBeNew: revision === undefined })];
       return change({ type: 'set', key, value: Buffer.from(text), revision });
     }
     case 'copy':

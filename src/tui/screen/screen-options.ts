@@ -1,6 +1,7 @@
 import type { CommandShell } from '../../cli/repl/run-line.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
+import type { Drafts } from './drafts.ts';
 
 /** What `runScreen` needs. */
 export interface ScreenOptions {
@@ -15,6 +16,7 @@ export interface ScreenOptions {
   readonly shell: CommandShell;
   /** The editor for the key `e`; it may be a command with arguments. */
   readonly editor: string;
+  readonly drafts: Drafts;
   /** The directory for the files of Ctrl-S. */
   readonly saveDirectory: string;
 }

@@ -1,3 +1,4 @@
+import { nameOf } from '../lists/keys.ts';
 import { selectedEntry, selectedIdOf } from '../lists/lists.ts';
 import { changeId } from '../lists/watched.ts';
 import { noticed, type UiAction } from '../state/actions.ts';
@@ -22,6 +23,12 @@ export function selectedKey(state: DashboardState): string | undefined {
   }
   const entry = view === 'keys' ? selectedEntry(state) : undefined;
   return entry?.type === 'key' ? entry.key : undefined;
+}
+
+/** Of a key or a group of keys. */
+export function selectedName(state: DashboardState): string | undefined {
+  const entry = state.ui.view === 'keys' ? selectedEntry(state) : undefined;
+  return selectedKey(state) ?? (entry && nameOf(entry));
 }
 
 export function selectFirst(what: string): UiAction {

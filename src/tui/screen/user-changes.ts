@@ -1,18 +1,16 @@
 import { isUtf8 } from 'node:buffer';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFile } from 'node:fs/promises';
 import { withoutAddedLineEnd } from '../../cli/keys/edit.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { noticed } from '../state/actions.ts';
 import type { Change } from '../state/model.ts';
 import { isTyped } from '../state/reduce-dialog.ts';
-import { refusalOfChanges } from '../state/selectors.ts';
+import { refusalOfChanges, showsValues } from '../state/selectors.ts';
 import type { CommandLine } from './command-line.ts';
-import { saveFile } from './copy-and-save.ts';
+import type { Draft } from './drafts.ts';
 import { changeText } from './node-actions.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 
@@ -23,8 +21,7 @@ export class UserChanges {
   readonly #options: ScreenOptions;
   readonly #control: TerminalControl;
   readonly #output: Pick<CommandLine, 'print'>;
-  /** Values from the editor. They are saved as a file when they cannot be set. */
-  readonly #written = new WeakSet<Change>();
+  #isEditing = false;
 
   constructor(
     options: ScreenOptions,
@@ -37,53 +34,29 @@ export class UserChanges {
   }
 
   async request(change: Change): Promise<void> {
-    const { store, source } = this.#options;
-    const state = store.getState();
-    if (isTyped(change) && !state.setup.isProduction && refusalOfChanges(state) === undefined) {
-      return this.#perform(change);
-    }
-    store.dispatch({ type: 'changeProposed', change });
-    if (store.getState().ui.dialog?.type !== 'confirm') return;
-    try {
-      store.dispatch({
-        type: 'previewReceived',
-        change,
-        preview: await source.previewChange(change),
-      });
-    } catch (error) {
-      store.dispatch({ type: 'previewFailed', change, message: messageOf(error) });
-    }
+    const { drafts } = this.#options;
+    await this.#make(
+      change,
+      change.type === 'set' ? await drafts.open(change.key, change.value, 'user') : undefined,
+    );
   }
 
-  async confirm(): Promise<void> {
-    const { store } = this.#options;
-    store.dispatch({ type: 'changeStarted' });
-    const { dialog } = store.getState().ui;
-    if (dialog?.type !== 'confirm' || dialog.confirmation.progress !== 'running') return;
+  /** Sets the edited value only if nobody else has changed the key meanwhile. An absent key is made. */
+  async editInEditor(key: string, mustBeNew: boolean): Promise<void> {
+    // The key may be pressed again while the value is being read.
+    if (this.#isEditing) return;
+    this.#isEditing = true;
     try {
-      await this.#perform(dialog.confirmation.change);
+      await this.#edit(key, mustBeNew);
     } finally {
-      store.dispatch({ type: 'changeEnded' });
+      this.#isEditing = false;
     }
-  }
-
-  /** Sets the edited value only if nobody else has changed the key meanwhile. The key may be new. */
-  async editInEditor(key: string): Promise<void> {
-    const { store, source, editor } = this.#options;
-    const { value: before = new Uint8Array(0), revision } = (await source.readValue(key)) ?? {};
-    let value = before;
-    await this.#control.lend(async () => {
-      value = await editText(before, editor);
-    });
-    if (Buffer.compare(before, value) === 0)
-      return store.dispatch(noticed('info', 'nothing was changed'));
-    const change: Change = { type: 'set', key, value, revision };
-    this.#written.add(change);
-    await this.request(change);
   }
 
   async editInLine(key: string): Promise<void> {
     const { store, source } = this.#options;
+    if (!showsValues(store.getState()))
+      throw new MokvError('USAGE', 'values are hidden: v shows them');
     const stored = await source.readValue(key);
     if (stored === undefined)
       throw new MokvError('NOT_FOUND', `${quoted(key)} does not exist any more`);
@@ -95,46 +68,80 @@ export class UserChanges {
     store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });
   }
 
-  async #perform(change: Change): Promise<void> {
-    const { store, source } = this.#options;
+  async #edit(key: string, mustBeNew: boolean): Promise<void> {
+    const { store, source, editor, drafts, signal } = this.#options;
+    const { value: before = new Uint8Array(0), revision } = (await source.readValue(key)) ?? {};
+    if (mustBeNew && revision !== undefined)
+      throw new MokvError('ALREADY_EXISTS', `${quoted(key)} exists; e edits it`);
+    const draft = await drafts.open(key, before, 'store');
+    let code: unknown;
+    await this.#control.lend(async () => {
+      // A shell runs it, because EDITOR may contain flags.
+      const child = spawn('/bin/sh', ['-c', `${editor} "$1"`, 'sh', draft.path], {
+        stdio: 'inherit',
+      });
+      [code] = await once(child, 'exit');
+    });
+    if (signal.aborted) return;
+    const value = withoutAddedLineEnd(before, await readFile(draft.path));
+    const isSame = Buffer.compare(before, value) === 0;
+    if (code === 0 && !isSame) return this.#make({ type: 'set', key, value, revision }, draft);
+    if (isSame) await drafts.drop(draft);
+    if (code === 0) return store.dispatch(noticed('info', 'nothing was changed'));
+    const said = `nothing is changed: ${quoted(editor)} ended with ${code}; EDITOR names the editor`;
+    this.#output.print(`Edit ${key}`, [said, ...(isSame ? [] : [keptIn(draft)])], 1);
+  }
+
+  async #make(change: Change, draft: Draft | undefined): Promise<void> {
+    const { store, source, drafts } = this.#options;
+    const fail = (...lines: string[]): void =>
+      this.#output.print(changeText(change), [...lines, ...(draft ? [keptIn(draft)] : [])], 1);
+    if (!(await this.#isAllowed(change))) return draft && fail('nothing was changed');
     try {
       store.dispatch(noticed('info', await source.perform(change)));
       const key = madeKey(change);
       if (key !== undefined) store.dispatch({ type: 'keyShown', key });
     } catch (error) {
-      const kept =
-        change.type === 'set' && this.#written.has(change)
-          ? [`what you wrote is in ${await saveFile(tmpdir(), 'value', change.value)}`]
-          : [];
-      const hint = error instanceof MokvError && error.hint !== undefined ? [error.hint] : [];
-      this.#output.print(changeText(change), [messageOf(error), ...hint, ...kept], 1);
+      return fail(
+        messageOf(error),
+        ...(error instanceof MokvError && error.hint ? [error.hint] : []),
+      );
     } finally {
+      store.dispatch({ type: 'changeEnded' });
       source.refresh();
     }
+    if (draft !== undefined) await drafts.drop(draft);
   }
+
+  /** Asks in a dialog where the change needs one, and resolves when the user has answered. */
+  async #isAllowed(change: Change): Promise<boolean> {
+    const { store, source } = this.#options;
+    const state = store.getState();
+    if (isTyped(change) && !state.setup.isProduction && refusalOfChanges(state) === undefined)
+      return true;
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const unsubscribe = store.subscribe(() => {
+      const { dialog } = store.getState().ui;
+      if (dialog?.type !== 'confirm' || dialog.confirmation.change !== change) resolve(false);
+      else if (dialog.confirmation.progress === 'running') resolve(true);
+    });
+    store.dispatch({ type: 'changeProposed', change });
+    if (store.getState().ui.dialog?.type === 'confirm') {
+      source.previewChange(change).then(
+        (preview) => store.dispatch({ type: 'previewReceived', change, preview }),
+        (error: unknown) =>
+          store.dispatch({ type: 'previewFailed', change, message: messageOf(error) }),
+      );
+    }
+    return promise.finally(unsubscribe);
+  }
+}
+
+function keptIn({ path }: Draft): string {
+  return `what you wrote is in ${path}`;
 }
 
 function madeKey(change: Change): string | undefined {
   if (change.type === 'copy' || change.type === 'rename') return change.to;
   return change.type === 'set' && change.revision === undefined ? change.key : undefined;
-}
-
-/** Opens a text in an editor, which has the terminal meanwhile. */
-async function editText(before: Uint8Array, editor: string): Promise<Uint8Array> {
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
-  const path = join(directory, 'value');
-  try {
-    await writeFile(path, before, { mode: 0o600 });
-    const child = spawn('/bin/sh', ['-c', `${editor} "$1"`, 'sh', path], { stdio: 'inherit' });
-    const [code] = await once(child, 'exit');
-    if (code !== 0) {
-      throw new MokvError(
-        'CANCELLED',
-        `nothing is changed: ${quoted(editor)} ended with ${code}; EDITOR names the editor`,
-      );
-    }
-    return withoutAddedLineEnd(before, await readFile(path));
-  } finally {
-    await rm(directory, { recursive: true });
-  }
 }

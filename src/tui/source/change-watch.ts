@@ -16,7 +16,7 @@ const limits = {
 /** Watches the keys with a prefix, and keeps the last of their changes. */
 export class ChangeWatch {
   readonly #context: SourceContext;
-  readonly #query: WatchQuery & { readonly hasValues: boolean };
+  readonly #query: WatchQuery;
   /** Oldest first. */
   #rows: ChangeRow[] = [];
   #total = 0;
@@ -25,7 +25,7 @@ export class ChangeWatch {
   #publishing: NodeJS.Timeout | undefined;
   #failures = 0;
 
-  constructor(context: SourceContext, query: WatchQuery & { readonly hasValues: boolean }) {
+  constructor(context: SourceContext, query: WatchQuery) {
     this.#context = context;
     this.#query = query;
     this.#nextRevision = query.fromRevision;
@@ -34,11 +34,10 @@ export class ChangeWatch {
   /** @returns how many milliseconds to wait before the next attempt. */
   async follow(signal: AbortSignal): Promise<number> {
     const { client, updates, intervalMs } = this.#context;
-    const { prefix, hasValues } = this.#query;
+    const { prefix } = this.#query;
     const options = {
       fromRevision: this.#nextRevision,
-      keysOnly: !hasValues,
-      previous: hasValues,
+      previous: true,
       progressIntervalMs: limits.progressMs,
       signal,
     };
@@ -92,7 +91,7 @@ export class ChangeWatch {
   }
 
   #previewOf(item: Item | undefined): ValuePreview | undefined {
-    return item && this.#query.hasValues ? previewOf(item.value, limits.previewBytes) : undefined;
+    return item && previewOf(item.value, limits.previewBytes);
   }
 
   #publish(): void {

@@ -59,6 +59,9 @@ export class KeyWatch {
         this.#publish('now');
         return;
       case 'created':
+        // The key may have gone while no watch ran. If it is there, it follows.
+        this.#item = undefined;
+        return;
       case 'progress':
         return;
     }
@@ -88,8 +91,8 @@ export class KeyWatch {
   }
 
   #onInitialItem(item: Item): void {
-    if (this.#item?.revision === item.modRevision) return;
     this.#setItem(item);
+    if (this.#history[0]?.revision === item.modRevision) return;
     this.#remember(item.modRevision, { type: 'set', value: versionOf(item) });
   }
 

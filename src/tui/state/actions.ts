@@ -67,7 +67,6 @@ export type UiAction =
    * page.
    */
   | { readonly type: 'selectionMoved'; readonly to: Movement; readonly page: number }
-  | { readonly type: 'selected'; readonly view: ListView; readonly id: string }
   | { readonly type: 'sorted'; readonly view: ListView; readonly column: string | undefined }
   | { readonly type: 'sortReversed' }
   | { readonly type: 'intervalChanged'; readonly by: 1 | -1 }

@@ -10,7 +10,6 @@ type ListAction = Extract<
   {
     readonly type:
       | 'selectionMoved'
-      | 'selected'
       | 'sorted'
       | 'sortReversed'
       | 'keyShown'
@@ -27,8 +26,6 @@ export function reduceList(state: DashboardState, action: ListAction): Dashboard
   switch (action.type) {
     case 'selectionMoved':
       return ui.view === 'load' ? state : moved(state, ui.view, action);
-    case 'selected':
-      return withList(state, action.view, { selectedId: action.id });
     case 'sorted':
       return sorted(state, action.view, action.column);
     case 'sortReversed':

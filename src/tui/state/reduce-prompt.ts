@@ -93,10 +93,11 @@ function written(state: DashboardState, output: Output, added: readonly string[]
   const lines = [...output.lines];
   let { dropped } = output;
   for (const line of added) {
-    if (lines.length >= limits.outputLinesMax) dropped += 1;
-    else {
-      const text = printable(expandTabs(line), state.setup.charset);
-      for (const part of wrapLine(text, outputColumns(state))) lines.push(part);
+    const isFull = lines.length >= limits.outputLinesMax;
+    const text = isFull ? '' : printable(expandTabs(line), state.setup.charset);
+    for (const part of wrapLine(text, outputColumns(state))) {
+      if (lines.length < limits.outputLinesMax) lines.push(part);
+      else dropped += 1;
     }
   }
   return { lines, dropped };

@@ -3,7 +3,7 @@ import type { KeyEntry, KeysPage } from '../lists/keys.ts';
 import { entryId, shownEntries } from '../lists/lists.ts';
 import type { ResourceName, Update } from './actions.ts';
 import type { ClusterState, Failure, LoadBucket, LoadSeries, Resource } from './model.ts';
-import { type DashboardState, withList } from './state.ts';
+import { type DashboardState, withList, withUi } from './state.ts';
 
 const limits = {
   recordedMs: 15 * 60_000,
@@ -76,6 +76,11 @@ function unlessFrozen<Part extends ResourceName>(
 /** When the selected key is gone, the one that takes its place is selected. */
 function withPage(state: DashboardState, page: KeysPage): DashboardState {
   const next = { ...state, keys: loaded(page, state.nowMs) };
+  if (page.entries.length === 0 && (page.earlier || page.more)) {
+    // All keys on this side of the anchor are gone.
+    const anchor = { type: page.earlier ? 'last' : 'first' } as const;
+    return withUi(next, { keys: { ...state.ui.keys, anchor } });
+  }
   const isSelected = (entry: KeyEntry): boolean =>
     entryId(entry) === state.ui.lists.keys.selectedId;
   const index = shownEntries(state).findIndex(isSelected);

@@ -227,6 +227,11 @@ describe('keys', () => {
     expect(selectedEntry(withPage(second, ['a', 'c']))).toMatchObject({ key: 'c' });
   });
 
+  it('go to the last page when all keys behind the anchor are gone', () => {
+    const empty = withPage(keys, [], { earlier: true, more: false });
+    expect(empty.ui.keys.anchor).toEqual({ type: 'last' });
+  });
+
   it('tell a key from the group of the same name', () => {
     const group = { type: 'group', prefix: 'a/', keys: 2 } as const;
     const entry = selectedEntry(withPage(keys, ['a/']));
@@ -323,6 +328,18 @@ describe('panes', () => {
       scrolled(5, 'pageUp'),
     ];
     expect(positions).toEqual([1, 15, 15, 0].map((scroll) => ({ type: 'help', scroll })));
+  });
+
+  it('keep the beginning of a long output, and count the rest', () => {
+    const lines = ['x'.repeat(76 * 6000), 'y'];
+    const size = { type: 'resized', columns: 80, rows: 24 } as const;
+    const { output } = played(
+      state,
+      size,
+      { type: 'outputOpened', title: '' },
+      { type: 'outputWritten', lines },
+    ).ui;
+    expect([output?.lines.length, output?.dropped]).toEqual([5000, 1001]);
   });
 
   it('forget one node when the detail of another is opened', () => {

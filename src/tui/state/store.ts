@@ -41,7 +41,6 @@ export function reduce(state: DashboardState, action: Action): DashboardState {
     case 'received':
       return action.updates.reduce(reduceUpdate, withClock(state, action.nowMs));
     case 'selectionMoved':
-    case 'selected':
     case 'sorted':
     case 'sortReversed':
     case 'keyShown':

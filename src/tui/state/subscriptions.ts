@@ -1,6 +1,5 @@
 import type { KeysQuery } from '../lists/keys.ts';
 import type { WatchQuery } from '../lists/watched.ts';
-import { showsValues } from './selectors.ts';
 import type { DashboardState } from './state.ts';
 
 const limits = { rowsMin: 10, rowsMax: 200 } as const;
@@ -12,7 +11,7 @@ export const delimiter = '/';
 export interface Subscriptions {
   readonly keys?: KeysQuery | undefined;
   readonly raft?: boolean;
-  readonly changes?: (WatchQuery & { readonly hasValues: boolean }) | undefined;
+  readonly changes?: WatchQuery | undefined;
   readonly leases?: boolean;
   readonly sessions?: boolean;
   readonly nodeDetail?: string | undefined;
@@ -33,7 +32,7 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
   return {
     keys: view === 'keys' || view === 'nodes' || isRoomy ? keysQuery(state) : undefined,
     raft: view === 'raft',
-    changes: watch && { prefix, fromRevision, since, hasValues: showsValues(state) },
+    changes: watch && { prefix, fromRevision, since },
     leases: view === 'leases' || view === 'locks',
     sessions: view === 'sessions',
     nodeDetail: detail?.type === 'node' ? detail.id : undefined,

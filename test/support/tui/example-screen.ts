@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
+import { Drafts } from '../../../src/tui/screen/drafts.ts';
 import { drawFrame } from '../../../src/tui/screen/frame.ts';
 import { runScreen } from '../../../src/tui/screen/run-screen.ts';
 import type { DashboardSource, ScreenOptions } from '../../../src/tui/screen/screen-options.ts';
@@ -42,6 +43,7 @@ export async function startExampleScreen(
     signal: abort.signal,
     shell: exampleShell(asked),
     editor: 'false',
+    drafts: new Drafts(),
     saveDirectory: '/nonexistent',
     ...change,
   });
