@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
-import type { ItemRead, TxnResult } from '../../client/kv-api.ts';
+import type { ItemRead, Transaction, TxnResult } from '../../client/kv-api.ts';
 import { moveKey } from './move-key.ts';
 
 const cluster = commandsForEachTest();
@@ -77,5 +77,31 @@ describe('a source that changes between the read and the transaction', () => {
     await expect(moveKey(racingClient(), { ...move, revision: 1 })).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });
+  });
+});
+
+describe('a source whose time is over by the clock of the node that answers a get', () => {
+  const move = { from: 'a', to: 'b', keepsSource: false, overwrite: false };
+  const source = { key: 'a', expiresAtMs: 1, remainingMs: 0, leaseId: 0 } as ItemRead;
+
+  function clientOfLeader(remainingMs: number) {
+    const writes: unknown[] = [];
+    const txn = async ({ success = [] }: Partial<Transaction<unknown>>): Promise<TxnResult> => {
+      writes.push(...success.filter(({ type }) => type !== 'get'));
+      return { succeeded: true, revision: 1, results: [{ type: 'get', ...source, remainingMs }] };
+    };
+    return { writes, txn, get: async () => source };
+  }
+
+  it('keeps the time that the leader names', async () => {
+    const client = clientOfLeader(5000);
+    await moveKey(client, move);
+    expect(client.writes).toMatchObject([{ key: 'b', ttlMs: 5000 }, { type: 'delete' }]);
+  });
+
+  it('stays if none is left', async () => {
+    const client = clientOfLeader(0);
+    await expect(moveKey(client, move)).rejects.toThrow('"a" has no time left');
+    expect(client.writes).toEqual([]);
   });
 });

@@ -45,7 +45,8 @@ export async function moveKey(
     if (move.revision !== undefined && move.revision !== source.modRevision) {
       throw changed(from, `was last changed at revision ${source.modRevision}`);
     }
-    const transaction = transactionOf(source, { ...move, keepsTtl });
+    const remainingMs = keepsTtl ? await timeLeft(client, source, call) : undefined;
+    const transaction = transactionOf({ ...source, remainingMs }, { ...move, keepsTtl });
     const { succeeded, revision, results } = await client.txn(transaction, call);
     const [first] = results;
     if (succeeded) {
@@ -57,6 +58,25 @@ export async function moveKey(
   throw changed(from, `was changed ${limits.attemptsMax} times meanwhile`);
 }
 
+/**
+ * Asks by a transaction, which the leader answers: any node may answer a get, and its clock may be wrong. If the key has
+ * changed since it was read, the move fails by its comparison.
+ */
+async function timeLeft(
+  client: Pick<KvClient, 'txn'>,
+  source: ItemRead,
+  call: CallOptions,
+): Promise<number | undefined> {
+  if (source.expiresAtMs === undefined) return undefined;
+  const { key } = source;
+  const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
+  const { remainingMs } = result?.type === 'get' ? result : source;
+  if (remainingMs !== 0) return remainingMs;
+  throw new MokvError('CONDITION_FAILED', `${quoted(key)} has no time left; nothing was done`, {
+    hint: 'if the key stays, the clock of this machine is ahead of that of the cluster',
+  });
+}
+
 /** The first result is that of the set or, after a failure, the key that is in the way. */
 function transactionOf(
   source: ItemRead,
@@ -66,7 +86,7 @@ function transactionOf(
     type: 'set',
     key: to,
     value: source.value,
-    ...(keepsTtl && expiryOf(source)),
+    ...(keepsTtl && { leaseId: source.leaseId, ttlMs: source.remainingMs }),
   } as const;
   return {
     compares: [isAt(from, source.modRevision), ...(overwrite ? [] : [isAt(to, 0)])],
@@ -82,11 +102,6 @@ function isAt(key: string, revision: number): Compare {
 
 function expires({ expiresAtMs, leaseId }: ItemRead): boolean {
   return expiresAtMs !== undefined || leaseId !== 0;
-}
-
-/** A time to live of 0 would mean for ever. */
-function expiryOf({ remainingMs, leaseId }: ItemRead) {
-  return { leaseId, ttlMs: remainingMs === undefined ? undefined : Math.max(remainingMs, 1) };
 }
 
 function changed(key: string, how: string): MokvError {

@@ -209,6 +209,22 @@ describe('a replica among three', () => {
   });
 
   it.each([
+    ['its leader after a new batch', 1, 0],
+    ['its own after a batch that may be old', 2, 3_600_000],
+  ])('with a wall clock that is ahead counts by the time of %s', (_, commit, aheadMs) => {
+    const leaderMs = harness.replica.timeMs;
+    harness.wallOriginMs += 3_600_000;
+    const entry = { term: 2, type: entryTypes.command, extensions: noBytes, appendedAt: noBytes };
+    append(1, [{ ...entry, index: 2, data: encodeBatch(leaderMs, []) }], commit);
+    harness.tick(10);
+    append(2, [], 2);
+    harness.tick(100);
+    expect(harness.replica.timeMs).toBe(leaderMs + aheadMs + 110);
+    harness.lead();
+    expect(harness.replica.timeMs).toBe(harness.wallOriginMs + harness.now);
+  });
+
+  it.each([
     ['', { ttlMs: 0 }],
     [' that not all members may read, as far as it knows', { ttlMs: 1000 }],
   ])('refuses a write%s and names the leader it follows', (_, { ttlMs }) => {

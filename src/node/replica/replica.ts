@@ -14,6 +14,7 @@ import type { Raft } from '../raft/raft.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
 import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
+import { LeaderClock } from './leader-clock.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 import { Proposals, stopping } from './proposals.ts';
 import { Reads } from './reads.ts';
@@ -55,6 +56,7 @@ export class Replica {
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
   readonly #clock = new BatchClock();
+  readonly #leaderClock = new LeaderClock();
   readonly #elapsed = new ElapsedTime();
   readonly #hashes = new AppliedHashes();
   readonly #snapshots: Snapshots;
@@ -102,12 +104,14 @@ export class Replica {
     return this.#raft.term;
   }
 
-  /** The time that this node would give the next batch, and so the clock by which keys expire. */
+  /** The time that the leader would give the next batch, as far as this node knows: the clock by which keys expire. */
   get timeMs(): number {
+    const now = this.#ports.now();
+    const leaderMs = this.#raft.isLeader ? undefined : this.#leaderClock.at(now);
     return this.#clock.timeMs({
       storeMs: this.#store.timeMs,
-      wallMs: this.#ports.wallClock(),
-      now: this.#ports.now(),
+      wallMs: leaderMs ?? this.#ports.wallClock(),
+      now,
     });
   }
 
@@ -281,7 +285,10 @@ export class Replica {
     const now = this.#ports.now();
     const inbox = this.#inbox;
     this.#inbox = [];
-    for (const message of inbox) this.#raft.step(message, now);
+    for (const message of inbox) {
+      if (message.type === 'appendEntries') this.#leaderClock.received(message, now);
+      this.#raft.step(message, now);
+    }
     this.#propose(now);
     const readId = this.#reads.submitWaiting();
     if (readId !== undefined) this.#raft.readIndex(readId, now);
@@ -402,6 +409,7 @@ export class Replica {
     if (entries.length === 0) return;
     for (const entry of entries) {
       invariant(entry.index === this.#store.appliedIndex + 1, 'entries are applied without a gap');
+      const beforeMs = this.#store.timeMs;
       if (entry.type === entryTypes.command) this.#applyCommands(entry);
       else {
         if (entry.type === entryTypes.cluster) this.#store.applyCluster(entry);
@@ -409,6 +417,8 @@ export class Replica {
         this.#proposals.applied(entry.index, entry.term, []);
         if (entry.type === entryTypes.noop) this.#dropLeftStaged();
       }
+      const { timeMs } = this.#store;
+      this.#leaderClock.applied(entry, timeMs > beforeMs ? timeMs : undefined);
       this.#hashes.applied(entry.index, this.#store.appliedHash);
       this.#snapshots.applied(entry);
     }
