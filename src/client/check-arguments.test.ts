@@ -53,6 +53,21 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'this call has no option "ifAbsent"',
     ],
     [
+      'a pattern for a watch',
+      async (kv) => kv.watch?.({}, { match: 'a*' }),
+      'this call has no option "match"',
+    ],
+    [
+      'one for follow',
+      (kv) => Object(kv.text?.()).follow({ match: 'a*' }),
+      'this call has no option "match"',
+    ],
+    [
+      'ignoreCase for a get',
+      (kv) => kv.get?.('k', { ignoreCase: true }),
+      'this call has no option "ignoreCase"',
+    ],
+    [
       'one of a read',
       (kv) => kv.deleteRange?.({ prefix: 'k' }, { limit: 1 }),
       'this call has no option "limit"',

@@ -49,7 +49,7 @@ const isRequestId: Check = (value) => {
   return undefined;
 };
 
-/** The options of all methods. A read ignores those of other methods, so that one object can serve several calls. */
+/** The options of all methods. A read ignores most of other methods, so that one object can serve several calls. */
 const options: Checks = {
   timeoutMs: isTime,
   deadline: isTime,
@@ -80,8 +80,17 @@ const options: Checks = {
   at: isObject,
 };
 
-export function checkOptions(given: unknown): void {
+const matchingMethods: readonly string[] = ['range', 'rangeAll', 'count'];
+
+/** Refuses a pattern unless `method` selects by it: the caller would take all keys for those that match. */
+export function checkOptions(given: unknown, method = ''): void {
   checkFields('the options', given, options);
+  const { match, ignoreCase } = Object(given);
+  if ((match ?? ignoreCase) === undefined || matchingMethods.includes(method)) return;
+  const name = match === undefined ? 'ignoreCase' : 'match';
+  throw new MokvError('USAGE', `this call has no option ${quoted(name)}`, {
+    hint: `only ${matchingMethods.join(', ')} and entries of a view take a pattern`,
+  });
 }
 
 /** Checks required arguments by the checks of the options that have the same names. */

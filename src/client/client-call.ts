@@ -20,7 +20,7 @@ export async function clientCall<Result>(
   options: CallOptions,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  checkOptions(options);
+  checkOptions(options, record.method);
   try {
     return await (callChannel.hasSubscribers ? callChannel.tracePromise(run, record) : run());
   } catch (error) {

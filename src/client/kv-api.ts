@@ -255,8 +255,8 @@ export interface LeaseInfo {
   readonly owner: string;
   readonly ttlMs: number;
   readonly expiresAtMs: number;
-  /** What was left of `ttlMs` when the server answered. */
-  readonly remainingMs: number;
+  /** What was left of `ttlMs` when the server answered. `leases` always gives it. */
+  readonly remainingMs?: number | undefined;
   readonly keysCount: number;
   readonly keys: readonly string[];
 }

@@ -208,7 +208,7 @@ export class KvClient implements AsyncDisposable {
     options: RangeOptions = {},
   ): AsyncGenerator<RangeEntry, void, void> {
     checkRange(range);
-    checkOptions(options);
+    checkOptions(options, 'rangeAll');
     const call = withOneDeadline(options);
     return stoppable(options.signal, (signal) => readAll(this.#calls, range, { ...call, signal }));
   }

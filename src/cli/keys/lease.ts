@@ -113,7 +113,7 @@ function addList(lease: Command, context: CommandContext): Command {
     await printListing(context, options, {
       items,
       columns: ['ID', 'OWNER', 'GRANTED', 'LEFT', 'KEYS'],
-      cells: ({ id, owner, ttlMs, remainingMs, keysCount }) => [
+      cells: ({ id, owner, ttlMs, remainingMs = 0, keysCount }) => [
         `${id}`,
         owner,
         formatTtl(ttlMs),
@@ -201,7 +201,7 @@ function recordOf({ id, owner, ttlMs, remainingMs, expiresAtMs, keysCount }: Lea
   return { ...termOf(id, ttlMs), owner, ...times, keys_count: keysCount };
 }
 
-function leaseText({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo): string {
+function leaseText({ id, owner, ttlMs, remainingMs = 0, keysCount, keys }: LeaseInfo): string {
   return [
     `lease:    ${id}`,
     `owner:    ${escapeLine(owner)}`,

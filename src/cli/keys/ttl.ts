@@ -213,7 +213,7 @@ async function leaseTimes(
   call: CallOptions & { readonly leaseId?: number },
 ): Promise<LeaseTimes> {
   try {
-    return new Map((await client.leases(call)).map(({ id, remainingMs }) => [id, remainingMs]));
+    return new Map((await client.leases(call)).map(({ id, remainingMs = 0 }) => [id, remainingMs]));
   } catch (error) {
     if (isNotFound(error)) return noLeases;
     throw error;

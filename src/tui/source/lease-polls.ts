@@ -50,7 +50,7 @@ export function pollSessions(context: SourceContext, signal: AbortSignal): Promi
 }
 
 function rowOf({ id, owner, ttlMs, remainingMs, keysCount, keys }: LeaseInfo): LeaseRow {
-  return { id, owner, ttlMs, expiresAtMs: Date.now() + remainingMs, keysCount, keys };
+  return { id, owner, ttlMs, expiresAtMs: Date.now() + (remainingMs ?? 0), keysCount, keys };
 }
 
 async function withKeys(
