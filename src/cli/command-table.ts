@@ -89,7 +89,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'rename',
-    aliases: ['mv', 'move'],
+    aliases: ['mv'],
     summary: 'Give a key another name',
     group: 'Keys',
     load: () => import('./keys/rename.ts'),

@@ -61,6 +61,11 @@ export function hasPatternCharacters(text: string): boolean {
   return /[*?[]/.test(text);
 }
 
+/** Whether a set begins with `!`, which a shell reads as `^`, and which is one of its members here. */
+export function hasShellNegation(pattern: string): boolean {
+  return [...pattern.matchAll(tokens)].some(([token]) => token.startsWith('[!'));
+}
+
 /** The regular expression for one character of a key. */
 function sourceOf({ 0: token, groups = {} }: RegExpExecArray): string {
   const { not, set, escaped } = groups;

@@ -98,7 +98,7 @@ it.each<[redirection: string, line: string, code: number, stderr: RegExp, stdin?
   ['>&$gone', 'repl', 0, /^$/, 'member list'],
   ['>&$gone', 'repl', 1, /^mokv: stdout was closed/, 'member list\nset never 1'],
   ['>&2', 'repl', 3, /^1\nmokv: key "none"/, 'set -q m 1; get m; get none'],
-  ['>&$gone', 'batch', 7, /^mokv: stdout was closed/, '{"op":"delete","key":"none"}'],
+  ['>&$gone', 'batch', 7, /^mokv: stdout was closed/m, '{"op":"delete","key":"none"}'],
 ])('tells what happened with %s in %s', async (...[redirection, line, code, stderr, stdin]) => {
   expect(await redirected(redirection, line.split(' '), stdin)).toMatchObject({
     code,

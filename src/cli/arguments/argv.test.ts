@@ -9,6 +9,7 @@ describe('splitCommandLine', () => {
     [['--endpoints=h:1', '-q', 'get', 'k'], 'get', ['k', '--endpoints=h:1', '-q']],
     [['-q', 'set', 'k', '--', '-1'], 'set', ['k', '-q', '--', '-1']],
     [['help', 'get'], 'get', ['--help']],
+    [['help', 'delete', '--', 'k'], 'delete', ['--help', '--', 'k']],
     [['help'], 'help', []],
     [['--version'], 'version', []],
     [['--config-file', 'f', '--insecure'], 'serve', ['--config-file', 'f', '--insecure']],

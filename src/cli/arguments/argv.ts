@@ -52,7 +52,7 @@ export function splitCommandLine(argv: readonly string[]): CommandLine {
   const [name, ...rest] = argv.slice(index);
   if (name === undefined && leading.includes('--version')) return { name: 'version', rest: [] };
   if (name === 'help' && rest[0] !== undefined) {
-    return { name: rest[0], rest: [...rest.slice(1), '--help'] };
+    return { name: rest[0], rest: withFlags(rest.slice(1), ['--help']) };
   }
   return { name, rest: withFlags(rest, leading) };
 }
@@ -103,8 +103,16 @@ export function commandIndex(argv: readonly string[]): number {
  */
 export function wantsJson(
   argv: readonly string[],
-  { output }: Pick<Environment, 'output'>,
+  environment: Pick<Environment, 'output'>,
 ): boolean {
+  return formatsOf(argv, environment).some((format) => format === 'json' || format === 'ndjson');
+}
+
+/** The output formats that the flags name, or else that of the environment. */
+export function formatsOf(
+  argv: readonly string[],
+  { output }: Pick<Environment, 'output'>,
+): readonly (string | undefined)[] {
   const formats = argv.flatMap((argument, index) => {
     if (argument === '-j' || argument === '--json') return ['json'];
     if (valueFlags.has(argument)) return ['raw'];
@@ -113,9 +121,7 @@ export function wantsJson(
       /^(?:-[ow]|--output=|--write-out=)(?<format>.+)$/.exec(argument)?.groups ?? {};
     return format === undefined ? [] : [format];
   });
-  return [...formats, ...(formats.length === 0 ? [output] : [])].some(
-    (format) => format === 'json' || format === 'ndjson',
-  );
+  return formats.length === 0 ? [output] : formats;
 }
 
 /** These flags rule out JSON, even if MOKV_OUTPUT asks for it. */

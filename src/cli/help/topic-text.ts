@@ -164,8 +164,9 @@ answered with the command of mokv, and so is each outside of the shell.
 
 ${twoColumns(foreignLines.map(translated))}
 GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are commands of mokv:
-an absent key is an error, RENAME replaces a key only with --overwrite, WATCH
-prints changes, and 'del a b' deletes two keys and no range.
+an absent key is an error, RENAME replaces a key only with --overwrite, COPY
+keeps a time to live only with --keep-ttl, WATCH prints changes, and 'del a b'
+deletes two keys and no range.
 
 Flags such as -h HOST, -p PORT, -http-addr and -ca-file are answered in the
 same way. --endpoints, --cacert, --cert, --key and -w are as in etcdctl.

@@ -15,10 +15,10 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { exitCodeOf, ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
 import { escapeLine } from '../output/escape-control.ts';
-import { BufferedOutput, isJson, write } from '../output/output.ts';
+import { BufferedOutput, isJson, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { splitText } from '../repl/shell-words.ts';
-import { lineOfResult, recordOfResult } from './operation-output.ts';
+import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
 export function register(program: Command, context: CommandContext): void {
@@ -211,6 +211,8 @@ class ResultPrinter {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
       await write(stderr, `mokv: line ${number}: ${escapeLine(result.error.message)}\n`);
     }
+    const note = absenceNote(operation, result);
+    if (note) await printNote(this.#context, this.#options, `line ${number}: ${note}`);
     if (isJson(this.#options.output)) {
       const record = { line: number, ...recordOfResult(operation, result) };
       await this.#output.add(`${JSON.stringify(record)}\n`);

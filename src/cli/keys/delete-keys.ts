@@ -9,7 +9,7 @@ import type { CommandContext } from '../command-context.ts';
 import { count } from '../output/format-quantity.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { withDoneCount } from './change-selected.ts';
-import { isMeantAsPattern, keysNotFound, patternHint } from './key-selection.ts';
+import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from './key-selection.ts';
 
 export interface DeleteKeysOptions extends ClientCommandOptions, RequestIdOptions {
   readonly ifRev?: number;
@@ -34,7 +34,7 @@ export async function deleteKeys(
     context,
     options,
     async (client, call) => {
-      await refusePatterns(client, keys, call, options);
+      if (isAttended(context)) await refusePatterns(client, keys, call, options);
       // A key that is named twice is deleted once. Under --must-exist the second time fails.
       const done = await deleteEach(
         client,

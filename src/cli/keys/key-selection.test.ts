@@ -1,13 +1,18 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import type { CommandRun } from '../../../test/support/cli/command-run.ts';
 
 const cluster = commandsForEachTest();
 
 beforeEach(() => cluster.setKeys({ 'a/1': 'x', 'a/2': 'y', 'b/1': 'z', 'c*': 'star', cd: '' }));
 
 /** Runs lines that must all end in the same way. */
-async function expectOfEach(lines: readonly string[], result: object): Promise<void> {
-  for (const line of lines) expect(await cluster.run(line), line).toMatchObject(result);
+async function expectOfEach(
+  lines: readonly string[],
+  result: object,
+  options?: CommandRun,
+): Promise<void> {
+  for (const line of lines) expect(await cluster.run(line, options), line).toMatchObject(result);
 }
 
 describe('--prefix and --match', () => {
@@ -34,6 +39,12 @@ describe('--prefix and --match', () => {
     }
   });
 
+  it('take a ! that does not begin a set, or has a backslash', async () => {
+    cluster.setKeys({ 'e!': '', 'e[!]': '' });
+    await expectOfEach(['list --match e[\\!]', 'list --match e[a!]'], { stdout: 'e!\n' });
+    await expectOfEach(['list --match e\\[!]'], { stdout: 'e[!]\n' });
+  });
+
   it('find nothing with exit code 3 where one key does', async () => {
     const lines = [
       'get --prefix z',
@@ -58,6 +69,7 @@ describe('--prefix and --match', () => {
       'ttl --prefix= --clear -y',
       'delete --match a?',
       'delete --match= -y',
+      'delete --match a/[!1]* -y',
     ];
     await expectOfEach(lines, { exit: 2, stdout: '' });
     expect(cluster.calls).toEqual([]);
@@ -68,8 +80,16 @@ describe('a pattern in place of a key or a prefix', () => {
   const stderr = expect.stringMatching(/^mokv: .*\nhint: for a pattern: mokv \w+ --match '/);
 
   it('is refused where an empty answer would mislead', async () => {
-    const lines = ['list *', 'count a*', 'export a*', 'watch z*', 'delete *', 'delete b/1 a/*'];
-    await expectOfEach(lines, { exit: 2, stdout: '', stderr });
+    await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
+  });
+
+  it('is refused by delete and watch only to a person', async () => {
+    const lines = ['watch z* --idle 1ms', 'delete *', 'delete none a/*'];
+    const person = { stdin: 'terminal', showsMessages: true };
+    await expectOfEach(lines, { exit: 2, stdout: '', stderr }, person);
+    for (const script of [{ stdin: 'terminal' }, { showsMessages: true }]) {
+      await expectOfEach(lines, { exit: 0, stderr }, script);
+    }
     expect(cluster.store.items.size).toBe(5);
   });
 

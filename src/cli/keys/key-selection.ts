@@ -2,7 +2,12 @@ import type { Command } from 'commander';
 import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { compilePattern, hasPatternCharacters, literalPrefix } from '../../shared/key-pattern.ts';
+import {
+  compilePattern,
+  hasPatternCharacters,
+  hasShellNegation,
+  literalPrefix,
+} from '../../shared/key-pattern.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -45,6 +50,11 @@ export function selectionOf(argument: string | undefined, options: SelectionOpti
   if (match === undefined && ignoreCase)
     throw new MokvError('USAGE', '--ignore-case needs --match');
   if (match === '') throw new MokvError('USAGE', 'the pattern is empty', { hint: '* matches all' });
+  if (match !== undefined && hasShellNegation(match)) {
+    throw new MokvError('USAGE', '[! does not mean "any other" in a pattern', {
+      hint: 'write [^ for that, and [\\! for the character !',
+    });
+  }
   return {
     range: underPrefix(typeof prefix === 'string' ? prefix : (argument ?? '')),
     matching: match === undefined ? {} : { match, ignoreCase },
@@ -122,6 +132,11 @@ export async function noteNone(
   { message, hint }: MokvError,
 ): Promise<void> {
   if (hint !== undefined || context.stdout.isTTY) await printNote(context, options, message, hint);
+}
+
+/** Whether a person types the command and reads its messages. A script relies on the exit code. */
+export function isAttended({ stdin, stderr }: CommandContext): boolean {
+  return stdin.isTTY === true && stderr.isTTY === true;
 }
 
 /** How many keys a message names. */

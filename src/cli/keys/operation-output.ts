@@ -1,4 +1,5 @@
 import type { Item, Operation, OperationResult } from '../../client/kv-api.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { doneText } from '../arguments/write-options.ts';
 import type { OutputStream } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
@@ -48,6 +49,17 @@ export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>):
     case 'touch':
       return doneText(result.revision);
   }
+}
+
+/** The note for a delete that found no key. A server of mökv answers with revision 0, and does not tell. */
+export function absenceNote(
+  operation: Operation | undefined,
+  result: OperationResult,
+): string | undefined {
+  if (operation?.type !== 'delete' || result.type !== 'delete') return undefined;
+  return result.deleted || result.revision === 0
+    ? undefined
+    : `key ${quoted(operation.key)} did not exist`;
 }
 
 function subjectOf(operation: Operation): object {

@@ -11,9 +11,9 @@ import { readDocument } from '../arguments/read-input.ts';
 import { addRequestIdOption, doneText, type RequestIdOptions } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, write } from '../output/output.ts';
+import { isJson, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { lineOfResult, recordOfResult } from './operation-output.ts';
+import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import type { ParsedTransaction } from './parse-operation.ts';
 
 interface TxnOptions extends ClientCommandOptions, RequestIdOptions {}
@@ -106,7 +106,7 @@ function checkSize({ success, failure }: ParsedTransaction): void {
 }
 
 async function print(
-  { stdout }: CommandContext,
+  { stdout, stderr }: CommandContext,
   options: TxnOptions,
   { success, failure }: ParsedTransaction,
   { succeeded, revision, results }: TxnResult,
@@ -122,6 +122,10 @@ async function print(
     return;
   }
   if (options.quiet) return;
-  for (const result of results) await write(stdout, lineOfResult(result, stdout));
+  for (const [index, result] of results.entries()) {
+    await write(stdout, lineOfResult(result, stdout));
+    const note = absenceNote(operations[index], result);
+    if (note) await printNote({ stderr }, options, note);
+  }
   if (succeeded && results.length === 0) await write(stdout, `${doneText(revision)}\n`);
 }

@@ -26,6 +26,7 @@ import {
 import {
   addSelectionOptions,
   hasKey,
+  isAttended,
   keyTest,
   patternAsPrefix,
   patternHint,
@@ -126,7 +127,7 @@ async function checkPrefix(
   options: WatchOptions,
   argument = '',
 ): Promise<void> {
-  if (argument.includes('*')) throw patternAsPrefix('watch', argument);
+  if (argument.includes('*') && isAttended(context)) throw patternAsPrefix('watch', argument);
   const hint = patternHint('watch', argument);
   if (hint) await printNote(context, options, `${quoted(argument)} is taken as a prefix`, hint);
 }

@@ -65,7 +65,7 @@ function isForeignGroup(word: string): boolean {
 }
 
 function translationOf(tool: string | undefined, line: readonly string[]): Translation | undefined {
-  if (line[0] === 'help') return translate([...line.slice(1), '--help']);
+  if (line[0] === 'help') return translate(withFlags(line.slice(1), ['--help']));
   return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
 }
 

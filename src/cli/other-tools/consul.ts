@@ -1,3 +1,4 @@
+import { MokvError } from '../../shared/errors.ts';
 import {
   command,
   deleteAllUnder,
@@ -28,10 +29,7 @@ export const consulCommands: ForeignCommands = {
   'kv delete': {
     usage: '[key]',
     flags: ['-recurse', '-cas', '-modify-index='],
-    translate: (key, flags) =>
-      flags.has('-recurse')
-        ? deleteAllUnder(key[0] ?? '')
-        : { ...command('delete', key, conditionOf(flags)), caveat: 'this deletes the key' },
+    translate: deleteKey,
   },
   'kv export': {
     usage: '[prefix]',
@@ -63,6 +61,15 @@ function get(key: readonly string[], flags: Flags): Translation {
   return flags.has('-recurse')
     ? command('list', key, [...(meta ?? ['--values']), ...shared])
     : command('get', key, [...(meta ?? []), ...shared]);
+}
+
+function deleteKey(key: readonly string[], flags: Flags): Translation {
+  if (flags.has('-recurse')) return deleteAllUnder(key[0] ?? '');
+  const condition = conditionOf(flags);
+  if (condition.includes('--if-absent')) {
+    throw new MokvError('USAGE', 'a delete with -cas needs a -modify-index from 1');
+  }
+  return { ...command('delete', key, condition), caveat: 'this deletes the key' };
 }
 
 /** Check-and-set with the index 0, which is its default, asks for a key that does not exist. */

@@ -57,7 +57,7 @@ export const etcdctlCommands: ForeignCommands = {
     translate: ([from = '', to], flags) =>
       to === undefined
         ? undefined
-        : { ...listed(['--from', from, '--to', to], flags), caveat: isRange },
+        : { caveat: isRange, ...listed(['--from', from, '--to', to], flags) },
   },
   'etcdctl del': {
     translate: (keys) =>
@@ -89,7 +89,11 @@ export const etcdctlCommands: ForeignCommands = {
 };
 
 function listed(range: readonly string[], flags: ReadonlyMap<string, string>): Translation {
-  if (flags.has('--count-only')) return { words: ['count', ...range] };
+  if (flags.has('--count-only')) {
+    return range[0] === '--from'
+      ? { words: ['list', ...range], caveat: 'count takes no range; count the lines of a list' }
+      : { words: ['count', ...range] };
+  }
   const words = [
     ...['list', ...range],
     ...(flags.has('--keys-only') ? [] : ['--values']),

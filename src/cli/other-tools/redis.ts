@@ -102,6 +102,11 @@ export const redisCommands: ForeignCommands = {
   ),
   ...missing('msetnx', 'conditions on several keys need a transaction', "see 'mokv txn --help'"),
   ...missing('select', 'there is one space of keys', 'keep keys apart by a prefix, as in app1/'),
+  ...missing(
+    'move',
+    'there is one space of keys, and no database to move a key to',
+    "'rename KEY NEW-KEY' gives a key another name",
+  ),
   ...missing('auth', 'a certificate names the user, and there are no passwords', usersHint),
 };
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { findCommand, shownCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 import { splitText, wordsOf } from '../repl/shell-words.ts';
@@ -29,6 +30,7 @@ const translations = [
   ['copy a b REPLACE', 'copy a b --keep-ttl --overwrite'],
   ['get --prefix a --keys-only --limit=3', 'list --prefix a --limit 3'],
   ['get a --prefix --count-only', 'count --prefix a'],
+  ['get a b --count-only', '! list --from a --to b'],
   ['get "" --from-key --order DESCEND', 'list --values --reverse'],
   ['get a --print-value-only', 'get a'],
   ['del "" --prefix', '! delete --all'],
@@ -41,7 +43,46 @@ const translations = [
   ['apply -f keys.yaml', '! apply keys.yaml'],
 ] as const;
 
+/** The translations of each command with up to three operands and any two of its flags. */
+function everyTranslation(): (readonly string[])[] {
+  const lines = [...foreignCommands].flatMap(([name, { flags = [] }]) => {
+    const given = ['', ...flags.map((flag) => flag.replace(/=$/, '=1'))];
+    const pairs = given.flatMap((one, at) => given.slice(0, at || 1).map((two) => `${one} ${two}`));
+    return ['', '1', '1 2', '1 2 3'].flatMap((keys) =>
+      pairs.map((two) => `${name} ${keys} ${two}`),
+    );
+  });
+  return lines.flatMap((line) => {
+    try {
+      const translation = translate(split(line));
+      return translation ? [translation.words, ...(translation.operations ?? [])] : [];
+    } catch (error) {
+      if (error instanceof MokvError) return [];
+      throw error;
+    }
+  });
+}
+
 describe('translate', () => {
+  it('gives only lines that mokv can parse', async () => {
+    const meant = new Map(everyTranslation().map((words) => [words.join(' '), words]));
+    const flaws: string[] = [];
+    for (const [line, words] of meant) {
+      const program = await loadProgram(
+        context,
+        shownCommands(context).filter(({ name }) => name === words[0]),
+      );
+      for (const [, command] of commandPaths(program)) command.action(() => undefined);
+      await program.parseAsync(words, { from: 'user' }).catch((error) => {
+        // The number of operands is up to the user, who is told if it is wrong.
+        if (!/missingArgument|excessArguments/.test(error.code))
+          flaws.push(`${line}: ${error.message}`);
+      });
+    }
+    expect(meant.size).toBeGreaterThan(100);
+    expect(flaws).toEqual([]);
+  });
+
   it.each(translations)('%s is %s', (line, meant) => {
     expect(shown(line)).toBe(meant);
   });
@@ -67,6 +108,7 @@ describe('translate', () => {
     ['set k v EX', 'the time must be a number of seconds from 1, and none is given'],
     ['set k v EX 10 XX', 'set has nothing for "XX"'],
     ['mset a 1 b', 'the key "b" has no value'],
+    ['MOVE session/7 1', 'no database to move a key to'],
     ['hset h f v', 'there are no hashes'],
   ])('refuses %s', (line, message) => {
     expect(() => shown(line)).toThrow(message);

@@ -12,7 +12,7 @@ const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
 
 /**
  * Keeps the outputs of commands apart. A value has no line end of its own, so one is written when something else
- * follows. The last value of all stays byte for byte what it is.
+ * follows. The last value of all stays byte for byte what it is, and so does raw output.
  */
 export class SeparatedOutput {
   readonly #streams: Streams;
@@ -20,6 +20,7 @@ export class SeparatedOutput {
   readonly #isMixed: boolean;
   /** The stream of the command whose last line has no end. */
   #unfinished: OutputStream | undefined;
+  #isUnfinishedRaw = false;
   readonly #failed = new AbortController();
   #joined: readonly [given: AbortSignal, joined: AbortSignal] | undefined;
 
@@ -34,10 +35,14 @@ export class SeparatedOutput {
   }
 
   /** The streams of one command, and a signal that also stops it when stdout takes no more. */
-  forCommand(signal: AbortSignal): Pick<CommandContext, 'stdout' | 'stderr' | 'signal'> {
+  forCommand(
+    signal: AbortSignal,
+    isRaw: boolean,
+  ): Pick<CommandContext, 'stdout' | 'stderr' | 'signal'> {
     const { stdout, stderr } = this.#streams;
     const data: OutputStream = streamLike(stdout, async (chunk) => {
-      if (this.#unfinished !== data) await this.endLine();
+      if (this.#unfinished !== data && !this.#isUnfinishedRaw) await this.endLine();
+      this.#isUnfinishedRaw = isRaw;
       this.#unfinished = recordEnds.includes(chunk.at(-1)) ? undefined : data;
       await this.#write(chunk);
     });

@@ -79,6 +79,7 @@ describe('a script', () => {
     ['get a', { exit: 0, stdout: '1', stderr: '' }],
     ['set -q b "two\nlines"\nget b; get a', { exit: 0, stdout: 'two\nlines\n1', stderr: '' }],
     ['mokv get a\n2 get a', { exit: 0, stdout: '1\n1\n1', stderr: '' }],
+    ['get a -o raw; get a --raw; get a; get a', { exit: 0, stdout: '111\n1', stderr: '' }],
     ['get a\nquit\nget a', { exit: 0, stdout: '1', stderr: '' }],
     ['.mode json\nget a', { exit: 0, stdout: '{"key":"a","value":"1"}\n', stderr: '' }],
     [
@@ -163,6 +164,11 @@ describe('a script', () => {
       stderr: expect.stringContaining(stderr),
     });
     expect(server.calls).toEqual([]);
+  });
+
+  it('puts nothing between values under MOKV_OUTPUT=raw', async () => {
+    const environment = { home, endpoints: server.endpoint, output: 'raw' };
+    expect((await runCommand(['repl', '-c', 'get a; get a'], { environment })).stdout).toBe('11');
   });
 
   it('answers exists in words at a terminal only', async () => {

@@ -8,7 +8,13 @@ import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
+import {
+  commandIndex,
+  endOfFlags,
+  formatsOf,
+  splitCommandLine,
+  withFlags,
+} from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
 import { type CommandContext, findCommand } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
@@ -95,6 +101,10 @@ export class Session implements Shell {
 
   /** The context for one command. */
   get context(): CommandContext {
+    return this.#contextFor([]);
+  }
+
+  #contextFor(words: readonly string[]): CommandContext {
     const { mode, consistency, 'complete keys': completeKeys } = this.settings;
     const environment = {
       ...this.#environment,
@@ -103,12 +113,13 @@ export class Session implements Shell {
       ...(completeKeys === 'on' ? {} : { completeKeys }),
     };
     const { context } = this.#options;
+    const isRaw = formatsOf(words.slice(0, endOfFlags(words)), environment).includes('raw');
     return {
       ...context,
       argv: [],
       commands: context.commands.filter(({ ownsTerminal }) => !ownsTerminal),
       environment,
-      ...(this.#file?.output ?? this.#screen).forCommand(this.#signal),
+      ...(this.#file?.output ?? this.#screen).forCommand(this.#signal, isRaw),
       clients: this.clients,
     };
   }
@@ -232,7 +243,7 @@ export class Session implements Shell {
   }
 
   async #runOwn(words: readonly string[]): Promise<number> {
-    const { context } = this;
+    const context = this.#contextFor(words);
     const { commands } = this.#options.context;
     if (/^(help|\?|--help|-h|help (multi|exec|discard))$/i.test(words.join(' '))) {
       await this.print(shellHelp(context));

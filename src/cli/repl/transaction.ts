@@ -152,15 +152,21 @@ async function execute(context: CommandContext, success: readonly KeyOperation[]
     client.txn({ compares: [], success, failure: [] }, call),
   );
   for (const [index, result] of results.entries()) {
-    await print(context, success[index]?.key ?? '', result);
+    const operation = success[index];
+    if (operation !== undefined) await print(context, operation, result);
   }
 }
 
-async function print(context: CommandContext, key: string, result: OperationResult): Promise<void> {
+async function print(
+  context: CommandContext,
+  operation: KeyOperation,
+  result: OperationResult,
+): Promise<void> {
   const { stdout, stderr, environment } = context;
+  const { key } = operation;
   const { output = 'plain' } = environment;
   if (isOutputFormat(output) && isJson(output)) {
-    await write(stdout, `${JSON.stringify(recordOf(key, result))}\n`);
+    await write(stdout, `${JSON.stringify(recordOf(operation, result))}\n`);
     return;
   }
   switch (result.type) {
@@ -179,12 +185,12 @@ async function print(context: CommandContext, key: string, result: OperationResu
   }
 }
 
-function recordOf(key: string, result: OperationResult): object {
+function recordOf({ type, key }: KeyOperation, result: OperationResult): object {
   switch (result.type) {
     case 'get':
       return { op: 'get', key, ...valueFields(result.value) };
     case 'failure':
-      return { op: 'get', key, error: { code: result.error.code, message: result.error.message } };
+      return { op: type, key, error: { code: result.error.code, message: result.error.message } };
     case 'set':
     case 'delete':
     case 'deleteRange':

@@ -15,6 +15,8 @@ export interface CommandRun {
   readonly typed?: string;
   /** Whether stdout is a terminal. */
   readonly isTerminal?: boolean;
+  /** Whether stderr is a terminal. */
+  readonly showsMessages?: boolean;
   /** The width of the terminal, 80 by default. */
   readonly columns?: number;
   readonly signal?: AbortSignal;
@@ -45,7 +47,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
     environment: { ...emptyEnvironment, ...options.environment },
     stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options.typed),
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),
-    stderr: new Collector(false, 80),
+    stderr: new Collector(options.showsMessages ?? false, 80),
     signal: options.signal ?? new AbortController().signal,
   };
 }
