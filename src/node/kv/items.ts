@@ -33,6 +33,8 @@ export interface ItemsView {
   entries(start?: ByteString): Iterable<ItemEntry>;
   /** Against byte order, from the last key before `end` when given. */
   entriesReversed(end?: ByteString): Iterable<ItemEntry>;
+  /** Counts the keys from `start` to before `end` without a look at each. A view of the past cannot. */
+  readonly count?: ((start: ByteString, end: ByteString | undefined) => number) | undefined;
 }
 
 /** The entries from `start` to before `end`, or to the last one. */
@@ -171,6 +173,14 @@ class TreeView implements ItemsView {
     for (const [key, cell] of this.#order.entriesReversed(end, [], true)) {
       yield [key, this.#itemOf(cell)];
     }
+  }
+
+  /** Without a callback the tree adds up the sizes of its leaves. */
+  count(start: ByteString, end: ByteString | undefined): number {
+    const last = end ?? this.#order.maxKey();
+    return last === undefined || last < start
+      ? 0
+      : this.#order.forRange(start, last, end === undefined);
   }
 
   #itemOf(cell: OwnCell): Item {

@@ -69,6 +69,7 @@ function viewOf(overlay: Overlay, current: StoreView): StoreView {
     ...current,
     revision: overlay.revision,
     keys: current.keys - overlay.keysAdded,
+    count: undefined,
     get: (key) => {
       const item = past.get(key);
       return item === undefined ? current.get(key) : (item ?? undefined);

@@ -212,6 +212,7 @@ export class Store {
         return lease && timeMs + lease.expiresAtMs - leaseClockMs;
       },
       get: (key) => items.get(key),
+      count: items.count?.bind(items),
       entries: (start) => items.entries(start),
       entriesReversed: (end) => items.entriesReversed(end),
     };

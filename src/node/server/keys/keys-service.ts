@@ -144,7 +144,8 @@ function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
       using _place = lists.take(user);
       const { view, age } = await reads.view(request);
       const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
-      await rangeKeys({ request, view, age, allows, clock: node }, stream);
+      const allowsAll = authorization.policy.mayRange(user, 'consume', boundsOf(request.range));
+      await rangeKeys({ request, view, age, allows, allowsAll, clock: node }, stream);
     },
   });
 }

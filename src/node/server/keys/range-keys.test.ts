@@ -1,10 +1,11 @@
+import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
-import type { Item } from '../../kv/items.ts';
+import { type Item, Items } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
@@ -263,7 +264,10 @@ describe('a search', () => {
       stream.cancelled = true;
     });
     const allows = (key: string) => keys.push(key) > 0;
-    await rangeKeys({ request: { match }, view, age: {}, clock: { timeMs: 0 }, allows }, stream);
+    await rangeKeys(
+      { allowsAll: false, request: { match }, view, age: {}, clock: { timeMs: 0 }, allows },
+      stream,
+    );
     return keys;
   }
 
@@ -281,7 +285,14 @@ describe('a search', () => {
     const write = ({ items }: mokv.v1.IRangeResponse) =>
       sent.push(items?.map(({ key }) => key)) > 0;
     await rangeKeys(
-      { request: { match: '* 7' }, view: viewOf(600), age: {}, clock: { timeMs: 0 }, allows },
+      {
+        allowsAll: false,
+        request: { match: '* 7' },
+        view: viewOf(600),
+        age: {},
+        clock: { timeMs: 0 },
+        allows,
+      },
       { cancelled: false, write, drained: async () => undefined },
     );
     expect(sent).toEqual([['key 7'], [], []]);
@@ -331,3 +342,53 @@ function viewOf(count: number): StoreView {
     entriesReversed: entries,
   };
 }
+
+it('answers the same whether it counts groups in the tree or walks through them', async () => {
+  const text = fc.string({ unit: fc.constantFrom('a', 'b', '/', '\u{10ffff}'), maxLength: 5 });
+  const requests = fc.record({
+    range: fc.record(
+      { prefix: text.map((one) => [...one].slice(0, 1).join('')), start: text, end: text },
+      { requiredKeys: [] },
+    ),
+    delimiter: fc.constantFrom('', '/', 'a/'),
+    limit: fc.nat(4),
+    reverse: fc.boolean(),
+    countOnly: fc.boolean(),
+  });
+  await fc.assert(
+    fc.asyncProperty(
+      fc.uniqueArray(text, { maxLength: 300, size: 'max' }),
+      requests,
+      async (keys, request) => {
+        const template = viewOf(0);
+        const items = new Items();
+        for (const key of keys)
+          items.add(byteStringOfText(key), template.get(byteStringOfText(key)) as Item);
+        const tree = items.view();
+        const view: StoreView = {
+          ...template,
+          count: tree.count?.bind(tree),
+          entries: (start) => tree.entries(start),
+          entriesReversed: (end) => tree.entriesReversed(end),
+        };
+        expect(view.count).toBeDefined();
+        const answer = async (allowsAll: boolean) => {
+          const messages: mokv.v1.IRangeResponse[] = [];
+          const write = (message: mokv.v1.IRangeResponse) => messages.push(message) > 0;
+          const query = {
+            request,
+            view,
+            allowsAll,
+            allows: () => true,
+            age: {},
+            clock: new FakeNode(),
+          };
+          await rangeKeys(query, { cancelled: false, write, drained: async () => undefined });
+          return messages;
+        };
+        expect(await answer(true)).toEqual(await answer(false));
+      },
+    ),
+    { numRuns: 300 },
+  );
+});

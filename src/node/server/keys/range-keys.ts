@@ -4,7 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
 import { entriesBetween, type Item, type ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { boundsOf, intersection, type KeyBounds } from '../access/key-bounds.ts';
+import { boundsOf, boundsOfPrefix, intersection, type KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
@@ -33,6 +33,8 @@ export interface ListSource {
 }
 
 export interface RangeQuery extends ListSource {
+  /** Whether the user may read every key that the range can have. */
+  readonly allowsAll: boolean;
   readonly request: mokv.v1.IRangeRequest;
 }
 
@@ -64,16 +66,16 @@ export async function rangeKeys(
   query: RangeQuery,
   stream: ListStream<mokv.v1.IRangeResponse>,
 ): Promise<void> {
-  const { request, view, allows } = query;
+  const { request, allows } = query;
   const page = new Page(query);
   const slices = new TimeSlices();
-  const { entries, matches } = searchOf(request, view);
+  const { entries, matches } = searchOf(query, page);
   const stepsPerByte = (request.match?.length ?? 0) / limits.comparisonsPerStep;
-  for (const [key, item] of entries) {
+  for (const [key, item, keys = 1] of entries) {
     const text = textOf(key);
     // The right comes first: the time that a pattern takes would tell something about the name of a hidden key.
-    if (allows(text) && matches(text) && !page.add(key, item)) break;
-    const isOver = slices.isOver(1 + key.length * stepsPerByte);
+    if (allows(text) && matches(text) && !page.add(key, item, keys)) break;
+    const isOver = slices.isOver(keys + key.length * stepsPerByte);
     const isDue = page.isChunkFull || (isOver && page.isOverdue);
     if (isDue && !stream.write(...page.takeChunk())) await stream.drained();
     if (isOver) await slices.next();
@@ -82,19 +84,22 @@ export async function rangeKeys(
   stream.write(...page.takeLast());
 }
 
+/** With `keys`, the entry stands for so many keys, of which it is the first. */
+type CountedEntry = readonly [key: ByteString, item: Item, keys?: number];
+
 interface Search {
   /** Those of the range that begin as the pattern does. */
-  readonly entries: Iterable<ItemEntry>;
+  readonly entries: Iterable<CountedEntry>;
   readonly matches: (key: string) => boolean;
 }
 
-function searchOf(
-  { range, reverse, match, ignoreCase }: mokv.v1.IRangeRequest,
-  view: StoreView,
-): Search {
+function searchOf(query: RangeQuery, page: Page): Search {
+  const { view, request } = query;
+  const { range, reverse, match, ignoreCase } = request;
   const within = (bounds: KeyBounds | undefined) =>
     bounds ? entriesOf(view, bounds, reverse ?? false) : [];
-  if (typeof match !== 'string') return { entries: within(boundsOf(range)), matches: () => true };
+  if (typeof match !== 'string')
+    return { entries: countedEntries(query, page), matches: () => true };
   const bytes = Buffer.byteLength(match);
   if (bytes > limits.patternBytesMax) {
     throw new MokvError(
@@ -110,8 +115,40 @@ function searchOf(
   };
 }
 
+/**
+ * Skips the keys that are only counted, if the user may read all of them. To walk through a million keys takes a
+ * second, and a tree of keys asks for that again and again.
+ */
+function* countedEntries(
+  { view, request, allowsAll }: RangeQuery,
+  page: Page,
+): Generator<CountedEntry> {
+  const reverse = request.reverse ?? false;
+  let rest: KeyBounds | undefined = boundsOf(request.range);
+  if (view.count === undefined || !allowsAll) return yield* entriesOf(view, rest, reverse);
+  while (rest !== undefined) {
+    const bounds: KeyBounds = rest;
+    rest = undefined;
+    for (const [key, item] of entriesOf(view, bounds, reverse)) {
+      const prefix = page.countedPrefixOf(key);
+      const group = prefix === undefined ? undefined : intersection(bounds, boundsOfPrefix(prefix));
+      yield [key, item, group ? view.count(group.lo, group.hi) : 1];
+      if (group === undefined) continue;
+      rest = beyond(bounds, group, reverse);
+      break;
+    }
+  }
+}
+
+/** What comes after a group in the direction of the walk; undefined when nothing can. */
+function beyond(bounds: KeyBounds, group: KeyBounds, reverse: boolean): KeyBounds | undefined {
+  if (reverse) return intersection(bounds, { lo: bounds.lo, hi: group.lo });
+  return group.hi === undefined ? undefined : intersection(bounds, { lo: group.hi, hi: undefined });
+}
+
 /** Counts the keys of a range, with pauses for other calls. */
 export async function countKeys(view: StoreView, bounds: KeyBounds): Promise<number> {
+  if (view.count !== undefined) return view.count(bounds.lo, bounds.hi);
   const slices = new TimeSlices();
   let keys = 0;
   for (const _ of entriesOf(view, bounds, false)) {
@@ -177,7 +214,7 @@ class Page {
   }
 
   /** Returns false when the limit was reached before this key. */
-  add(key: ByteString, item: Item): boolean {
+  add(key: ByteString, item: Item, keys: number): boolean {
     if (this.#open !== undefined && key.startsWith(this.#open.prefix)) {
       this.#open.keys += 1;
       this.#count += 1;
@@ -189,11 +226,17 @@ class Page {
       return false;
     }
     this.#listed += 1;
-    this.#count += 1;
+    this.#count += keys;
     const group = this.#groupOf(key);
-    if (group !== undefined) this.#open = { prefix: group, keys: 1 };
+    if (group !== undefined) this.#open = { prefix: group, keys };
     else if (!this.#request.countOnly) this.#list(key, item);
     return true;
+  }
+
+  /** The prefix of the keys that are only counted together with this one; undefined for a key on its own. */
+  countedPrefixOf(key: ByteString): ByteString | undefined {
+    const isOneCount = this.#request.countOnly && !this.#request.limit;
+    return isOneCount ? ('' as ByteString) : this.#groupOf(key);
   }
 
   takeChunk(): [response: mokv.v1.IRangeResponse, sizeBytes: number] {
