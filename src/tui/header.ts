@@ -112,12 +112,12 @@ function warnings(state: DashboardState): readonly Segment[] {
   ];
 }
 
-function connectionText({ connection, nowMs }: DashboardState): string {
+function connectionText({ connection, cluster, nowMs }: DashboardState): string {
   switch (connection.type) {
     case 'live':
       return 'connected';
     case 'connecting':
-      return 'connecting';
+      return cluster.failure?.type === 'denied' ? 'no right to observe the nodes' : 'connecting';
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);

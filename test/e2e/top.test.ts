@@ -78,9 +78,10 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
   });
 
   it('makes, edits, renames and deletes a key, and shows that beside the keys', async () => {
-    // As vim does, it asks the terminal what it is, and ends only when it has read the answer.
+    // As vim does, it asks the terminal what it is, and ends only when it has read the answer. Its SIGINT is
+    // that of a Ctrl-C for a program that the editor runs.
     const editor = join(home, 'editor');
-    const asks = `stty raw -echo; printf '\\033[c'; read -r -d c; stty sane; echo edited > "$1"`;
+    const asks = `stty raw -echo; printf '\\033[c'; read -r -d c; stty sane; trap : INT; kill -INT 0; echo edited > "$1"`;
     await writeFile(editor, `#!/bin/bash\n${asks}\n`, { mode: 0o700 });
     await nodes[0].run(['delete', '--prefix', 'work/', '-y']);
     const at = await top(undefined, '', editor);
@@ -119,7 +120,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type('d');
     await at.shows('1 key will be gone: job/');
     await at.keys('Tab', 'Enter');
-    await at.shows('nobody holds a lock');
+    await at.shows('no locks or elections');
     expect((await holder).code).not.toBe(0);
     await at.type('9');
     await at.shows('▸root');

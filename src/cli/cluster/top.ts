@@ -133,10 +133,12 @@ async function createStore(
   options: TopOptions,
 ): Promise<DashboardStore> {
   const { context, endpoints, production } = await resolveConnection(environment, options);
+  // Endpoints from a flag or the environment may be those of any cluster.
+  const isOfContext = production || endpoints.source === `context ${context.value}`;
   return createDashboardStore(
     initialState({
       setup: {
-        clusterName: context.value ?? endpoints.value[0] ?? '',
+        clusterName: (isOfContext ? context.value : undefined) ?? endpoints.value[0] ?? '',
         isProduction: production,
         charset: options.ascii ? 'ascii' : charsetOf(environment),
       },

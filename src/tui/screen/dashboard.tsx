@@ -11,10 +11,12 @@ import type { DashboardState } from '../state/state.ts';
 import { createEffects } from './effects.ts';
 import { drawFrame } from './frame.ts';
 import { keyActions } from './key-actions.ts';
+import { keyName } from './key-press.ts';
 import { Keyboard } from './keyboard.ts';
 import { pasteActions } from './prompt-keys.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
 import { paintWith } from './styled-line.ts';
+import { TypeAhead } from './type-ahead.ts';
 
 interface DashboardProps {
   readonly options: ScreenOptions;
@@ -64,9 +66,15 @@ function useKeyboard(options: ScreenOptions, onRepaint: () => void): TerminalCon
   const { write } = useStdout();
   const { control, keyboard } = useMemo(() => {
     const { store } = options;
+    const typeAhead = new TypeAhead(store);
     const keyboard = new Keyboard(options, {
-      press: (press) => carryOut(keyActions(store.getState(), press)),
-      paste: (text) => carryOut(pasteActions(store.getState(), text)),
+      press: (press) => {
+        const act = (): void => carryOut(keyActions(store.getState(), press));
+        if (keyName(press) !== 'ctrl-c') return typeAhead.take(act);
+        typeAhead.clear();
+        act();
+      },
+      paste: (text) => typeAhead.take(() => carryOut(pasteActions(store.getState(), text))),
     });
     const control: TerminalControl = {
       exit: () => exit(),
@@ -80,6 +88,7 @@ function useKeyboard(options: ScreenOptions, onRepaint: () => void): TerminalCon
       },
       lend: async (use) => {
         keyboard.stop();
+        typeAhead.clear();
         try {
           await suspendTerminal(use);
         } finally {
@@ -89,7 +98,7 @@ function useKeyboard(options: ScreenOptions, onRepaint: () => void): TerminalCon
         }
       },
     };
-    const carryOut = createEffects(options, control);
+    const carryOut = createEffects(options, control, typeAhead);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write, onRepaint]);
   // Before the first frame, so that no key is echoed, and at once when Ink ends.

@@ -6,7 +6,7 @@ import { changeText, nodeActions } from './node-actions.ts';
 import { drawBands, glyphsOf, type Pane } from './panes.ts';
 import { type Line, lineWidth, plain } from './styled-line.ts';
 
-const limits = { widthMax: 72, marginCells: 4 } as const;
+const limits = { widthMax: 72, marginCells: 4, textLines: 3 } as const;
 
 /** Dialogs in a box over the middle of the screen. The help is none of them: it fills the body. */
 type BoxDialog = Exclude<Dialog, { readonly type: 'help' }>;
@@ -69,7 +69,9 @@ function confirmPane(state: DashboardState, confirmation: Confirmation, width: n
   const { charset } = state.setup;
   const { change, mustType, typed, progress } = confirmation;
   const text = (line: string, tone: Tone = 'normal'): readonly Line[] =>
-    wrapLine(printable(line, charset), width).map((part) => plain(` ${part}`, tone));
+    wrapLine(clip(printable(line, charset), limits.textLines * width, charset), width).map((part) =>
+      plain(` ${part}`, tone),
+    );
   const asked =
     mustType === undefined
       ? []

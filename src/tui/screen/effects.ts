@@ -5,6 +5,7 @@ import { CommandLine } from './command-line.ts';
 import { copyToClipboard, copyValue, saveFrame } from './copy-and-save.ts';
 import type { Effect, KeyAction } from './key-action.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
+import type { TypeAhead } from './type-ahead.ts';
 import { UserChanges } from './user-changes.ts';
 
 const limits = {
@@ -17,12 +18,14 @@ interface Parts {
   readonly control: TerminalControl;
   readonly commandLine: CommandLine;
   readonly changes: UserChanges;
+  readonly typeAhead: TypeAhead;
 }
 
 /** Runs the actions of a key. A failure becomes a notice. */
 export function createEffects(
   options: ScreenOptions,
   control: TerminalControl,
+  typeAhead: TypeAhead,
 ): (actions: readonly KeyAction[]) => void {
   const { store } = options;
   const warn = (error: unknown): void => store.dispatch(noticed('warning', messageOf(error)));
@@ -39,13 +42,14 @@ export function createEffects(
     options,
     control,
     commandLine,
+    typeAhead,
     changes: new UserChanges(options, control, commandLine),
   };
   return carryOut;
 }
 
 async function runEffect(
-  { options, control, commandLine, changes }: Parts,
+  { options, control, commandLine, changes, typeAhead }: Parts,
   wanted: Effect,
 ): Promise<void> {
   const notify = (text: string): void => options.store.dispatch(noticed('info', text));
@@ -66,11 +70,11 @@ async function runEffect(
     case 'copyValue':
       return notify(await copyValue(options, wanted.key));
     case 'editInEditor':
-      return changes.editInEditor(wanted.key, wanted.mustBeNew ?? false);
+      return typeAhead.during(changes.editInEditor(wanted.key, wanted.mustBeNew ?? false));
     case 'editInLine':
-      return changes.editInLine(wanted.key);
+      return typeAhead.during(changes.editInLine(wanted.key));
     case 'change':
-      return changes.request(wanted.change);
+      return typeAhead.during(changes.request(wanted.change));
     case 'runLine':
       return commandLine.run(wanted.line);
     case 'answer':

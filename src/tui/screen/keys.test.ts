@@ -120,6 +120,7 @@ describe('keys', () => {
     await at.shows('hello, wide 値 and \\x1b[31mred');
     await at.press(enter);
     expect(at.store.getState().ui.keys.prefix).toBe('cfg/');
+    answerKeys(at);
     await at.press('\x1b[D');
     expect(at.store.getState().ui.keys.prefix).toBe('');
   });
@@ -199,9 +200,9 @@ describe('keys', () => {
     const { press, asked, shows } = await start({ writes: 'on', isProduction: true });
     await press('t');
     await shows('type the name of the cluster, prod');
-    await press(tab, enter);
+    await press(...'pro', enter);
     expect(asked).toEqual(['preview of transferLeadership']);
-    await press(...'prod', enter);
+    await press('d', enter);
     await shows('done: transferLeadership');
   });
 
@@ -248,6 +249,7 @@ describe('keys', () => {
     [['n', 'a/b', enter, 'one two', enter], { type: 'set', key: 'a/b', value: 'one two' }],
     [['i', '!', enter], { type: 'set', key: 'greeting', value: 'the value!', revision: 7 }],
     [['n', 'a', enter, '\x1b[200~1\r2\x1b[201~', enter], { type: 'set', key: 'a', value: '1\n2' }],
+    [['i-added\r'], { type: 'set', key: 'greeting', value: 'the value-added', revision: 7 }],
     [['C', '2', enter], { type: 'copy', key: 'greeting', to: 'greeting2' }],
     [['R', '\x15', 'x', enter], { type: 'rename', key: 'greeting', to: 'x' }],
     [['T', '5', enter, 'm', enter], { type: 'ttl', key: 'greeting', ttlMs: 300_000 }],
@@ -260,6 +262,14 @@ describe('keys', () => {
     expect(at.asked.filter((one) => one.startsWith('perform'))).toEqual([
       `perform ${JSON.stringify(change)}`,
     ]);
+  });
+
+  it('wait for the hits of a search before they act on one', async () => {
+    const at = await start({ writes: 'on' });
+    await at.press('/g\rjjC');
+    expect(at.store.getState().ui.prompt).toBeUndefined();
+    answerKeys(at);
+    await at.shows('copy to: greeting');
   });
 
   it('ask again for a typed change only in production', async () => {

@@ -3,6 +3,7 @@ import { failureText } from '../header.ts';
 import { firstVisible, type List, listOf, shownPage } from '../lists/lists.ts';
 import { cellGap, type TableRow } from '../lists/table.ts';
 import type { Resource } from '../state/model.ts';
+import { showsValues } from '../state/selectors.ts';
 import { type DashboardState, type ListView, type View, views } from '../state/state.ts';
 import { keysQuery } from '../state/subscriptions.ts';
 import { type Charset, padTo, printable } from '../terminal-text.ts';
@@ -71,9 +72,9 @@ const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
   events: 'nothing has happened',
   raft: 'no leader that knows its followers',
   changes: 'nothing has changed',
-  leases: 'no leases',
-  locks: 'nobody holds a lock or stands for an election',
-  sessions: 'no client has written lately',
+  leases: 'no leases that this user may see',
+  locks: 'no locks or elections that this user may see',
+  sessions: 'no sessions that this user may see',
 };
 
 function emptyText(state: DashboardState, view: ListView, { total }: List): string {
@@ -159,12 +160,17 @@ function keysRemarks(state: DashboardState): readonly string[] {
   ];
 }
 
-function changesRemarks({ ui: { watch }, changes }: DashboardState): readonly string[] {
+function changesRemarks(state: DashboardState): readonly string[] {
+  const {
+    ui: { watch },
+    changes,
+  } = state;
   if (watch === undefined) return [];
   const { total = 0, rows = [], forgottenUntil } = changes.latest?.value ?? {};
   return [
     watch.prefix === '' ? 'all keys' : watch.prefix,
     forgottenUntil === undefined ? watch.since : `not known up to revision ${forgottenUntil}`,
     total > rows.length ? `the last ${rows.length} of ${total}` : count(total, 'change'),
+    ...(showsValues(state) ? [] : ['v shows values']),
   ];
 }

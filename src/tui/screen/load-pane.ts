@@ -118,7 +118,7 @@ function titleOf(state: DashboardState, seconds: number): Line {
 }
 
 function emptyLines(state: DashboardState): readonly Line[] {
-  const failure = failureText(state.load, state);
+  const failure = failureText(state.load, state) ?? failureText(state.cluster, state);
   return [
     failure === undefined ? plain(' waiting for an answer', 'dim') : plain(` ${failure}`, 'bad'),
   ];

@@ -76,11 +76,7 @@ export class UserChanges {
     const draft = await drafts.open(key, before, 'store');
     let code: unknown;
     await this.#control.lend(async () => {
-      // A shell runs it, because EDITOR may contain flags.
-      const child = spawn('/bin/sh', ['-c', `${editor} "$1"`, 'sh', draft.path], {
-        stdio: 'inherit',
-      });
-      [code] = await once(child, 'exit');
+      code = await runEditor(editor, draft.path);
     });
     if (signal.aborted) return;
     const value = withoutAddedLineEnd(before, await readFile(draft.path));
@@ -134,6 +130,27 @@ export class UserChanges {
       );
     }
     return promise.finally(unsubscribe);
+  }
+}
+
+/**
+ * Ctrl-C reaches every process of the terminal. While the editor has it, it is meant for the editor or for what that
+ * runs, so neither mokv nor the shell may end. A shell runs it because EDITOR may contain flags.
+ */
+async function runEditor(editor: string, path: string): Promise<unknown> {
+  const listeners = process.listeners('SIGINT');
+  const ignore = (): void => undefined;
+  process.on('SIGINT', ignore);
+  for (const listener of listeners) process.off('SIGINT', listener);
+  try {
+    const child = spawn('/bin/sh', ['-c', `trap : INT; ${editor} "$1"`, 'sh', path], {
+      stdio: 'inherit',
+    });
+    const [code, signal] = await once(child, 'exit');
+    return code ?? signal;
+  } finally {
+    for (const listener of listeners) process.on('SIGINT', listener);
+    process.off('SIGINT', ignore);
   }
 }
 

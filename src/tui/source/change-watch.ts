@@ -41,12 +41,16 @@ export class ChangeWatch {
       progressIntervalMs: limits.progressMs,
       signal,
     };
+    const presentRevision = this.#context.stateOf().cluster.latest?.value.revision ?? 0;
+    let isPresent = this.#nextRevision === undefined;
     try {
       for await (const message of client.watch({ prefix }, options)) {
         this.#failures = 0;
         this.#nextRevision = Math.max(this.#nextRevision ?? 0, message.revision + 1);
         if (message.type === 'changes') this.#add(message.events);
-        this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
+        // Changes of the past come oldest first, and would look like the newest until all have come.
+        isPresent ||= message.type === 'progress' || message.revision >= presentRevision;
+        if (isPresent) this.#publishing ??= setTimeout(() => this.#publish(), limits.publishMs);
       }
       return intervalMs();
     } catch (error) {

@@ -18,6 +18,8 @@ const limits = {
   /** The maximum of keys whose last change is remembered. */
   changedMax: 1000,
   previewBytes: 256,
+  /** A search walks through all keys, which may take long on a busy server. */
+  timeoutMs: 60_000,
 } as const;
 
 type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
@@ -139,7 +141,10 @@ export class KeysPane {
       );
     updates.add({ type: 'keys', page: { ...page, query, total: this.#total } }, when);
     if (isWhole || this.#isCounted) return page;
-    const { count } = await client.count({ prefix: query.prefix }, { ...searchOf(query), signal });
+    const { count } = await client.count(
+      { prefix: query.prefix },
+      { ...searchOf(query), timeoutMs: limits.timeoutMs, signal },
+    );
     signal.throwIfAborted();
     this.#total = count;
     this.#isCounted = !this.#isOutdated;
@@ -154,6 +159,7 @@ export class KeysPane {
         { prefix, ...bound },
         {
           ...{ limit, reverse, signal, ...searchOf(query) },
+          timeoutMs: limits.timeoutMs,
           keysOnly: query.values === 'hidden',
           delimiter: query.layout === 'tree' ? delimiter : undefined,
         },

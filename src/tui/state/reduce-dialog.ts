@@ -24,7 +24,7 @@ type DialogAction = Extract<
 export function reduceDialog(state: DashboardState, action: DialogAction): DashboardState {
   switch (action.type) {
     case 'helpOpened':
-      return withUi(state, { dialog: { type: 'help', scroll: 0 } });
+      return withUi(state, { dialog: { type: 'help', scroll: 0 }, notice: undefined });
     case 'sortOpened':
       return withUi(state, { dialog: { type: 'sort', columns: action.columns, chosen: 0 } });
     case 'nodeActionsOpened':
@@ -100,7 +100,8 @@ function proposed(state: DashboardState, change: Change): DashboardState {
     preview: { latest: undefined, failure: undefined },
     mustType: state.setup.isProduction ? state.setup.clusterName : undefined,
     typed: '',
-    choice: isTyped(change) ? 'confirm' : 'cancel',
+    // In production, the typed name is the answer.
+    choice: state.setup.isProduction ? 'confirm' : 'cancel',
     progress: 'asking',
   };
   return withUi(state, { dialog: { type: 'confirm', confirmation } });

@@ -108,6 +108,7 @@ function withView(state: DashboardState, view: View): DashboardState {
   const chosen = withUi(state, {
     view,
     detail: undefined,
+    notice: undefined,
     watch: isKept ? watch : undefined,
     output: output?.exitCode === undefined ? output : undefined,
   });

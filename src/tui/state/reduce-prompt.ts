@@ -34,7 +34,10 @@ export function reducePrompt(state: DashboardState, action: PromptAction): Dashb
       return withUi(state, { prompt: undefined });
     case 'outputOpened': {
       const empty = { lines: [], dropped: 0, exitCode: undefined, scroll: undefined };
-      return withUi(state, { output: { title: action.title, ...empty, isLarge: false } });
+      return withUi(state, {
+        output: { title: action.title, ...empty, isLarge: false },
+        notice: undefined,
+      });
     }
     case 'outputWritten':
       return withOutput(state, (output) => written(state, output, action.lines));

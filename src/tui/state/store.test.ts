@@ -277,7 +277,7 @@ describe('changes', () => {
       setup: { isProduction: true },
       writes: 'on',
     });
-    const asked = played(production, proposed, { type: 'answerToggled' });
+    const asked = played(production, proposed);
     const confirmationOf = ({ ui }: DashboardState) => {
       if (ui.dialog?.type !== 'confirm') throw new Error('there is no dialog');
       return ui.dialog.confirmation;

@@ -1,0 +1,76 @@
+import { shownPage } from '../lists/lists.ts';
+import type { DashboardState } from '../state/state.ts';
+import type { DashboardStore } from '../state/store.ts';
+
+const limits = {
+  /** After this time the keys count as they are, so that a silent server does not lock the user out. */
+  holdMs: 1500,
+} as const;
+
+/**
+ * Holds keys back while the screen waits for what they are meant for: the hit of a search, or the line
+ * that `i` opens. Without that, the letters of a fast typist would run as commands.
+ */
+export class TypeAhead {
+  readonly #store: DashboardStore;
+  #held: (() => void)[] = [];
+  #steps = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(store: DashboardStore) {
+    this.#store = store;
+    // Not within the dispatch, because the rest of its step comes first.
+    store.subscribe(() => this.#held.length > 0 && queueMicrotask(() => this.#release()));
+  }
+
+  take(input: () => void): void {
+    this.#held.push(input);
+    this.#release();
+  }
+
+  /** Keys wait for this step, unless it opens a prompt or a dialog. */
+  async during(step: Promise<void>): Promise<void> {
+    this.#steps += 1;
+    try {
+      await step;
+    } finally {
+      this.#steps -= 1;
+      this.#release();
+    }
+  }
+
+  clear(): void {
+    this.#held = [];
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #release(): void {
+    while (this.#held.length > 0 && !this.#isWaiting()) this.#held.shift()?.();
+    if (this.#held.length === 0) this.clear();
+    else this.#timer ??= setTimeout(() => this.#giveUp(), limits.holdMs).unref();
+  }
+
+  #giveUp(): void {
+    const held = this.#held;
+    this.clear();
+    for (const input of held) input();
+  }
+
+  #isWaiting(): boolean {
+    const state = this.#store.getState();
+    const { prompt, dialog } = state.ui;
+    return prompt === undefined && dialog === undefined && (this.#steps > 0 || awaitsKeys(state));
+  }
+}
+
+function awaitsKeys(state: DashboardState): boolean {
+  const { view, keys } = state.ui;
+  if (view !== 'keys' || state.keys.failure !== undefined || state.connection.type !== 'live')
+    return false;
+  const anchor = shownPage(state)?.query.anchor;
+  return (
+    anchor === undefined ||
+    (keys.anchor.type === 'around' && JSON.stringify(anchor) !== JSON.stringify(keys.anchor))
+  );
+}
