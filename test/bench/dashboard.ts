@@ -21,16 +21,18 @@ const delaysMs = new Map<string, number[]>();
 
 await using cluster = await startRealCluster();
 await cluster.client.import(items(), { timeoutMs: 600_000 });
-await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
-print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} ms`);
-const pids = { top: await top.pid(), nodes: cluster.nodes.map(({ pid }) => pid ?? 0) };
 const ending = new AbortController();
 const writing = write(ending.signal);
 try {
-  await delay(10_000);
-  await phase('left alone', 0.5, () => delay(1000));
+  // The nodes write snapshots of the import first.
+  await delay(45_000);
+  await phase('without top', 0.5, () => delay(1000));
+  await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
+  print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} ms`);
+  await phase('left alone', 0.5, () => delay(1000), await top.pid());
   await top.press('4', /▸g00\//);
-  for (let minute = 1; minute <= minutes; minute += 1) await phase(`minute ${minute}`, 1, work);
+  for (let minute = 1; minute <= minutes; minute += 1)
+    await phase(`minute ${minute}`, 1, () => work(top), await top.pid());
 } finally {
   ending.abort();
   await writing;
@@ -67,7 +69,7 @@ async function write(signal: AbortSignal): Promise<void> {
 }
 
 /** Moves, opens a prefix and a key, searches for one key among all, and runs a command. */
-async function work(): Promise<void> {
+async function work(top: RealDashboard): Promise<void> {
   const step = async (name: string, typed: string, wanted: RegExp): Promise<void> => {
     await delay(limits.betweenKeysMs);
     note(name, await top.press(typed, wanted));
@@ -86,20 +88,30 @@ async function work(): Promise<void> {
   await top.press('\x1b', /^(?!.*:get)/s);
 }
 
+/** Repeats a job, and prints what the nodes and the process of the dashboard took meanwhile. */
 async function phase(
   name: string,
   lengthMinutes: number,
   job: () => Promise<unknown>,
+  topPid?: number,
 ): Promise<void> {
-  const cpuMs = () => [cpuMsOf(pids.top), pids.nodes.reduce((sum, pid) => sum + cpuMsOf(pid), 0)];
-  const [startedMs, before] = [performance.now(), cpuMs()];
+  const startedMs = performance.now();
+  const meter = (pids: readonly (number | undefined)[]): (() => string) => {
+    const cpuMs = (): number =>
+      pids.reduce<number>((sum, pid) => sum + (pid ? cpuMsOf(pid) : 0), 0);
+    const before = cpuMs();
+    return () =>
+      `${Math.round((100 * (cpuMs() - before)) / (performance.now() - startedMs))} % of a core`;
+  };
+  const [ofNodes, ofTop] = [meter(cluster.nodes.map(({ pid }) => pid)), meter([topPid])];
   while (performance.now() - startedMs < lengthMinutes * 60_000) await job();
-  const [own, nodes] = cpuMs().map((ms, at) =>
-    Math.round((100 * (ms - (before[at] ?? 0))) / (performance.now() - startedMs)),
-  );
-  const kiB = Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pids.top}/status`, 'utf8'))?.[1]);
-  print(
-    `${name.padEnd(12)}top ${own} % of a core, ${Math.round(kiB / 1024)} MiB; the three nodes ${nodes} %`,
+  const own = topPid === undefined ? '' : `; top ${ofTop()}, ${residentMiBOf(topPid)} MiB`;
+  print(`${name.padEnd(12)}the three nodes ${ofNodes()}${own}`);
+}
+
+function residentMiBOf(pid: number): number {
+  return Math.round(
+    Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024,
   );
 }
 
