@@ -161,7 +161,13 @@ describe('KvClient', () => {
 describe('a connection that fails', () => {
   it('names the endpoint that refuses it', async () => {
     const [port] = await freePorts(1);
-    await expectFailure([`127.0.0.1:${port}`], {
+    // A client that waits tries until its deadline, which may cut the last attempt off on a busy machine.
+    await using client = new KvClient(
+      [parseEndpoint(`127.0.0.1:${port}`)],
+      await readCredentials(filesOf(home)),
+      { failFast: true },
+    );
+    await expect(client.get('k')).rejects.toMatchObject({
       code: 'UNAVAILABLE',
       message: `cannot connect to 127.0.0.1:${port}: connection refused`,
     });

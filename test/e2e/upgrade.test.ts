@@ -63,7 +63,13 @@ function upgradesFrom(commit: string): void {
         });
       const once = await sendOnce();
       await client.set('kept/ends', Buffer.from('2'), { ttlMs: 3_600_000 });
-      const { entries: kept } = await client.range({ prefix: 'kept/' });
+      // The time that is left goes down; the time of the expiry must stay.
+      const keptItems = async () =>
+        (await client.range({ prefix: 'kept/' })).entries.map((entry) => ({
+          ...entry,
+          remainingMs: 0,
+        }));
+      const kept = await keptItems();
       await load.start();
       const stopMs = await load.longestWriteMs(async () => {
         for (let stop = 0; stop < stopsOfLeader; stop += 1) {
@@ -81,7 +87,7 @@ function upgradesFrom(commit: string): void {
       await cluster.restartAll();
       await expectHealthyLoad();
       await expectEqualHashes();
-      expect((await client.range({ prefix: 'kept/' })).entries).toEqual(kept);
+      expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
     },
     timeoutMs,
