@@ -7,6 +7,8 @@ const isBuilt = Symbol.for('mokv is built');
 export function setup(): void {
   // Each project calls this, and has the module anew.
   if (isBuilt in globalThis) return;
+  // .ci/run has built it, and runs several test runners on it at a time.
+  if (process.env.MOKV_TEST_IS_BUILT === 'true') return;
   Object.assign(globalThis, { [isBuilt]: true });
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   execFileSync(process.execPath, ['scripts/build.ts'], { cwd: root, stdio: 'inherit' });
