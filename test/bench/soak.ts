@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { connect } from '../../src/client/index.ts';
-import { residentBytesOf } from './measure/measure-memory.ts';
+import { residentBytesOf } from './load/process-cpu.ts';
 import { DevCluster } from './soak/dev-cluster.ts';
 import { problemOf } from './soak/level.ts';
 import { steadySets } from './soak/steady-sets.ts';

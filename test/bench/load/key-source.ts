@@ -8,10 +8,12 @@ export interface KeySource {
   isExhausted(): boolean;
 }
 
-const digits = 15;
+/** With it a key has 23 bytes. NATS allows no colon in one. */
+export const keyPrefix = 'user/';
+const digits = 18;
 
-export function keyAt(position: number): string {
-  return `user:${`${position}`.padStart(digits, '0')}`;
+export function keyAt(position: number, prefix = keyPrefix): string {
+  return `${prefix}${`${position}`.padStart(digits, '0')}`;
 }
 
 /** For one transaction: etcd refuses one that puts a key twice. There must be so many keys. */

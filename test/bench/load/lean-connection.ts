@@ -100,6 +100,10 @@ export class LeanConnection {
     this.#outgoing = [];
   }
 
+  close(): void {
+    this.#socket.destroy();
+  }
+
   #opened(listener: AnswerListener): number {
     const stream = this.#nextStream;
     this.#nextStream += 2;

@@ -10,10 +10,12 @@ export function openConnections(target: Target, count: number): Promise<LeanConn
   return Promise.all(Array.from({ length: count }, () => openConnection(target)));
 }
 
-async function openConnection({ host, port, tls }: Target): Promise<LeanConnection> {
-  const onClosed = (reason: string): void => {
+export async function openConnection(
+  { host, port, tls }: Target,
+  onClosed = (reason: string): void => {
     throw new Error(`connection to ${host}:${port} lost: ${reason}`);
-  };
+  },
+): Promise<LeanConnection> {
   if (tls === undefined) {
     const socket = connectTcp({ host, port, noDelay: true });
     await once(socket, 'connect');

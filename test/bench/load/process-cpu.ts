@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 
 /** How /proc counts on Linux (USER_HZ). */
 const ticksPerSecond = 100;
@@ -19,4 +20,26 @@ function ticksOf(pid: string, names: readonly (keyof typeof field)[]): number {
   // The second field is the program's name in brackets and may hold blanks.
   const values = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return names.reduce((sum, name) => sum + Number(values[field[name] - 2]), 0) / ticksPerSecond;
+}
+
+/** Resolves when none of the processes uses 0.4 of a core, or after `atMostMs`. */
+export async function untilQuiet(
+  pids: readonly number[],
+  atMostMs: number,
+  lookMs = 300,
+): Promise<void> {
+  for (let leftMs = atMostMs; leftMs > 0; leftMs -= lookMs) {
+    const before = pids.map((pid) => cpuSecondsOf([pid]));
+    await delay(lookMs);
+    const used = pids.map((pid, at) => cpuSecondsOf([pid]) - (before[at] ?? 0));
+    if (Math.max(...used) * 1000 < lookMs * 0.4) return;
+  }
+}
+
+/** Of all the processes together. */
+export function residentBytesOf(pids: readonly number[]): number {
+  return pids.reduce((sum, pid) => {
+    const kib = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
+    return sum + Number(kib) * 1024;
+  }, 0);
 }

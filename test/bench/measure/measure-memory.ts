@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { residentBytesOf } from '../load/process-cpu.ts';
 import { setEveryKey } from './load-on.ts';
 import { labelOf, type MemoryResult } from './results.ts';
 import { type BenchRun, withSystems } from './start-systems.ts';
@@ -20,12 +20,4 @@ export function measureMemory(run: BenchRun, keys: number): Promise<MemoryResult
     }
     return results;
   });
-}
-
-/** Of all the processes together. */
-export function residentBytesOf(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => {
-    const kib = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
-    return sum + Number(kib) * 1024;
-  }, 0);
 }

@@ -53,11 +53,12 @@ export async function startEtcd(request: SystemRequest, commands = installed): P
     nodes,
     security,
     pids: programs.map(({ pid }) => pid),
+    programs,
     ports: members.map(({ clientPort }) => clientPort),
     leader: () => until('a leader of etcd', () => leaderOf(cluster)),
     startProfiles: () => undefined,
     stop: async () => {
-      await Promise.all(programs.map((program) => program.stop()));
+      await Promise.all(programs.map((program) => program.stop('SIGKILL')));
     },
   };
 }

@@ -39,6 +39,7 @@ export async function startMokv(request: SystemRequest): Promise<System> {
     nodes: count,
     security,
     pids: programs.map(({ pid }) => pid),
+    programs,
     ports: nodes.map(({ rpcPort }) => rpcPort),
     leader: () => cluster.leader(),
     startProfiles: () => {
@@ -56,11 +57,12 @@ async function dropSecurity(configFile: string): Promise<void> {
   await writeFile(configFile, ['insecure: true', ...kept].join('\n'));
 }
 
-function startNode({ directory, profileDirectory }: SystemRequest, name: string): NodeProgram {
+function startNode(request: SystemRequest, name: string): NodeProgram {
+  const { directory, profileDirectory, program = mokvBinary } = request;
   const serve = ['serve', '--config-file', configFileOf(directory, name)];
   const args =
     profileDirectory === undefined
-      ? [mokvBinary, ...serve]
+      ? [program, ...serve]
       : [...profileFlags(profileDirectory, name), source, ...serve];
   return new NodeProgram(process.execPath, args, join(directory, `${name}.log`));
 }
@@ -116,7 +118,7 @@ class Cluster {
 
   async stop(): Promise<void> {
     this.#client.close();
-    await Promise.all(this.#programs.map((program) => program.stop()));
+    await Promise.all(this.#programs.map((program) => program.stop('SIGTERM')));
   }
 
   /** Of the leader; undefined while there is none or it is not up: the next look tells. */

@@ -2,33 +2,64 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 
+/** Then a process that was asked to end is killed. */
+const stopMs = 15_000;
+
+const running = new Set<ChildProcess>();
+// However a run ends, it leaves no server behind.
+process.once('exit', () => {
+  for (const child of running) child.kill('SIGKILL');
+});
+
 /** A server process that writes its log to a file, so that nobody's time goes into reading it. */
 export class NodeProgram {
-  readonly pid: number;
-  readonly #child: ChildProcess;
+  readonly #command: string;
+  readonly #args: readonly string[];
   readonly #logFile: string;
+  #child: ChildProcess;
 
   constructor(command: string, args: readonly string[], logFile: string) {
-    const log = openSync(logFile, 'a');
-    const env = { PATH: process.env.PATH };
-    this.#child = spawn(command, args, { env, stdio: ['ignore', log, log] });
-    closeSync(log);
+    this.#command = command;
+    this.#args = args;
     this.#logFile = logFile;
-    if (this.#child.pid === undefined) throw new Error(`${command} could not be started`);
-    this.pid = this.#child.pid;
+    this.#child = this.#spawn();
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0;
   }
 
   /** @throws when the process has ended, with the end of its log. */
   assertRunning(): void {
-    if (this.#child.exitCode === null && this.#child.signalCode === null) return;
+    if (running.has(this.#child)) return;
     const words = readFileSync(this.#logFile, 'utf8').slice(-2000);
-    throw new Error(`a node ended: ${words}`);
+    throw new Error(`a node ended (${this.#child.signalCode ?? this.#child.exitCode}): ${words}`);
   }
 
-  async stop(): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
-    const closed = once(this.#child, 'close');
-    this.#child.kill('SIGTERM');
-    await closed;
+  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    const child = this.#child;
+    if (!running.has(child)) return;
+    const timer = setTimeout(() => child.kill('SIGKILL'), stopMs);
+    child.kill(signal);
+    await once(child, 'exit');
+    clearTimeout(timer);
+  }
+
+  /** After `stop`, with the same data. */
+  startAgain(): void {
+    this.#child = this.#spawn();
+  }
+
+  #spawn(): ChildProcess {
+    const log = openSync(this.#logFile, 'a');
+    const { PATH, NODE_OPTIONS } = process.env;
+    const env = { PATH, NODE_OPTIONS };
+    const child = spawn(this.#command, this.#args, { env, stdio: ['ignore', log, log] });
+    closeSync(log);
+    child.on('error', () => undefined); // without a pid, see below
+    if (child.pid === undefined) throw new Error(`${this.#command} could not be started`);
+    running.add(child);
+    child.once('exit', () => running.delete(child));
+    return child;
   }
 }

@@ -1,4 +1,5 @@
 import type { SystemName, Target } from '../load/plan.ts';
+import type { NodeProgram } from './node-program.ts';
 
 /** Whether clients and peers show certificates, or nothing is encrypted at all. */
 export type Security = 'TLS' | 'plain';
@@ -9,6 +10,7 @@ export interface System {
   readonly nodes: number;
   readonly security: Security;
   readonly pids: readonly number[];
+  readonly programs: readonly NodeProgram[];
   /** Where each node answers clients. */
   readonly ports: readonly number[];
   /** The leader as it is now: every load goes there, where both systems are fastest. */
@@ -27,4 +29,6 @@ export interface SystemRequest {
   readonly profileDirectory: string | undefined;
   /** What is added to the configuration file of each node, where there is one. */
   readonly configuration?: string;
+  /** Another build of mokv than that in dist. */
+  readonly program?: string | undefined;
 }

@@ -1,0 +1,73 @@
+import { table, verdict } from '../report/table.ts';
+import type { Row } from './measure-steadiness.ts';
+import { counted, type Store, titles, valueBytes } from './operation.ts';
+
+/** Of mokv. Those of memory and of the restart are for a million keys. */
+const aims = { longestMs: 50, bytesPerKey: 450, restartSeconds: 5, keys: 1_000_000 } as const;
+
+export interface Steadiness extends Pick<Store, 'keys' | 'many'> {
+  /** The date, the machine and the versions. */
+  readonly setting: string;
+  readonly nodes: number;
+  readonly rows: readonly Row[];
+}
+
+export function markdownOf(results: Steadiness): string {
+  const { setting, nodes, keys, rows } = results;
+  const byOperation = [...Map.groupBy(rows, ({ operation }) => operation).values()].flat();
+  const waits = byOperation.filter(({ operation }) => operation !== 'restart');
+  const remarks = rows.flatMap(({ system, operation, remarks: said }) =>
+    said.map((remark) => `- ${system}, ${titles[operation](results)}: ${remark}`),
+  );
+  const sections = [
+    `# ${nodes === 1 ? 'One node' : `${nodes} nodes`} with ${counted(keys)} keys`,
+    `${setting} Keys of 23 B, values of ${valueBytes} B, TLS.`,
+    'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
+      `Its waits count until the nodes are quiet again. The aim is no wait above ${aims.longestMs} ms. ` +
+      'CPU is that of one node, memory that of the largest one afterwards.',
+    table(
+      ['operation', 'system', 'p99 ms', 'longest ms', 'took s', 'CPU s', 'resident MB'],
+      waits.map((row) => waitCells(row, results)),
+      2,
+    ),
+    table(
+      ['figure', 'system', 'aim', 'measured'],
+      byOperation.flatMap((row) => figureCells(row, results)),
+      2,
+    ),
+    remarks.join('\n'),
+  ];
+  return `${sections.filter((section) => section !== '').join('\n\n')}\n`;
+}
+
+export function waitCells(row: Row, size: Pick<Store, 'keys' | 'many'>): string[] {
+  const { operation, system, waits, seconds, cpuSeconds, residentBytes } = row;
+  const isReached = (waits?.longestMs ?? 0) <= aims.longestMs && row.remarks.length === 0;
+  return [
+    ...[titles[operation](size), system, waits?.p99Ms.toFixed(1) ?? ''],
+    waits === undefined ? '' : verdict(counted(waits.longestMs), system !== 'mokv' || isReached),
+    ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
+    residentBytes === undefined ? '' : counted(residentBytes / 1e6),
+  ];
+}
+
+function figureCells(row: Row, { keys, nodes }: Steadiness): string[][] {
+  const { operation, system, seconds, cpuSeconds, residentBytes } = row;
+  const cells = (figure: string, measured: number | undefined, digits: number, most?: number) => {
+    if (measured === undefined) return [];
+    const aim = system === 'mokv' && keys === aims.keys ? most : undefined;
+    const isReached = aim === undefined || measured <= aim;
+    return [[figure, system, `${aim ?? ''}`, verdict(measured.toFixed(digits), isReached)]];
+  };
+  const perKey = residentBytes && residentBytes / keys;
+  const memory = (after: string) =>
+    cells(`bytes of the whole process for a key, after the ${after}`, perKey, 0, aims.bytesPerKey);
+  if (operation === 'idle') return memory('import');
+  if (operation !== 'restart') return [];
+  const restart = nodes === 1 ? 'restart' : `restart of ${nodes} nodes at once`;
+  return [
+    ...cells(`${restart}, seconds until a linearizable read`, seconds, 1, aims.restartSeconds),
+    ...cells('restart, CPU seconds of a node', cpuSeconds, 1),
+    ...memory('restart'),
+  ];
+}
