@@ -8,7 +8,7 @@ import {
 } from '../../../test/support/gossip/gossip-pool.ts';
 import { encodeMessage } from './codec/memberlist-codec.ts';
 import { encodeSerfMessage } from './codec/serf-codec.ts';
-import type { GossipEvent } from './output.ts';
+import type { GossipEvent, Member } from './output.ts';
 
 function poolOf(size: number, options: Partial<PoolOptions> = {}) {
   const pool = new GossipPool({ seed: 1, ...options });
@@ -131,6 +131,22 @@ describe('a pool', () => {
     const losers = pool.events.filter(({ event }) => event.type === 'nameLost');
     expect(losers.map(({ event }) => event)).toEqual([{ type: 'nameLost', votes: 0, answers: 3 }]);
     expect(impostor.gossip.status().members.alive).toBe(4);
+  });
+
+  it('takes a member back that is killed and starts elsewhere, however much later', () => {
+    // Before it is suspected, while it is, and after it has failed.
+    for (let awayMs = 0; awayMs <= 8000; awayMs += 1000) {
+      const { pool, node, first } = poolOf(3);
+      pool.kill(node(2));
+      pool.run(awayMs);
+      const endpoint = { address: Buffer.of(10, 9, 9, 9), port: 7946 };
+      const restored = { incarnation: 1, clock: 10, eventClock: 1, queryClock: 1, previous: [] };
+      pool.join(pool.start('n2', { endpoint, restored }), first);
+      const isMoved = ({ address, status }: Member) =>
+        endpoint.address.equals(address) && status === 'alive';
+      const isBack = () => pool.running().every(({ gossip }) => gossip.members().some(isMoved));
+      expect(pool.runUntil(isBack, 10_000), `after ${awayMs} ms`).toBeDefined();
+    }
   });
 
   it('accepts members that restart together and have forgotten their incarnations', () => {

@@ -1,7 +1,8 @@
 import { invariant } from '../../../shared/invariant.ts';
-import { copyEndpoint } from '../endpoint.ts';
+import { copyEndpoint, isSameEndpoint } from '../endpoint.ts';
 import type { Endpoint, PushPull, PushPullNode, UserState } from '../messages.ts';
 import { announceJoin, onJoinIntent, onLeaveIntent } from '../serf/intents.ts';
+import { contestName } from '../serf/name-conflict.ts';
 import { onUserEvent, recentEvents } from '../serf/user-events.ts';
 import { pushPullInterval } from '../settings.ts';
 import type { GossipState, PendingExchange, PushPullPurpose } from '../state.ts';
@@ -129,6 +130,12 @@ function mergeNode(state: GossipState, node: PushPullNode): void {
     case 'dead':
       // A node that is dead for the other one is only suspect here, so that it can still refute that.
       onSuspect(state, { type: 'suspect', incarnation, node: name, from: state.name });
+  }
+  // This node has moved, and its old address is suspect. The others refuse the new one until that suspicion has
+  // expired, and tell only the old address when it has.
+  const isElsewhere = name === state.name && !isSameEndpoint(node, state.nodes.self.endpoint);
+  if (isElsewhere && node.state === 'suspect' && state.lifeCycle.type === 'running') {
+    contestName(state, node);
   }
 }
 

@@ -22,9 +22,13 @@ const limits = {
 export function nameClaimed(state: GossipState, node: NodeState, claimed: Endpoint): void {
   const { name, endpoint: known } = node;
   state.outbox.report({ type: 'nameConflict', name, known, claimed: copyEndpoint(claimed) });
-  if (node !== state.nodes.self) return;
+  if (node === state.nodes.self) contestName(state, claimed);
+}
+
+/** Others have the name of this node at another address. It claims the name until most of them agree. */
+export function contestName(state: GossipState, other: Endpoint): void {
   const claimAgainAt = state.now + limits.claimIntervalMs;
-  state.nameConflict ??= { endpoint: copyEndpoint(claimed), ping: undefined, claimAgainAt };
+  state.nameConflict ??= { endpoint: copyEndpoint(other), ping: undefined, claimAgainAt };
   startVote(state);
 }
 
