@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { listed } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command } from './command.ts';
 import { encodeBatch } from './command-codec.ts';
@@ -110,7 +111,7 @@ describe('a transaction', () => {
     expect(outcomes[0]).toMatchObject({ revision: 2, succeeded: true });
     const item = { createRevision: 2, modRevision: 2, version: 1, expiresAtMs: 0, leaseId: 0 };
     const old = { ...item, value: 'old', createRevision: 1, modRevision: 1 };
-    expect(changes).toEqual([
+    expect(changes.map(listed)).toEqual([
       {
         revision: 2,
         events: [
@@ -126,7 +127,7 @@ describe('a transaction', () => {
     const { changes } = apply(store, 0, [
       transaction({ type: 'set', key: a, value }, { type: 'delete', key: a }),
     ]);
-    expect([store.revision, changes]).toEqual([1, [{ revision: 1, events: [] }]]);
+    expect([store.revision, changes.map(listed)]).toEqual([1, [{ revision: 1, events: [] }]]);
   });
 
   it('takes none when it changed nothing', () => {
@@ -222,5 +223,5 @@ function endOf(store: Store, key: typeof a) {
 /** The revision of the change, and its keys in the order of the events. */
 function endedBy({ changes }: AppliedEntry): unknown {
   const [change] = changes;
-  return [change?.revision, ...(change?.events.map(({ key }) => key) ?? [])];
+  return [change?.revision, ...[...(change?.events ?? [])].map(({ key }) => key)];
 }

@@ -1,8 +1,6 @@
-import type { ByteString } from '../../shared/byte-string.ts';
 import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
-import { byteOrder } from './ordered-map.ts';
 import { type Past, transact } from './transaction.ts';
 
 /** A command that works on keys and leases. */
@@ -61,7 +59,7 @@ function keepLease(keys: Keyspace, leaseId: number): CommandOutcome {
 function revokeLease(keys: Keyspace, leaseId: number): CommandOutcome {
   const lease = keys.leases.get(leaseId);
   if (lease === undefined) return noLease;
-  const deleted = endLease(keys, lease);
+  const deleted = keys.endLease(lease);
   return { type: 'revoked', revision: keys.revision, deleted };
 }
 
@@ -74,37 +72,23 @@ function expire(keys: Keyspace, keysMax: number): CommandOutcome {
   for (let steps = 0; steps < keysMax; steps += 1) {
     const next = firstExpired(keys);
     if (next === undefined) break;
-    const isLease = typeof next !== 'string';
+    const isLease = next !== 'key';
     if (steps > 0 && deleted + (isLease ? next.keys.size : 1) > keysMax) break;
-    if (isLease) deleted += endLease(keys, next);
+    if (isLease) deleted += keys.endLease(next);
     else {
-      keys.expire(next);
+      keys.expireFirst();
       deleted += 1;
     }
   }
   return { type: 'expired', revision: keys.revision, deleted };
 }
 
-/** The key or lease that expired first; at the same time keys come before leases. */
-function firstExpired({
-  firstExpiry,
-  leases,
-  timeMs,
-  leaseClockMs,
-}: Keyspace): ByteString | Lease | undefined {
-  const keyMs = (firstExpiry?.timeMs ?? never) - timeMs;
-  const leaseMs = leases.firstExpiryMs - leaseClockMs;
+/** What expired first; at the same time keys come before leases. */
+function firstExpired(keys: Keyspace): 'key' | Lease | undefined {
+  const keyMs = keys.firstExpiryMs - keys.timeMs;
+  const leaseMs = keys.leases.firstExpiryMs - keys.leaseClockMs;
   if (Math.min(keyMs, leaseMs) > 0) return undefined;
-  return keyMs <= leaseMs ? firstExpiry?.id : leases.firstExpiring;
+  return keyMs <= leaseMs ? 'key' : keys.leases.firstExpiring;
 }
 
-/** Deletes the lease with its keys, in byte order, so that the events have one order on all nodes. */
-function endLease(keys: Keyspace, lease: Lease): number {
-  const attached = [...lease.keys].sort(byteOrder);
-  for (const key of attached) keys.expire(key);
-  keys.leases.delete(lease);
-  return attached.length;
-}
-
-const never = Number.POSITIVE_INFINITY;
 const noLease: Refused = { type: 'notFound', what: 'lease' };

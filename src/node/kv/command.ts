@@ -163,7 +163,8 @@ export type WriteOutcome =
       readonly type: 'deleteRange';
       readonly revision: number;
       readonly deleted: number;
-      readonly previous?: readonly ItemEntry[];
+      /** Like the entries of a range, they are made when somebody reads them, once. */
+      readonly previous?: Iterable<ItemEntry>;
     }
   | { readonly type: 'touch'; readonly revision: number; readonly expiresAtMs: number };
 

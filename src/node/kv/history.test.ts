@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
+import { Events } from './events.ts';
 import { noHistory, RecentChanges, type RevisionChange } from './history.ts';
+import { pack } from './packed-item.ts';
 
 describe('recent changes', () => {
   it('are all those after the revision at which they begin', () => {
@@ -24,7 +26,7 @@ describe('recent changes', () => {
 
   it('hold fewer of them when each changed very many keys, however small these are', () => {
     const changes = new RecentChanges(noHistory(0));
-    const events = new Array(4000).fill(change(1, 0).events[0]);
+    const events = new Events(new Array(4000).fill(change(1, 0).events.parts[0]));
     for (let revision = 1; revision <= 100; revision += 1) changes.add({ revision, events });
     expect(revisionsOf(changes, 0)).toHaveLength(83);
   });
@@ -51,8 +53,10 @@ describe('recent changes', () => {
 /** A change of a key of one byte. */
 function change(revision: number, bytes: number, previousBytes?: number): RevisionChange {
   const key = byteStringOfText('k');
-  const previous = previousBytes === undefined ? undefined : itemOf(revision, previousBytes);
-  return { revision, events: [{ key, item: itemOf(revision, bytes), previous, expired: false }] };
+  const previous =
+    previousBytes === undefined ? undefined : pack(key, itemOf(revision, previousBytes));
+  const item = pack(key, itemOf(revision, bytes));
+  return { revision, events: new Events([{ item, previous, expired: false }]) };
 }
 
 function itemOf(revision: number, bytes: number) {

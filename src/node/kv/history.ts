@@ -1,20 +1,9 @@
-import type { ByteString } from '../../shared/byte-string.ts';
-import type { Item } from './items.ts';
+import { Events, type PackedEvent } from './events.ts';
 
-/** Everything that one revision changed, in the order in which it happened. */
+/** Everything that one revision changed. */
 export interface RevisionChange {
   readonly revision: number;
-  readonly events: readonly KeyEvent[];
-}
-
-export interface KeyEvent {
-  readonly key: ByteString;
-  /** Undefined when the key was deleted. */
-  readonly item: Item | undefined;
-  /** Undefined when the key was created. */
-  readonly previous: Item | undefined;
-  /** The key was deleted because its time, or that of its lease, was over. */
-  readonly expired: boolean;
+  readonly events: Events;
 }
 
 /** The changes that a store remembers (docs/decisions.md, "The history is replicated state"). */
@@ -30,7 +19,7 @@ export interface History {
 /** The part of the history that all nodes have, at one moment. */
 export interface HistoryState extends Omit<History, 'since'> {
   /** One for each revision above `compactedRevision`. */
-  readonly changes: readonly Events[];
+  readonly changes: readonly KeptEvents[];
 }
 
 export function noHistory(revision: number): HistoryState {
@@ -53,7 +42,7 @@ export const { revisionsMax } = limits;
  * has its place in it.
  */
 export class RecentChanges implements History {
-  #ring: Events[] = [];
+  #ring: KeptEvents[] = [];
   #bytesOfRing: number[] = [];
   /** The revision before the one at place 0. */
   #origin: number;
@@ -103,7 +92,7 @@ export class RecentChanges implements History {
 
   /** Adds the change of the next revision. */
   add(change: RevisionChange): void {
-    const bytes = changeBytes(change);
+    const bytes = change.events.length * limits.eventBytes + change.events.bytes;
     if (bytes > limits.bytesMax) {
       this.#forgetAll(change.revision);
       return;
@@ -128,10 +117,9 @@ export class RecentChanges implements History {
     this.#unsharedRevision = this.#revision;
   }
 
-  /** Copies one reference for each revision. */
-  state(): HistoryState {
-    const compactedRevision = this.sharedRevision;
-    const changes: Events[] = [];
+  /** The changes after a revision that it knows. Copies one reference for each. */
+  state(compactedRevision = this.sharedRevision): HistoryState {
+    const changes: KeptEvents[] = [];
     for (let at = compactedRevision + 1; at <= this.#revision; at += 1) {
       changes.push(this.#ring[this.#placeOf(at)] ?? forgotten);
     }
@@ -160,32 +148,36 @@ export class RecentChanges implements History {
   }
 }
 
-/** The events of a revision. Most revisions have one, without an array: the arrays would take half of the memory. */
-type Events = KeyEvent | readonly KeyEvent[];
+/** The events of a revision. Most revisions have one, which is kept alone: its list would take twice as much. */
+type KeptEvents = PackedEvent | Events;
 
 /** Takes the place of events that are forgotten. */
-const forgotten: Events = [];
+const forgotten = new Events([]);
 
-export function eventsOf(events: Events): readonly KeyEvent[] {
-  return 'key' in events ? [events] : events;
+function eventsOf(events: KeptEvents): Events {
+  return events instanceof Events ? events : new Events([events]);
 }
 
-function leanest(events: readonly KeyEvent[]): Events {
-  const [first] = events;
-  return first !== undefined && events.length === 1 ? first : events;
+export function leanest(events: Events): KeptEvents {
+  const [first] = events.parts;
+  return first === undefined || events.parts.length > 1 || 'removed' in first ? events : first;
 }
 
-/** Stops counting above the limit: a change can have hundreds of thousands of events. */
-function changeBytes({ events }: RevisionChange): number {
-  let bytes = 0;
-  for (const event of events) {
-    bytes += eventBytes(event);
-    if (bytes > limits.bytesMax) break;
+export interface Undo {
+  readonly revision: number;
+  readonly event: PackedEvent;
+}
+
+/** The events from the last to the first. */
+export function* undoLogOf({ compactedRevision, changes }: HistoryState): Generator<Undo> {
+  for (let at = changes.length; at > 0; at -= 1) {
+    const revision = compactedRevision + at;
+    const events = changes[at - 1] ?? forgotten;
+    if (events instanceof Events) for (const event of events.reversed()) yield { revision, event };
+    else yield { revision, event: events };
   }
-  return bytes;
 }
 
-function eventBytes({ key, item, previous }: KeyEvent): number {
-  const values = (item?.value.length ?? 0) + (previous?.value.length ?? 0);
-  return limits.eventBytes + key.length + values;
+export function countEvents({ changes }: HistoryState): number {
+  return changes.reduce((sum, events) => sum + (events instanceof Events ? events.length : 1), 0);
 }

@@ -1,136 +1,138 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
-import { type Item, Items, type ItemsView } from './items.ts';
+import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import { seededRandom } from '../../shared/random.ts';
+import { type Item, type ItemEntry, Items } from './items.ts';
+import { keyOf, pack, unpack } from './packed-item.ts';
 
-const keys = Array.from({ length: 12 }, (_, at) => byteStringOfText(`key-${'abcdefghijkl'[at]}`));
-const arbitraryKey = fc.constantFrom(...keys);
-const arbitraryStep = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ type: fc.constant('set' as const), key: arbitraryKey }) },
-  { weight: 2, arbitrary: fc.record({ type: fc.constant('remove' as const), key: arbitraryKey }) },
-  {
-    weight: 1,
-    arbitrary: fc.record({
-      type: fc.constant('removeRange' as const),
-      start: arbitraryKey,
-      end: fc.option(arbitraryKey, { nil: undefined }),
-    }),
-  },
-  { weight: 2, arbitrary: fc.record({ type: fc.constant('view' as const) }) },
-);
-const arbitraryBytes = fc
-  .tuple(
-    fc.uint8Array({ maxLength: 3 }),
-    fc.constantFrom('', 'x', 'the same long end of a key, all of it'),
-  )
-  .map(([start, end]) => byteStringOf(Buffer.concat([start, Buffer.from(end)])));
+/** Enough for a tree of three levels. */
+const places = 9000;
+const place = fc.nat(places);
+const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
+const arbitraryStep = fc.record({
+  type: fc.constantFrom('set', 'set', 'setDown', 'thin', 'removeRange', 'removeRest', 'clone'),
+  span,
+});
 type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
-type Content = ReadonlyMap<ByteString, Item>;
+
+/** Items, and what they should hold at each place. */
+interface Modelled {
+  readonly items: Items;
+  readonly model: (Item | undefined)[];
+}
 
 describe('items', () => {
-  it('are what was done to them, and every view is what they were, whatever came after it', () => {
+  it('are what was done to them, and so are their clones and what was removed from them', () => {
+    const steps = fc.array(fc.tuple(arbitraryStep, fc.nat(5)), { minLength: 8, maxLength: 16 });
     fc.assert(
-      fc.property(fc.array(arbitraryStep, { maxLength: 60 }), (steps) => {
-        const items = new Items();
-        const model = new Map<ByteString, Item>();
-        const held: [ItemsView, Content][] = [];
-        for (const [at, step] of steps.entries()) {
-          if (step.type === 'view') held.push([items.view(), new Map(model)]);
-          else take(step, { items, model, item: itemOf(at + 1) });
-          expect(keys.map((key) => items.get(key))).toEqual(keys.map((key) => model.get(key)));
+      fc.property(steps, fc.nat(), (taken, seed) => {
+        const random = seededRandom(seed);
+        const all: Modelled[] = [{ items: new Items(), model: [] }];
+        take({ type: 'set', span: [0, places] }, all[0] as Modelled, random);
+        for (const [step, which] of taken) {
+          const made = take(step, all[which] ?? (all[0] as Modelled), random);
+          if (made !== undefined) all.push(made);
         }
-        held.push([items.view(), model]);
-        for (const [view, content] of held) expectContent(view, content);
+        for (const each of all) expectContent(each, random);
       }),
-      { numRuns: 500 },
+      { numRuns: 15 },
     );
   });
 
-  it('are found whatever bytes their keys have', () => {
-    const steps = fc.array(fc.tuple(arbitraryBytes, fc.constantFrom('set', 'remove')));
-    fc.assert(
-      fc.property(steps, (taken) => {
-        const items = new Items();
-        const model = new Map<ByteString, Item>();
-        for (const [at, [key, type]] of taken.entries()) {
-          take({ type, key }, { items, model, item: itemOf(at + 1) });
-          for (const [other] of taken) expect(items.get(other)).toBe(model.get(other));
-        }
-      }),
-    );
-  });
-
-  it('tell what each removed key had, in byte order', () => {
+  it('lose nothing to a range that ends before it begins', () => {
     const items = new Items();
-    for (const [at, key] of keys.toReversed().entries()) items.add(key, itemOf(at + 1));
-    const removed: [ByteString, number][] = [];
-    items.removeRange(byteStringOfText('key-c'), byteStringOfText('key-f'), ({ key, item }) =>
-      removed.push([key, item.modRevision]),
-    );
-    expect(removed).toEqual([
-      ['key-c', 10],
-      ['key-d', 9],
-      ['key-e', 8],
-    ]);
-    expect(items.size).toBe(9);
+    items.write(keyAt(1), pack(keyAt(1), itemOf(Math.random)));
+    expect([items.removeRange(keyAt(2), keyAt(0)).size, items.size]).toEqual([0, 1]);
+    expect(items.count(keyAt(2), keyAt(0))).toBe(0);
   });
 
-  it('are removed to the last one when a range has no end, and none of no items', () => {
-    const items = new Items();
-    items.removeRange(byteStringOfText(''), undefined, () => expect.unreachable());
-    for (const [at, key] of keys.entries()) items.add(key, itemOf(at + 1));
-    items.removeRange(byteStringOfText('key-b'), undefined, () => {});
-    expect([...items.view().entries()]).toEqual([['key-a', itemOf(1)]]);
+  it('of a restore have its revision wherever they are seen, and those before it none', () => {
+    const staged = new Items();
+    const item = { ...itemOf(Math.random), createRevision: 0, modRevision: 0 };
+    for (const key of [keyAt(1), keyAt(2)]) staged.write(key, pack(key, item));
+    const items = staged.restoredAt(7);
+    const packed = items.packed(keyAt(1));
+    const seen = [
+      items.get(keyAt(1)),
+      packed && unpack(packed),
+      ...[...items.clone().allPacked()].map(unpack),
+      ...[...items.removeRange(keyAt(0), undefined).entriesReversed()].map(([, each]) => each),
+    ];
+    expect(seen).toEqual(new Array(6).fill({ ...item, createRevision: 7, modRevision: 7 }));
+    expect(staged.get(keyAt(1))).toEqual(item);
   });
 });
 
-function take(
-  step: Exclude<Step, { type: 'view' }>,
-  { items, model, item }: { items: Items; model: Map<ByteString, Item>; item: Item },
-): void {
-  if (step.type === 'removeRange') {
-    const { start, end } = step;
-    if (end !== undefined && end < start) return;
-    items.removeRange(start, end, ({ key }) => model.delete(key));
-    expect([...model.keys()].filter((key) => isIn(key, start, end))).toEqual([]);
-    return;
+/** Returns the items that the step has made. */
+function take({ type, span }: Step, target: Modelled, random: () => number): Modelled | undefined {
+  const { items, model } = target;
+  const [from, count] = span;
+  const to = type === 'removeRest' ? Number.POSITIVE_INFINITY : from + count;
+  if (type === 'clone') return { items: items.clone(), model: [...model] };
+  if (type === 'removeRange' || type === 'removeRest') {
+    const removed = model.map((item, at) => (from <= at && at < to ? item : undefined));
+    model.fill(undefined, from, to);
+    const end = type === 'removeRest' ? undefined : keyAt(to);
+    return { items: items.removeRange(keyAt(from), end), model: removed };
   }
-  const cell = items.cell(step.key);
-  if (step.type === 'remove') {
-    if (cell !== undefined) items.remove(cell);
-    model.delete(step.key);
-    return;
+  for (let step = 0; step < count; step += 1) {
+    const at = type === 'setDown' ? to - 1 - step : from + step;
+    if (random() < 0.1) continue;
+    const item = type === 'thin' ? undefined : itemOf(random);
+    model[at] = item;
+    if (item === undefined) items.write(keyAt(at), undefined);
+    else items.put(keyAt(at), item, items.lookUp(keyAt(at)));
   }
-  if (cell === undefined) items.add(step.key, item);
-  else items.replace(cell, item);
-  model.set(step.key, item);
+  return undefined;
 }
 
-function expectContent(view: ItemsView, content: Content): void {
-  const entries = [...content].sort(([one], [other]) => (one < other ? -1 : 1));
-  expect(view.size).toBe(entries.length);
-  expect([...view.entries()]).toEqual(entries);
-  expect([...view.entriesReversed()]).toEqual(entries.toReversed());
-  for (const bound of keys) {
-    expect(view.get(bound)).toEqual(content.get(bound));
-    expect([...view.entries(bound)]).toEqual(entries.filter(([key]) => key >= bound));
-    expect([...view.entriesReversed(bound)]).toEqual(
-      entries.filter(([key]) => key < bound).toReversed(),
-    );
-  }
+function expectContent({ items, model }: Modelled, random: () => number): void {
+  const entries = model.flatMap((item, at): ItemEntry[] => (item ? [[keyAt(at), item]] : []));
+  expectSame(items.entries(), entries);
+  expectSame(
+    entries.map(([key]) => [key, items.get(key)]),
+    entries,
+  );
+  expectSame([...items.allPacked(true)].map(keyOf), entries.map(([key]) => key).reverse());
+  const leased = entries.map(([key, { leaseId }]) => [key, leaseId]);
+  expectSame(
+    items.leased(),
+    leased.filter(([, leaseId]) => leaseId),
+  );
+  const firstMs = Math.min(
+    ...entries.map(([, item]) => item.expiresAtMs || Number.POSITIVE_INFINITY),
+  );
+  expect([items.size, items.bytes, items.firstExpiryMs, items.firstExpiring]).toEqual([
+    entries.length,
+    entries.reduce((sum, [key, { value }]) => sum + key.length + value.length, 0),
+    firstMs,
+    entries.find(([, { expiresAtMs }]) => expiresAtMs === firstMs)?.[0],
+  ]);
+  const at = Math.floor(random() * places);
+  const [start, end] = [keyAt(at), keyAt(at + Math.floor(random() * 300))];
+  const between = entries.filter(([key]) => start <= key && key < end);
+  expect([items.get(start), items.count(start, end)]).toEqual([model[at], between.length]);
+  expectSame(items.entries(start, end), between);
+  expectSame(items.entriesReversed(start), entries.filter(([key]) => key < start).reverse());
 }
 
-function isIn(key: ByteString, start: ByteString, end: ByteString | undefined): boolean {
-  return start <= key && (end === undefined || key < end);
+/** As text, because `toEqual` takes seconds for so many. */
+function expectSame(found: Iterable<unknown>, expected: readonly unknown[]): void {
+  expect(JSON.stringify([...found])).toBe(JSON.stringify(expected));
 }
 
-function itemOf(revision: number): Item {
+function keyAt(at: number): ByteString {
+  return byteStringOfText(`key ${String(at).padStart(5, '0')}`);
+}
+
+function itemOf(random: () => number): Item {
+  const revision = 1 + Math.floor(random() * 1000);
   return {
     value: byteStringOfText(`value ${revision}`),
     createRevision: revision,
     modRevision: revision,
     version: 1,
-    expiresAtMs: 0,
-    leaseId: 0,
+    expiresAtMs: random() < 0.2 ? 1.8e12 + Math.floor(random() * 2000) : 0,
+    leaseId: random() < 0.01 ? revision : 0,
   };
 }

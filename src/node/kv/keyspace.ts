@@ -1,20 +1,13 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './command.ts';
 import { conditionHolds } from './condition.ts';
-import type { KeyEvent, RevisionChange } from './history.ts';
-import type { Cell, Item, ItemEntry, Items, ItemsView } from './items.ts';
-import { Leases } from './leases.ts';
-import { type Timed, TimeOrder } from './ordered-map.ts';
+import { type EventPart, Events, mergeEvents } from './events.ts';
+import type { RevisionChange } from './history.ts';
+import { type Item, Items, type Stored } from './items.ts';
+import { type Lease, Leases } from './leases.ts';
 import type { StateView, StoreState } from './store-state.ts';
 
-type KeyspaceField =
-  | 'items'
-  | 'bytes'
-  | 'leases'
-  | 'lastLeaseId'
-  | 'revision'
-  | 'timeMs'
-  | 'leaseClockMs';
+type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
 type NotFound = Extract<Refused, { type: 'notFound' }>;
 type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
@@ -26,24 +19,19 @@ type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
 export class Keyspace {
   readonly leases: Leases;
   readonly #items: Items;
-  readonly #expiries = new TimeOrder<ByteString>();
-  #bytes: number;
   #revision: number;
   #timeMs: number;
   #leaseClockMs: number;
   /** Since the last commit. */
-  #events: KeyEvent[] | undefined;
+  #events: EventPart[] | undefined;
 
   constructor(state: Pick<StoreState, KeyspaceField>) {
     this.leases = new Leases(state.leases, state.lastLeaseId);
     this.#items = state.items;
-    this.#bytes = state.bytes;
     this.#revision = state.revision;
     this.#timeMs = state.timeMs;
     this.#leaseClockMs = state.leaseClockMs;
-    this.#items.forEach((key, item) => {
-      if (isTimed(item)) this.#index(key, item);
-    });
+    for (const [key, leaseId] of this.#items.leased()) this.leases.attach(leaseId, key);
   }
 
   get size(): number {
@@ -52,7 +40,7 @@ export class Keyspace {
 
   /** Of all keys and values, without what it costs to hold them. */
   get bytes(): number {
-    return this.#bytes;
+    return this.#items.bytes;
   }
 
   /** Of the last change. */
@@ -70,9 +58,9 @@ export class Keyspace {
     return this.#leaseClockMs;
   }
 
-  /** The key that expires first by a time of its own. */
-  get firstExpiry(): Timed<ByteString> | undefined {
-    return this.#expiries.first;
+  /** When the first key expires by a time of its own; infinite when none does. */
+  get firstExpiryMs(): number {
+    return this.#items.firstExpiryMs;
   }
 
   get(key: ByteString): Item | undefined {
@@ -80,15 +68,14 @@ export class Keyspace {
   }
 
   /** The items as they are, unaffected by later changes. O(1). */
-  items(): ItemsView {
-    return this.#items.view();
+  items(): Items {
+    return this.#items.clone();
   }
 
   /** The state as it is, unaffected by later changes. O(1). */
   view(): Pick<StateView, KeyspaceField> {
     return {
-      items: this.#items.view(),
-      bytes: this.#bytes,
+      items: this.#items.clone(),
       leases: this.leases.view(),
       lastLeaseId: this.leases.lastId,
       revision: this.revision,
@@ -131,12 +118,13 @@ export class Keyspace {
     if (events === undefined) return undefined;
     this.#revision += 1;
     this.#events = undefined;
-    return { revision: this.#revision, events };
+    return { revision: this.#revision, events: new Events(events) };
   }
 
   /** Leaves one event for each key that differs from the last commit, in the order of the last changes. */
   mergeEvents(): void {
-    if (this.#events !== undefined && this.#events.length > 1) this.#events = merged(this.#events);
+    if (this.#events !== undefined && this.#events.length > 1)
+      this.#events = mergeEvents(this.#events);
   }
 
   /** Writes if the condition holds. */
@@ -153,22 +141,46 @@ export class Keyspace {
     }
   }
 
-  /** Deletes an existing key because its time, or that of its lease, is over. */
-  expire(key: ByteString): void {
-    const cell = this.#items.cell(key);
-    if (cell !== undefined) this.#remove(cell, true);
+  /** Deletes the key that expires first by a time of its own. */
+  expireFirst(): void {
+    const key = this.#items.firstExpiring;
+    const stored = key && this.#items.lookUp(key);
+    if (key && stored) this.#remove(key, stored, true);
+  }
+
+  /** Deletes a lease with its keys, in byte order, so that the events have one order on all nodes. */
+  endLease(lease: Lease): number {
+    const { size } = lease.keys;
+    if (size > 0) this.#addRemoval(this.#takeKeysOf(lease), true);
+    this.leases.delete(lease);
+    return size;
+  }
+
+  #takeKeysOf({ keys }: Lease): Items {
+    const { first, last } = keys;
+    const end = `${last}\0` as ByteString;
+    // The keys of a large lease mostly have a prefix of their own.
+    if (first && keys.size > 1 && this.#items.count(first, end) === keys.size) {
+      return this.#items.removeRange(first, end);
+    }
+    const removed = new Items();
+    for (const key of [...keys].sort()) {
+      removed.write(key, this.#items.packed(key));
+      this.#items.write(key, undefined);
+    }
+    return removed;
   }
 
   #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed {
     const { key, condition } = write;
-    const cell = this.#items.cell(key);
-    const previous = cell?.item;
+    const stored = this.#items.lookUp(key);
+    const previous = stored?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#failed(previous);
     }
     const missing = this.missingFor(write);
     if (missing !== undefined) return missing;
-    this.#put(key, cell, this.#contentOf(write, previous));
+    this.#put(key, stored, this.#contentOf(write, previous));
     const created = previous === undefined;
     const { revision } = this;
     return write.returnPrevious === true && previous !== undefined
@@ -189,39 +201,37 @@ export class Keyspace {
 
   #delete(write: LoggedOf<'delete'>): WriteOutcome | ConditionFailed {
     const { key, condition } = write;
-    const cell = this.#items.cell(key);
-    if (condition !== undefined && !conditionHolds(condition, cell?.item)) {
-      return this.#failed(cell?.item);
+    const stored = this.#items.lookUp(key);
+    const previous = stored?.item;
+    if (condition !== undefined && !conditionHolds(condition, previous)) {
+      return this.#failed(previous);
     }
-    if (cell === undefined) return { type: 'delete', revision: this.revision, existed: false };
-    this.#remove(cell, false);
+    if (stored === undefined) return { type: 'delete', revision: this.revision, existed: false };
+    this.#remove(key, stored, false);
     const { revision } = this;
     return write.returnPrevious === true
-      ? { type: 'delete', revision, existed: true, previous: cell.item }
+      ? { type: 'delete', revision, existed: true, previous: stored.item }
       : { type: 'delete', revision, existed: true };
   }
 
   #deleteRange({ start, end, returnPrevious }: LoggedOf<'deleteRange'>): WriteOutcome {
-    const keysBefore = this.size;
-    const previous: ItemEntry[] | undefined = returnPrevious ? [] : undefined;
-    this.#items.removeRange(start, end, (cell) => {
-      previous?.push([cell.key, cell.item]);
-      this.#removed(cell, false);
-    });
-    const deleted = keysBefore - this.size;
-    return { type: 'deleteRange', revision: this.revision, deleted, ...(previous && { previous }) };
+    const removed = this.#items.removeRange(start, end);
+    for (const [key, leaseId] of removed.leased()) this.leases.detach(leaseId, key);
+    const previous = returnPrevious && { previous: removed.clone().entries() };
+    if (removed.size > 0) this.#addRemoval(removed, false);
+    return { type: 'deleteRange', revision: this.revision, deleted: removed.size, ...previous };
   }
 
   #touch({ key, condition, ttlMs }: LoggedOf<'touch'>): WriteOutcome | NotFound | ConditionFailed {
-    const cell = this.#items.cell(key);
-    const previous = cell?.item;
+    const stored = this.#items.lookUp(key);
+    const previous = stored?.item;
     if (condition !== undefined && !conditionHolds(condition, previous)) {
       return this.#failed(previous);
     }
     if (previous === undefined) return { type: 'notFound', what: 'key' };
     const expiresAtMs = ttlMs === 0 ? 0 : this.expiryAfter(ttlMs);
     const leaseId = ttlMs === 0 ? 0 : previous.leaseId;
-    this.#put(key, cell, { value: previous.value, expiresAtMs, leaseId });
+    this.#put(key, stored, { value: previous.value, expiresAtMs, leaseId });
     return { type: 'touch', revision: this.revision, expiresAtMs };
   }
 
@@ -229,8 +239,12 @@ export class Keyspace {
     return { type: 'conditionFailed', revision: this.revision, current };
   }
 
-  #put(key: ByteString, cell: Cell | undefined, { value, expiresAtMs, leaseId }: Content): void {
-    const previous = cell?.item;
+  #put(
+    key: ByteString,
+    stored: Stored | undefined,
+    { value, expiresAtMs, leaseId }: Content,
+  ): void {
+    const previous = stored?.item;
     const revision = this.#revision + 1;
     let item: Item = {
       value,
@@ -242,67 +256,33 @@ export class Keyspace {
     };
     const leaseAlias = leaseId === 0 ? undefined : this.leases.term(leaseId)?.alias;
     if (leaseAlias !== undefined) item = { ...item, leaseAlias };
-    // The string of the command is another copy of a key that is stored already, and must not be kept.
-    const stored = cell?.key ?? key;
-    if (cell === undefined || previous === undefined) {
-      this.#bytes += key.length + value.length;
-      this.#items.add(key, item);
-    } else {
-      this.#bytes += value.length - previous.value.length;
-      this.#items.replace(cell, item);
-      if (isTimed(previous)) this.#unindex(stored, previous);
-    }
-    if (isTimed(item)) this.#index(stored, item);
-    this.#addEvent({ key: stored, item, previous, expired: false });
-  }
-
-  #remove(cell: Cell, expired: boolean): void {
-    this.#items.remove(cell);
-    this.#removed(cell, expired);
-  }
-
-  #removed({ key, item }: Cell, expired: boolean): void {
-    this.#bytes -= key.length + item.value.length;
-    if (isTimed(item)) this.#unindex(key, item);
-    this.#addEvent({ key, item: undefined, previous: item, expired });
-  }
-
-  #index(key: ByteString, { expiresAtMs, leaseId }: Item): void {
-    if (expiresAtMs !== 0) this.#expiries.add(expiresAtMs, key);
+    const packed = this.#items.put(key, item, stored);
+    const leaseBefore = previous?.leaseId ?? 0;
+    if (leaseBefore !== 0) this.leases.detach(leaseBefore, key);
     if (leaseId !== 0) this.leases.attach(leaseId, key);
+    this.#addEvent({ item: packed, previous: stored?.packed, expired: false });
   }
 
-  #unindex(key: ByteString, { expiresAtMs, leaseId }: Item): void {
-    if (expiresAtMs !== 0) this.#expiries.delete(expiresAtMs, key);
+  #remove(key: ByteString, { item: { leaseId }, packed }: Stored, expired: boolean): void {
+    this.#items.write(key, undefined);
     if (leaseId !== 0) this.leases.detach(leaseId, key);
+    this.#addEvent({ item: undefined, previous: packed, expired });
   }
 
-  #addEvent(event: KeyEvent): void {
+  /** A tree for a single key would take more memory than the key. */
+  #addRemoval(removed: Items, expired: boolean): void {
+    const [previous] = removed.size === 1 ? removed.allPacked() : [];
+    this.#addEvent(previous ? { item: undefined, previous, expired } : { removed, expired });
+  }
+
+  #addEvent(event: EventPart): void {
     // Most revisions have one event, and an array that grows by `push` reserves room for 17.
     if (this.#events === undefined) this.#events = [event];
     else this.#events.push(event);
   }
 }
 
-/** Most keys neither expire nor have a lease, and need no index. */
-function isTimed({ expiresAtMs, leaseId }: Item): boolean {
-  return expiresAtMs !== 0 || leaseId !== 0;
-}
-
 /** A transaction that changes a key twice makes one version of it. */
 function versionStep({ modRevision }: Item, revision: number): number {
   return modRevision === revision ? 0 : 1;
-}
-
-function merged(events: readonly KeyEvent[]): KeyEvent[] {
-  const byKey = new Map<ByteString, KeyEvent>();
-  for (const event of events) {
-    const { key, item } = event;
-    const earlier = byKey.get(key);
-    const previous = earlier === undefined ? event.previous : earlier.previous;
-    // A map leaves a key that it has in its place, so the key is deleted to move it to the end.
-    byKey.delete(key);
-    if (item !== undefined || previous !== undefined) byKey.set(key, { ...event, previous });
-  }
-  return [...byKey.values()];
 }

@@ -121,10 +121,11 @@ export class Leases {
     this.#expiries.add(expiresAtMs, term.id);
   }
 
-  /** Its keys are to be deleted before. */
+  /** The caller deletes its keys. */
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
     if (alias !== undefined) this.#idOfAlias.delete(alias);
     this.#terms.delete(id);
+    this.#keys.delete(id);
     this.#expiries.delete(expiresAtMs, id);
     this.#bytes -= leaseBytes + owner.length;
   }

@@ -1,8 +1,8 @@
-import type { ByteString } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { revisionMax } from './command-message.ts';
 import { noHistory } from './history.ts';
-import type { Item, ItemsView } from './items.ts';
+import { Items } from './items.ts';
+import { pack } from './packed-item.ts';
 import type { StateView } from './store-state.ts';
 
 const limits = {
@@ -37,24 +37,14 @@ function firstRevisionOf({ items, revision }: StateView): number {
   return first;
 }
 
-function raisedItems(items: ItemsView, by: number): ItemsView {
-  const raised = (item: Item): Item => ({
-    ...item,
-    createRevision: item.createRevision + by,
-    modRevision: item.modRevision + by,
-  });
-  function* allRaised(
-    entries: Iterable<readonly [ByteString, Item]>,
-  ): Generator<readonly [ByteString, Item], void, undefined> {
-    for (const [key, item] of entries) yield [key, raised(item)];
+function raisedItems(items: Items, by: number): Items {
+  const raised = new Items();
+  for (const [key, item] of items.entries()) {
+    const revisions = {
+      createRevision: item.createRevision + by,
+      modRevision: item.modRevision + by,
+    };
+    raised.write(key, pack(key, { ...item, ...revisions }));
   }
-  return {
-    size: items.size,
-    get: (key) => {
-      const item = items.get(key);
-      return item && raised(item);
-    },
-    entries: (start) => allRaised(items.entries(start)),
-    entriesReversed: (end) => allRaised(items.entriesReversed(end)),
-  };
+  return raised;
 }

@@ -4,7 +4,7 @@ import {
   arbitraryTimedBatches,
   type TimedBatch,
 } from '../../../test/support/kv/arbitrary-timed-batches.ts';
-import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { listed, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command } from './command.ts';
 import { encodeBatch } from './command-codec.ts';
@@ -153,7 +153,12 @@ function run(store: Store, all: readonly TimedBatch[]): string[] {
 }
 
 function historyOf({ history, historyBytes }: Store) {
-  return [history.compactedRevision, history.compaction, historyBytes, ...history.since(0)];
+  return [
+    history.compactedRevision,
+    history.compaction,
+    historyBytes,
+    ...[...history.since(0)].map(listed),
+  ];
 }
 
 function bytesOf(store: Store): Buffer {

@@ -1,37 +1,20 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { eventsOf, type HistoryState, type KeyEvent } from './history.ts';
-import type { Item, Items } from './items.ts';
+import { Events, type PackedEvent } from './events.ts';
+import { type HistoryState, leanest } from './history.ts';
+import type { Items } from './items.ts';
+import { type Item, type PackedItem, pack, unpack } from './packed-item.ts';
 
-// A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
-// replaced. The item that it left is that of the store, or the one that the next event of the key replaced. So each
-// value is stored once, and a restored history shares its values with the store as the original did.
-
-export interface Undo extends Omit<KeyEvent, 'item'> {
-  readonly revision: number;
-}
-
-export function* undoLogOf({
-  compactedRevision,
-  changes,
-}: HistoryState): Generator<Undo, void, undefined> {
-  for (let at = changes.length; at > 0; at -= 1) {
-    for (const { key, previous, expired } of eventsOf(changes[at - 1] ?? []).toReversed()) {
-      yield { revision: compactedRevision + at, key, previous, expired };
-    }
-  }
-}
-
-export function countEvents({ changes }: HistoryState): number {
-  return changes.reduce((sum: number, events) => sum + ('key' in events ? 1 : events.length), 0);
-}
-
-/** Makes the changes of an undo log. */
+/**
+ * A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
+ * replaced. The item that it left is that of the store, or the one that the next event of the key replaced. So each
+ * value is stored once, and a restored history shares its values with the store as the original did.
+ */
 export class UndoReader {
   readonly #items: Items;
-  /** The earliest event so far of each key. */
-  readonly #earliest = new Map<ByteString, KeyEvent>();
+  /** What each key had before its earliest event so far. */
+  readonly #earlier = new Map<ByteString, PackedItem | undefined>();
   /** The events of each revision, last first. */
-  readonly #events = new Map<number, KeyEvent[]>();
+  readonly #events = new Map<number, PackedEvent[]>();
   #size = 0;
 
   /** `items` must have all keys of the store before the first event is added. */
@@ -45,24 +28,22 @@ export class UndoReader {
   }
 
   /** Returns false when the event cannot have led to what came after it. */
-  add({ revision, key, previous, expired }: Undo): boolean {
-    const next = this.#earliest.get(key);
-    const item: Item | undefined = next === undefined ? this.#items.get(key) : next.previous;
-    const event = { key: next?.key ?? key, item, previous, expired };
-    this.#earliest.set(key, event);
+  add(revision: number, key: ByteString, before: Item | undefined, expired: boolean): boolean {
+    const item = this.#earlier.has(key) ? this.#earlier.get(key) : this.#items.packed(key);
+    const event = { item, previous: before && pack(key, before), expired };
+    this.#earlier.set(key, event.previous);
     const events = this.#events.get(revision);
     if (events === undefined) this.#events.set(revision, [event]);
     else events.push(event);
     this.#size += 1;
-    if (previous !== undefined && previous.modRevision >= revision) return false;
-    return item === undefined ? previous !== undefined : item.modRevision === revision;
+    if (before !== undefined && before.modRevision >= revision) return false;
+    return item === undefined ? before !== undefined : unpack(item).modRevision === revision;
   }
 
   /** The changes after one revision up to another. Some revisions have no event. */
   changes(after: number, last: number): HistoryState['changes'] {
-    return Array.from(
-      { length: last - after },
-      (_, at) => this.#events.get(after + at + 1)?.toReversed() ?? [],
+    return Array.from({ length: last - after }, (_, at) =>
+      leanest(new Events(this.#events.get(after + at + 1)?.toReversed() ?? [])),
     );
   }
 }

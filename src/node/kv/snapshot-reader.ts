@@ -7,10 +7,10 @@ import { limits as storeLimits } from '../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from './client-sessions.ts';
 import { unknownItem } from './command-versions.ts';
 import { revisionsMax } from './history.ts';
-import { type Item, Items } from './items.ts';
+import { Items } from './items.ts';
 import { noLeases } from './leases.ts';
+import { type Item, keyOf, type PackedItem, pack, unpackChecked } from './packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
-import { type KeyRecord, readKeyRecord } from './snapshot-item.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
 import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 import { stagedItem } from './staged-restore.ts';
@@ -33,7 +33,6 @@ export class SnapshotReader {
   readonly #events = new UndoReader(this.#items);
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
-  #bytes = 0;
   #records = 0;
   #lastKey: ByteString | undefined;
   #header: Header | undefined;
@@ -76,7 +75,6 @@ export class SnapshotReader {
       ...header.state,
       history: { ...header.history, changes },
       items: this.#items,
-      bytes: this.#bytes,
       appliedIndex: this.#appliedIndex,
       leases: this.#leases,
       sessions: this.#sessions,
@@ -96,8 +94,10 @@ export class SnapshotReader {
   }
 
   #acceptRecord(part: Buffer): void {
-    const item = this.#header && readKeyRecord(part);
-    if (this.#header && item) this.#addOwn(item, this.#header);
+    // Nearly all records are keys, which the store keeps as they are.
+    const packed = byteStringOf(part) as PackedItem;
+    const item = this.#header && unpackChecked(packed);
+    if (this.#header && item) this.#addOwn(keyOf(packed), item, this.#header, packed);
     else this.#acceptMessage(decodedRecord(part, this.#records));
     this.#records += 1;
   }
@@ -122,24 +122,24 @@ export class SnapshotReader {
     else if (client) this.#addClient(client);
     else if (staged) this.#addStaged(staged);
     else if (record.eventRevision > 0) this.#addEvent(record, header);
-    else this.#addOwn(keyRecordOf(record), header);
+    else this.#addOwn(byteStringOf(record.key), itemOfRecord(record), header);
   }
 
   #addEvent(record: mokv.v1.SnapshotRecord, { state, history }: Header): void {
     const { eventRevision: revision, expired } = record;
-    const { key, ...item } = keyRecordOf(record);
+    const item = itemOfRecord(record);
     const previous = item.version === 0 ? undefined : item;
     const isInHistory = history.compactedRevision < revision && revision <= state.revision;
-    if (!(isInHistory && this.#events.add({ revision, key, previous, expired }))) {
+    if (!(isInHistory && this.#events.add(revision, byteStringOf(record.key), previous, expired))) {
       throw corrupt(`record ${this.#records} is an impossible event`);
     }
   }
 
-  #addOwn({ key, ...item }: KeyRecord, { state }: Header): void {
+  #addOwn(key: ByteString, item: Item, { state }: Header, packed?: PackedItem): void {
     if (!isPossible(item, state.revision)) {
       throw corrupt(`record ${this.#records} has impossible revisions`);
     }
-    this.#add(key, item);
+    this.#add(key, item, packed);
   }
 
   #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
@@ -177,10 +177,10 @@ export class SnapshotReader {
     const value = byteStringOf(record.value ?? noBytes);
     const flaw = flawOf(key, value);
     if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
-    this.#addNew(this.#staged, key, stagedItem(value, record.expiresAtMs ?? 0));
+    this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
   }
 
-  #add(key: ByteString, item: Item): void {
+  #add(key: ByteString, item: Item, packed?: PackedItem): void {
     const { value } = item;
     // A snapshot without a header is one of mökv, whose clusters follow the first version.
     const flaw = flawOf(key, value) ?? (this.#header ? undefined : unknownItem({ key, value }));
@@ -188,14 +188,14 @@ export class SnapshotReader {
     if (this.#header && this.#lastKey !== undefined && key <= this.#lastKey) {
       throw corrupt(`record ${this.#records} is out of order`);
     }
-    this.#addNew(this.#items, key, item);
+    this.#addNew(this.#items, key, packed ?? pack(key, item));
     this.#lastKey = key;
-    this.#bytes += key.length + item.value.length;
   }
 
-  #addNew(items: Items, key: ByteString, item: Item): void {
-    if (items.get(key) !== undefined) throw corrupt(`record ${this.#records} repeats a key`);
-    items.add(key, item);
+  #addNew(items: Items, key: ByteString, packed: PackedItem): void {
+    const { size } = items;
+    items.write(key, packed);
+    if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
   }
 }
 
@@ -286,11 +286,10 @@ function requestOfRecord(
   return { sequence, commandHash: commandHash ?? 0, outcome: remembered };
 }
 
-function keyRecordOf(record: mokv.v1.SnapshotRecord): KeyRecord {
+function itemOfRecord(record: mokv.v1.SnapshotRecord): Item {
   const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
   return {
-    key: byteStringOf(record.key),
     value: byteStringOf(record.value),
     ...numbers,
     ...(leaseAlias && { leaseAlias }),

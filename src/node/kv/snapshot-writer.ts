@@ -1,11 +1,17 @@
 import { mokv } from '../../api/gen/messages.js';
 import { lengthBytes } from '../../api/record-splitter.ts';
-import { type ByteString, byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
+import { byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { AnsweredRequest, ClientSession } from './client-sessions.ts';
-import type { Item } from './items.ts';
-import { countEvents, type Undo, undoLogOf } from './snapshot-history.ts';
-import { keyRecordBytesMax, writeEventFields, writeKeyRecord } from './snapshot-item.ts';
+import { keyOfEvent } from './events.ts';
+import { countEvents, type Undo, undoLogOf } from './history.ts';
+import {
+  eventFieldsBytesMax,
+  type Item,
+  type PackedItem,
+  pack,
+  writeEventFields,
+} from './packed-item.ts';
 import { messageOfOutcome } from './snapshot-outcome.ts';
 import type { StateView, StoreView } from './store-state.ts';
 
@@ -36,7 +42,7 @@ export function faultOfFormat(format: number): string | undefined {
 export function* encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
   const chunks = new Chunks();
   chunks.add({ header: headerOf(state) });
-  yield* itemChunks(chunks, state.items.entries());
+  yield* itemChunks(chunks, state.items.allPacked());
   for (const message of upkeepOf(state)) {
     chunks.add(message);
     yield* chunks.full();
@@ -67,19 +73,24 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
 
 function* itemChunks(
   chunks: Chunks,
-  entries: Iterable<readonly [ByteString, Item]>,
+  items: Iterable<PackedItem>,
 ): Generator<Uint8Array, void, undefined> {
-  for (const [key, item] of entries) {
-    chunks.addItem(key, item);
+  for (const packed of items) {
+    chunks.addItem(packed);
     if (chunks.areFull) yield* chunks.full();
   }
 }
 
 /** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
-function* withoutLeases(view: StoreView): Generator<readonly [ByteString, Item]> {
-  for (const [key, { leaseAlias: _, ...item }] of view.entries()) {
-    const endMs = view.leaseEndMs(item.leaseId) ?? item.expiresAtMs;
-    yield [key, { ...item, leaseId: 0, expiresAtMs: Math.min(endMs, item.expiresAtMs || endMs) }];
+function* withoutLeases(view: StoreView): Generator<PackedItem> {
+  for (const [key, item] of view.entries()) {
+    if (item.leaseId === 0) yield pack(key, item);
+    else {
+      const { leaseAlias: _, ...rest } = item;
+      const endMs = view.leaseEndMs(item.leaseId) ?? item.expiresAtMs;
+      const expiresAtMs = Math.min(endMs, item.expiresAtMs || endMs);
+      yield pack(key, { ...rest, leaseId: 0, expiresAtMs });
+    }
   }
 }
 
@@ -103,16 +114,15 @@ class Chunks {
     this.#end(this.#used + lengthBytes + record.length);
   }
 
-  addItem(key: ByteString, item: Item): void {
-    this.#reserve(keyRecordBytesMax(key, item));
-    this.#end(writeKeyRecord(this.#chunk, this.#used + lengthBytes, key, item));
+  addItem(packed: PackedItem): void {
+    this.#reserve(packed.length);
+    this.#end(this.#write(packed));
   }
 
-  addEvent(undo: Undo): void {
-    const { key, previous = noItem } = undo;
-    this.#reserve(keyRecordBytesMax(key, previous));
-    const end = writeKeyRecord(this.#chunk, this.#used + lengthBytes, key, previous);
-    this.#end(writeEventFields(this.#chunk, end, undo));
+  addEvent({ revision, event }: Undo): void {
+    const packed = event.previous ?? pack(keyOfEvent(event), noItem);
+    this.#reserve(packed.length + eventFieldsBytesMax);
+    this.#end(writeEventFields(this.#chunk, this.#write(packed), revision, event.expired));
   }
 
   *full(): Generator<Uint8Array, void, undefined> {
@@ -124,6 +134,11 @@ class Chunks {
   *last(): Generator<Uint8Array, void, undefined> {
     yield* this.full();
     yield this.#chunk.subarray(0, this.#used);
+  }
+
+  #write(packed: PackedItem): number {
+    const start = this.#used + lengthBytes;
+    return start + this.#chunk.write(packed, start, 'latin1');
   }
 
   #reserve(recordBytes: number): void {

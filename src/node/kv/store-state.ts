@@ -9,8 +9,6 @@ import { emptyHash } from './running-hash.ts';
 /** The whole replicated state. */
 export interface StoreState {
   readonly items: Items;
-  /** Of all keys and values in `items`. */
-  readonly bytes: number;
   readonly revision: number;
   readonly appliedIndex: number;
   readonly appliedHash: number;
@@ -31,9 +29,7 @@ export interface StoreState {
 }
 
 /** The whole state at one moment, as a snapshot holds it. */
-export interface StateView extends Omit<StoreState, 'items' | 'staged' | 'sessions'> {
-  readonly items: ItemsView;
-  readonly staged: ItemsView;
+export interface StateView extends Omit<StoreState, 'sessions'> {
   readonly sessions: SessionsView;
 }
 
@@ -53,7 +49,6 @@ export interface StoreView extends Omit<ItemsView, 'size'> {
 export function emptyState(): StoreState {
   return {
     items: new Items(),
-    bytes: 0,
     revision: 0,
     appliedIndex: 0,
     appliedHash: emptyHash,

@@ -10,14 +10,19 @@ import {
   arbitraryTimedBatches,
   type TimedBatch,
 } from '../../../test/support/kv/arbitrary-timed-batches.ts';
-import { applyBatches, contentOf, StoreModel } from '../../../test/support/kv/store-model.ts';
+import {
+  applyBatches,
+  contentOf,
+  listed,
+  StoreModel,
+} from '../../../test/support/kv/store-model.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { encodeBatch, encodeSingle } from './command-codec.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
 import { encodeSnapshot } from './snapshot-writer.ts';
-import { type AppliedEntry, Store } from './store.ts';
+import { Store } from './store.ts';
 import type { StoreView } from './store-state.ts';
 
 const key = byteStringOfText('key');
@@ -34,7 +39,9 @@ describe('a store', () => {
           const { revision } = model;
           const { outcomes, changes } = store.apply({ index: at + 1, data });
           expect(outcomes).toEqual(model.applyBatch(timeMs, commands));
-          expect(changes).toEqual(model.changes.filter((change) => change.revision > revision));
+          expect(changes.map(listed)).toEqual(
+            model.changes.filter((change) => change.revision > revision),
+          );
         }
         expect([...store.view().entries()]).toEqual(model.entries());
         expect([...store.leases()]).toEqual(model.leases());
@@ -75,6 +82,35 @@ describe('a store', () => {
     );
   });
 
+  it('goes back to a revision in steps, whatever is applied between them', () => {
+    fc.assert(
+      fc.property(
+        arbitraryBatches,
+        arbitraryBatches,
+        arbitraryBatches,
+        (before, after, meanwhile) => {
+          const store = new Store();
+          applyBatches(store, before);
+          const { revision } = store;
+          const expected = [...store.view().entries()];
+          applyBatches(store, after);
+          const steps = store.stepsToViewAt(revision);
+          let step = steps.next();
+          for (const commands of meanwhile) {
+            applyBatches(store, [commands]);
+            // A second reader finishes the work of the first.
+            if (commands.length === 2) store.viewAt(revision);
+            if (!step.done) step = steps.next();
+          }
+          while (!step.done) step = steps.next();
+          for (const view of [step.value, store.viewAt(revision)]) {
+            expect([...(view as StoreView).entries()]).toEqual(expected);
+          }
+        },
+      ),
+    );
+  });
+
   it('has a history that leads from any revision to the present', () => {
     fc.assert(
       fc.property(arbitraryTimedBatches, fc.nat(20), (batches, back) => {
@@ -82,7 +118,9 @@ describe('a store', () => {
         applyTimed(store, batches);
         const from = Math.max(store.revision - back, store.history.compactedRevision);
         const items = new Map(store.viewAt(from)?.entries());
-        for (const event of [...store.history.since(from + 1)].flatMap(({ events }) => events)) {
+        for (const event of [...store.history.since(from + 1)].flatMap(({ events }) => [
+          ...events,
+        ])) {
           expect(items.get(event.key)).toEqual(event.previous);
           items.delete(event.key);
           if (event.item !== undefined) items.set(event.key, event.item);
@@ -328,10 +366,14 @@ function expectThePast(store: Store, model: StoreModel, bound: ByteString): void
   }
 }
 
-function applyTimed(store: Store, batches: readonly TimedBatch[]): readonly AppliedEntry[] {
-  return batches.map(({ timeMs, commands }) =>
-    store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, commands) }),
-  );
+function applyTimed(store: Store, batches: readonly TimedBatch[]) {
+  return batches.map(({ timeMs, commands }) => {
+    const applied = store.apply({
+      index: store.appliedIndex + 1,
+      data: encodeBatch(timeMs, commands),
+    });
+    return { ...applied, changes: applied.changes.map(listed) };
+  });
 }
 
 function byKey([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {

@@ -19,7 +19,7 @@ import type {
 import { decodeCommands } from './command-codec.ts';
 import { unknownIn } from './command-versions.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history.ts';
-import type { Item } from './items.ts';
+import type { Item, Items } from './items.ts';
 import { Keyspace } from './keyspace.ts';
 import { type Lease, noLeases } from './leases.ts';
 import { PastViews } from './past-views.ts';
@@ -126,12 +126,9 @@ export class Store {
 
   /** The time of the first batch at which something has expired, Unix milliseconds; undefined when nothing will. */
   get nextExpiryMs(): number | undefined {
-    const { firstExpiry, leases } = this.#keys;
+    const { firstExpiryMs, leases } = this.#keys;
     const never = Number.POSITIVE_INFINITY;
-    const nextMs = Math.min(
-      firstExpiry?.timeMs ?? never,
-      this.#hasEtcdRules ? never : leases.firstExpiryMs,
-    );
+    const nextMs = Math.min(firstExpiryMs, this.#hasEtcdRules ? never : leases.firstExpiryMs);
     return nextMs === never ? undefined : nextMs;
   }
 
@@ -200,10 +197,15 @@ export class Store {
 
   /** The store as it is, unaffected by later writes. O(1). */
   view(): StoreView {
-    const { items, leases, timeMs, leaseClockMs } = this.#keys.view();
+    return this.#viewOf(this.#keys.items(), this.revision);
+  }
+
+  #viewOf(items: Items, revision: number): StoreView {
+    const { timeMs, leaseClockMs } = this.#keys;
+    const leases = this.#keys.leases.view();
     return {
       appliedIndex: this.#appliedIndex,
-      revision: this.revision,
+      revision,
       keys: items.size,
       appliedHash: BigInt(this.#appliedHash),
       cluster: this.#cluster,
@@ -212,8 +214,8 @@ export class Store {
         return lease && timeMs + lease.expiresAtMs - leaseClockMs;
       },
       get: (key) => items.get(key),
-      count: items.count?.bind(items),
-      entries: (start) => items.entries(start),
+      count: (start, end) => items.count(start, end),
+      entries: (start, end) => items.entries(start, end),
       entriesReversed: (end) => items.entriesReversed(end),
     };
   }
@@ -241,8 +243,21 @@ export class Store {
    * The applied index, the hash and the leases are the present ones.
    */
   viewAt(revision: number): StoreView | undefined {
+    const steps = this.stepsToViewAt(revision);
+    let step = steps.next();
+    while (!step.done) step = steps.next();
+    return step.value;
+  }
+
+  /**
+   * Does the work of `viewAt` in short steps, between which the store may change: one for each event since the
+   * revision. Afterwards `viewAt` and `query` have the revision at once.
+   */
+  *stepsToViewAt(revision: number): Generator<void, StoreView | undefined> {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;
-    return this.#past.at(revision, this.view(), this.#history);
+    if (revision === this.revision) return this.view();
+    const items = yield* this.#past.at(revision, this.#keys.items(), this.#history);
+    return this.#viewOf(items, revision);
   }
 
   get #hasEtcdRules(): boolean {
@@ -309,11 +324,9 @@ export class Store {
     const flaw = this.#staged.flawOf(restoreId, keys);
     if (flaw !== undefined) return { type: 'rejected', reason: flaw };
     const restoredRevision = Math.max(this.revision, revision) + 1;
-    const { bytes } = this.#staged;
     this.#keys = new Keyspace({
       ...this.#keys.view(),
       items: this.#staged.take(restoredRevision),
-      bytes,
       leases: noLeases(),
       revision: restoredRevision,
     });

@@ -10,7 +10,7 @@ import type {
 } from './command.ts';
 import { type Compare, compareHolds } from './condition.ts';
 import type { History } from './history.ts';
-import { entriesBetween, type ItemEntry, type ItemsView } from './items.ts';
+import type { ItemEntry, ItemsView } from './items.ts';
 import type { Keyspace } from './keyspace.ts';
 
 const limits = {
@@ -109,7 +109,7 @@ class Planner {
         const view = this.#views?.get(revision) ?? this.#newView(revision);
         return 'type' in view
           ? { refused: view }
-          : { type: 'past', entries: entriesBetween(view, start, end) };
+          : { type: 'past', entries: view.entries(start, end) };
       }
       default:
         return operation;
@@ -133,11 +133,7 @@ class Planner {
     const { key, end } = compare;
     if (!end) return compareHolds(compare, this.#keys.get(key)) === true;
     let isEmpty = true;
-    for (const [, item] of entriesBetween(
-      this.#keys.items(),
-      key,
-      byteStringOf(end) || undefined,
-    )) {
+    for (const [, item] of this.#keys.items().entries(key, byteStringOf(end) || undefined)) {
       // A long value takes as long to compare as many short ones.
       this.#visitsLeft -= 1 + ((compare.value?.length ?? 0) >> 10);
       if (this.#visitsLeft < 0 || !compareHolds(compare, item)) return false;
@@ -177,7 +173,7 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
 
 /** Most ranges have room for one key, which needs no view. */
 function presentEntries(keys: Keyspace, { start, end }: RangeRead): Iterable<ItemEntry> {
-  if (end !== `${start}\0`) return entriesBetween(keys.items(), start, end);
+  if (end !== `${start}\0`) return keys.items().entries(start, end);
   const item = keys.get(start);
   return item === undefined ? [] : [[start, item]];
 }

@@ -48,8 +48,11 @@ export interface LocalNode extends StoreClock {
   get(key: ByteString): Item | undefined;
   /** The store as it stands, unaffected by later writes. O(1). */
   view(): StoreView;
-  /** The store as it was at a revision; undefined when that is before `history.compactedRevision` or still to come. */
-  viewAt(revision: number): StoreView | undefined;
+  /**
+   * The store as it was at a revision, made with pauses for other calls; undefined when that is before
+   * `history.compactedRevision` or still to come.
+   */
+  viewAt(revision: number): Promise<StoreView | undefined>;
   /** Ask anew each time: a restored snapshot has another one. */
   readonly history: History;
   /** Until the returned function is called. The listener must not throw and not take long. */

@@ -25,3 +25,11 @@ export class TimeSlices {
     this.#endMs = performance.now() + limits.sliceMs;
   }
 }
+
+/** Takes all steps of a generator, with pauses for other work, and resolves to what it returns. */
+export async function inSlices<Result>(steps: Iterator<void, Result>): Promise<Result> {
+  const slices = new TimeSlices();
+  let step = steps.next();
+  for (; !step.done; step = steps.next()) if (slices.isOver()) await slices.next();
+  return step.value;
+}

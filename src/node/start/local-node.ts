@@ -5,6 +5,7 @@ import type { RevisionChange } from '../kv/history.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ChangeListener, LocalNode } from '../server/local-node.ts';
+import { inSlices } from '../server/time-slices.ts';
 
 /** The replica as the services use it, with promises instead of callbacks. */
 export function localNodeOf(
@@ -53,7 +54,7 @@ export function localNodeOf(
     readBarrier: () => promised((done) => replica.readBarrier(done)),
     get: (key) => replica.store.get(key),
     view: () => replica.store.view(),
-    viewAt: (revision) => replica.store.viewAt(revision),
+    viewAt: (revision) => inSlices(replica.store.stepsToViewAt(revision)),
     followChanges: (listener) => changes.follow(listener),
     query: (query) => replica.store.query(query),
     lease: (name) => replica.store.lease(name),

@@ -1,4 +1,5 @@
-import type { KeyEvent, RevisionChange } from '../../../src/node/kv/history.ts';
+import type { KeyEvent } from '../../../src/node/kv/events.ts';
+import type { RevisionChange } from '../../../src/node/kv/history.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
@@ -36,10 +37,10 @@ export class ChangeStream {
       'I17',
       () => `${this.#watcher} hears of revision ${revision} after revision ${this.#revision}`,
     );
-    const expected = this.#log.changeAt(revision)?.events ?? [];
+    const expected = [...(this.#log.changeAt(revision)?.events ?? [])];
     const isSame =
       events.length === expected.length &&
-      events.every((event, position) => isSameEvent(event, expected[position]));
+      [...events].every((event, position) => isSameEvent(event, expected[position]));
     check(
       isSame,
       'I17',

@@ -1,5 +1,5 @@
 import { decodeCommands } from '../../../src/node/kv/command-codec.ts';
-import type { KeyEvent } from '../../../src/node/kv/history.ts';
+import type { KeyEvent } from '../../../src/node/kv/events.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
 import { emptyHash, extendHash } from '../../../src/node/kv/running-hash.ts';
 import { Store } from '../../../src/node/kv/store.ts';

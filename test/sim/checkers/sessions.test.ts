@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command.ts';
+import { Events } from '../../../src/node/kv/events.ts';
 import type { RevisionChange } from '../../../src/node/kv/history.ts';
+import { pack } from '../../../src/node/kv/packed-item.ts';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { ChangeStream } from './change-stream.ts';
@@ -18,7 +20,8 @@ function itemOf(text: string, modRevision: number) {
 
 function changeOf(revision: number, text = `v${revision}`): RevisionChange {
   const item = itemOf(text, revision);
-  return { revision, events: [{ key, item, previous: undefined, expired: false }] };
+  const event = { item: pack(key, item), previous: undefined, expired: false };
+  return { revision, events: new Events([event]) };
 }
 
 function entryAt(index: number, term = 1): Entry {

@@ -142,7 +142,7 @@ export class ChangeWatcher {
     scheduler.after(this.#lastArrival - scheduler.now, () => {
       if (this.#session !== session) return;
       for (const change of news) {
-        if (change.events.some(({ expired }) => expired)) world.marks.hit('watchedKeyExpired');
+        if ([...change.events].some(({ expired }) => expired)) world.marks.hit('watchedKeyExpired');
         this.#stream.delivered(change);
       }
     });

@@ -17,7 +17,7 @@ export class ModelStore extends FakeNode {
     super();
     this.followChanges({
       changed: (changes) => {
-        for (const { key, item } of changes.flatMap(({ events }) => events)) {
+        for (const { key, item } of changes.flatMap(({ events }) => [...events])) {
           const name = textOf(key);
           this.applied.push(item ? `set ${name} ${textOf(item.value)}` : `delete ${name}`);
         }

@@ -7,7 +7,8 @@ import type {
 } from '../../../src/node/kv/command.ts';
 import { encodeBatch } from '../../../src/node/kv/command-codec.ts';
 import type { Compare, Condition } from '../../../src/node/kv/condition.ts';
-import type { KeyEvent, RevisionChange } from '../../../src/node/kv/history.ts';
+import type { KeyEvent } from '../../../src/node/kv/events.ts';
+import type { RevisionChange } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
 import { KeysOfLease, type Lease } from '../../../src/node/kv/leases.ts';
 import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
@@ -32,7 +33,7 @@ export class StoreModel {
   revision = 0;
   timeMs = 0;
   /** Since the last restore. */
-  changes: RevisionChange[] = [];
+  changes: ReturnType<typeof listed>[] = [];
   /** The items at every revision since the last restore. */
   past = new Map([[0, new Map<ByteString, Item>()]]);
   #leases = new Map<number, Omit<Lease, 'keys'>>();
@@ -382,4 +383,9 @@ export function restartOf(store: Store): Store {
   const reader = new SnapshotReader(store.appliedIndex);
   for (const chunk of encodeSnapshot(store.state())) reader.push(chunk);
   return reader.finish();
+}
+
+/** A change with its events as a list, so that two can be compared. */
+export function listed({ revision, events }: RevisionChange) {
+  return { revision, events: [...events] };
 }

@@ -127,7 +127,7 @@ export class FakeNode implements LocalNode {
     return this.#store.view();
   }
 
-  viewAt(revision: number): StoreView | undefined {
+  async viewAt(revision: number): Promise<StoreView | undefined> {
     return this.#store.viewAt(revision);
   }
 

@@ -174,10 +174,13 @@ async function resultOf(
     return accepted(await writes.propose(call.user, operation), operation.type);
   }
   const isSerializable = readsOnly(request, ({ serializable }) => serializable === true);
-  const ranges = isSerializable ? operationsOf(query).filter((each) => each.type === 'range') : [];
+  const ranges = operationsOf(query).filter((each) => each.type === 'range');
   // A transaction that only compares has not asked for less than a linearizable answer.
-  if (ranges.length === 0) await reads.barrier();
+  if (!isSerializable || ranges.length === 0) await reads.barrier();
   else await member.serializable(Math.max(...ranges.map(({ revision }) => revision)));
+  // The query would go back to an old revision without a pause.
+  const old = ranges.find(({ revision }) => revision > 0);
+  if (old !== undefined) await node.viewAt(old.revision);
   const outcome = accepted(node.query(query), 'txn');
   const [first] = outcome.results;
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;

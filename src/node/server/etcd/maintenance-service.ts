@@ -161,7 +161,7 @@ async function hashAt(
   await member.ready(call);
   if (node.leader !== undefined) await member.catchUp();
   if (revision > 0 && revision < node.history.compaction) throw noRevision('compacted');
-  const view = revision > 0 ? node.viewAt(revision) : node.view();
+  const view = revision > 0 ? await node.viewAt(revision) : node.view();
   if (view === undefined) throw noRevision(revision > node.revision ? 'future' : 'compacted');
   return {
     header: member.header(),

@@ -1,13 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
-import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
+import type { KeyEvent } from '../../kv/events.ts';
+import type { RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import type { LocalNode } from '../local-node.ts';
 import { RangeIndex } from '../watch/range-index.ts';
-import { eventBytesOf } from '../watch/watch-messages.ts';
+import { eventBytesOf, isLarge } from '../watch/watch-messages.ts';
 
 const limits = {
-  /** A revision with more events goes to every subscriber, who looks for its own in its turn. */
-  sortedEventsMax: 4096,
   /** How many subscribers work between two passes of the event loop. */
   turnsPerPass: 64,
 } as const;
@@ -69,12 +68,14 @@ export class RangeFeed {
 
   #changed(change: RevisionChange): void {
     this.#revision = change.revision;
-    if (change.events.length > limits.sortedEventsMax) {
-      const bytes = change.events.reduce((sum, event) => sum + sizeOf(event), 0);
-      for (const each of this.#subscribers) each.changed(change, bytes);
+    const { events } = change;
+    if (isLarge(events)) {
+      for (const each of this.#subscribers) {
+        if (events.meet(each.bounds.lo, each.bounds.hi)) each.changed(change, events.bytes);
+      }
       return;
     }
-    for (const event of change.events) {
+    for (const event of events) {
       this.#index.eachContaining(event.key, (each) => each.changed(change, sizeOf(event)));
     }
   }

@@ -43,7 +43,7 @@ export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
 
 /** The messages of the entries in parts of a bounded size, each with that size. */
 export function* partsOf(
-  entries: readonly ItemEntry[],
+  entries: Iterable<ItemEntry>,
   { keysOnly, sortTarget }: pb.IRangeRequest,
 ): Generator<[mvccpb.IKeyValue[], number], void, undefined> {
   // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.

@@ -1,7 +1,8 @@
 import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bytesOf } from '../../../shared/byte-string.ts';
-import type { History, KeyEvent, RevisionChange } from '../../kv/history.ts';
-import { contains, type KeyBounds } from '../access/key-bounds.ts';
+import type { KeyEvent } from '../../kv/events.ts';
+import type { History, RevisionChange } from '../../kv/history.ts';
+import type { KeyBounds } from '../access/key-bounds.ts';
 import { TimeSlices } from '../time-slices.ts';
 import type { ResponseRoom } from './large-responses.ts';
 import type { Subscriber } from './range-feed.ts';
@@ -83,7 +84,7 @@ export class Watch implements Subscriber {
     let bytes = 0;
     let taken = 0;
     for (const change of this.#queue) {
-      for (const event of change.events) {
+      for (const event of change.events.between(this.bounds.lo, this.bounds.hi)) {
         if (slices.isOver()) await slices.next();
         if (!this.#wants(event)) continue;
         const encoded = this.#encode(event, change.revision);
@@ -111,9 +112,9 @@ export class Watch implements Subscriber {
     return true;
   }
 
-  #wants({ key, item }: KeyEvent): boolean {
+  #wants({ item }: KeyEvent): boolean {
     const filter = item === undefined ? FilterType.NODELETE : FilterType.NOPUT;
-    return contains(this.bounds, key) && !this.request.filters?.includes(filter);
+    return !this.request.filters?.includes(filter);
   }
 
   #encode({ key: name, item, previous }: KeyEvent, modRevision: number): Uint8Array {

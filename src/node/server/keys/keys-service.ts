@@ -32,7 +32,7 @@ import { actsOf } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
 import { leaseRpcs } from './lease-rpcs.ts';
 import { runPipeline } from './pipeline.ts';
-import { countKeys, listKeys, rangeKeys } from './range-keys.ts';
+import { listKeys, rangeKeys } from './range-keys.ts';
 import {
   deleteRangeResponseOf,
   deleteResponseOf,
@@ -171,7 +171,8 @@ function deleteRangeRpc({ node, reads, writes, lists }: KeyContext): Rpc {
       using _place = lists.take(user);
       await reads.barrier();
       const view = node.view();
-      const deleted = await countKeys(view, boundsOf(request.range));
+      const { lo, hi } = boundsOf(request.range);
+      const deleted = view.count(lo, hi);
       return { revision: view.revision, deleted };
     },
   });

@@ -6,6 +6,7 @@ import { api, type mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
 import { type Item, Items } from '../../kv/items.ts';
+import { pack } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
@@ -338,6 +339,7 @@ function viewOf(count: number): StoreView {
     cluster: undefined,
     leaseEndMs: () => undefined,
     get: () => item,
+    count: () => count,
     entries,
     entriesReversed: entries,
   };
@@ -361,14 +363,13 @@ it('answers the same whether it counts groups in the tree or walks through them'
       requests,
       async (keys, request) => {
         const template = viewOf(0);
-        const items = new Items();
-        for (const key of keys)
-          items.add(byteStringOfText(key), template.get(byteStringOfText(key)) as Item);
-        const tree = items.view();
+        const tree = new Items();
+        for (const key of keys.map(byteStringOfText))
+          tree.write(key, pack(key, template.get(key) as Item));
         const view: StoreView = {
           ...template,
-          count: tree.count?.bind(tree),
-          entries: (start) => tree.entries(start),
+          count: tree.count.bind(tree),
+          entries: (start, end) => tree.entries(start, end),
           entriesReversed: (end) => tree.entriesReversed(end),
         };
         expect(view.count).toBeDefined();

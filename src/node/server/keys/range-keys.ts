@@ -2,7 +2,7 @@ import type { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
-import { entriesBetween, type Item, type ItemEntry } from '../../kv/items.ts';
+import type { Item, ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { boundsOf, boundsOfPrefix, intersection, type KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -125,7 +125,7 @@ function* countedEntries(
 ): Generator<CountedEntry> {
   const reverse = request.reverse ?? false;
   let rest: KeyBounds | undefined = boundsOf(request.range);
-  if (view.count === undefined || !allowsAll) return yield* entriesOf(view, rest, reverse);
+  if (!allowsAll) return yield* entriesOf(view, rest, reverse);
   while (rest !== undefined) {
     const bounds: KeyBounds = rest;
     rest = undefined;
@@ -146,25 +146,13 @@ function beyond(bounds: KeyBounds, group: KeyBounds, reverse: boolean): KeyBound
   return group.hi === undefined ? undefined : intersection(bounds, { lo: group.hi, hi: undefined });
 }
 
-/** Counts the keys of a range, with pauses for other calls. */
-export async function countKeys(view: StoreView, bounds: KeyBounds): Promise<number> {
-  if (view.count !== undefined) return view.count(bounds.lo, bounds.hi);
-  const slices = new TimeSlices();
-  let keys = 0;
-  for (const _ of entriesOf(view, bounds, false)) {
-    keys += 1;
-    if (slices.isOver()) await slices.next();
-  }
-  return keys;
-}
-
 /** The items of a range, in byte order of their keys or against it. */
 export function entriesOf(
   view: StoreView,
   bounds: KeyBounds,
   reverse: boolean,
 ): Iterable<ItemEntry> {
-  return reverse ? reversedEntries(view, bounds) : entriesBetween(view, bounds.lo, bounds.hi);
+  return reverse ? reversedEntries(view, bounds) : view.entries(bounds.lo, bounds.hi);
 }
 
 function* reversedEntries(view: StoreView, { lo, hi }: KeyBounds): Generator<ItemEntry> {

@@ -90,10 +90,10 @@ export class StoreReads {
     // The past is the same on every node, so a known revision needs no read index. This saves one for each page of a
     // list.
     const isStale = request.consistency === api.Consistency.CONSISTENCY_STALE;
-    const known = isStale ? undefined : this.#node.viewAt(request.revision);
+    const known = isStale ? undefined : await this.#node.viewAt(request.revision);
     if (known !== undefined) return { view: known, age: {} };
     const age = await this.readable(request);
-    return { view: this.#viewAt(request.revision, isStale), age };
+    return { view: await this.#viewAt(request.revision, isStale), age };
   }
 
   /**
@@ -117,8 +117,8 @@ export class StoreReads {
     );
   }
 
-  #viewAt(revision: number, isStale: boolean): StoreView {
-    const view = this.#node.viewAt(revision);
+  async #viewAt(revision: number, isStale: boolean): Promise<StoreView> {
+    const view = await this.#node.viewAt(revision);
     if (view !== undefined) return view;
     const current = this.#node.status().revision;
     if (revision <= current) throw compacted(this.#node, revision);

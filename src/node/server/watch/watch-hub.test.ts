@@ -3,6 +3,7 @@ import { until } from '../../../../test/support/poll.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { modelText } from '../../../pki/default-acl.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
+import type { RevisionChange } from '../../kv/history.ts';
 import { boundsOf } from '../access/key-bounds.ts';
 import { compilePolicy } from '../access/policy.ts';
 import { type ChangeBatch, type GroupMember, WatchHub } from './watch-hub.ts';
@@ -53,10 +54,23 @@ describe('WatchHub', () => {
 
   it('says so once of a revision, however many events it has', () => {
     const member = new Member();
-    node.putAll(Array.from({ length: 70_000 }, (_, at) => [`k${at}`, '']));
+    node.putAll(Array.from({ length: 2000 }, (_, at) => [`${at}`.padEnd(4000), '']));
     hub.join(boundsOf({}), fields, member);
     node.apply({ type: 'deleteRange', start: byteStringOfText(''), end: undefined });
     expect(member.overruns).toBe(1);
+  });
+
+  it('leaves a large revision to those whom it concerns, after the changes before it', async () => {
+    const [member, other] = [new Member(), new Member()];
+    node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, '']));
+    hub.join(boundsOf({}), fields, member);
+    hub.join(boundsOf({ prefix: 'a' }), fields, other);
+    node.put('a', '1');
+    node.apply({ type: 'deleteRange', start: byteStringOfText('k'), end: undefined });
+    node.put('a', '2');
+    await until('the deliveries', () => member.large && other.batches[0]);
+    const lasts = [member, other].map(({ batches }) => batches.at(-1)?.lastRevision);
+    expect([lasts, member.large?.revision, other.large]).toEqual([[3001, 3003], 3002, undefined]);
   });
 
   it('brings nothing to who has left', async () => {
@@ -82,11 +96,16 @@ describe('WatchHub', () => {
 
 class Member implements GroupMember {
   readonly batches: ChangeBatch[] = [];
+  large: RevisionChange | undefined;
   overruns = 0;
   restores = 0;
 
   deliver(batch: ChangeBatch): void {
     this.batches.push(batch);
+  }
+
+  goOnWith(change: RevisionChange): void {
+    this.large = change;
   }
 
   overrun(): void {

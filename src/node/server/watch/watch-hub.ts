@@ -1,12 +1,19 @@
 import type { MokvError } from '../../../shared/errors.ts';
-import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
+import type { KeyEvent } from '../../kv/events.ts';
+import type { RevisionChange } from '../../kv/history.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import { removedNode } from '../keys/store-reads.ts';
 import type { LocalNode, StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { RangeIndex } from './range-index.ts';
-import { changeMessages, type EventFields, eventBytesOf } from './watch-messages.ts';
+import {
+  changeMessages,
+  type EventFields,
+  eventBytesOf,
+  isLarge,
+  type WatchedChange,
+} from './watch-messages.ts';
 
 const limits = {
   /** The size of the changes that wait for one group. */
@@ -61,12 +68,17 @@ export class WatchHub {
   #leave(name: string, group: WatchGroup, member: GroupMember): void {
     group.members.delete(member);
     if (group.members.size > 0) return;
-    this.#index.remove(group);
-    this.#groups.delete(name);
+    this.#close(name, group);
     this.#due.delete(group);
     if (this.#groups.size > 0) return;
     this.#following?.[Symbol.dispose]();
     this.#following = undefined;
+  }
+
+  /** The group gets no further changes and no further members. */
+  #close(name: string, group: WatchGroup): void {
+    this.#index.remove(group);
+    if (this.#groups.get(name) === group) this.#groups.delete(name);
   }
 
   #follow(): Disposable {
@@ -92,7 +104,12 @@ export class WatchHub {
   #changed(changes: readonly RevisionChange[]): void {
     // These groups are ended after the loop, because a single revision may overrun a group many times.
     const overrun = new Set<WatchGroup>();
-    for (const { revision, events } of changes) {
+    for (const change of changes) {
+      const { revision, events } = change;
+      if (isLarge(events)) {
+        this.#handOver(change);
+        continue;
+      }
       for (const event of events) {
         this.#index.eachContaining(event.key, (group) => {
           group.add(revision, event);
@@ -107,6 +124,16 @@ export class WatchHub {
     if (this.#delivering === undefined && this.#due.size > 0) void this.#deliver();
   }
 
+  /** The groups that a large revision concerns end with it. Their members join again when they have caught up. */
+  #handOver(change: RevisionChange): void {
+    for (const [name, group] of this.#groups) {
+      if (!change.events.meet(group.bounds.lo, group.bounds.hi)) continue;
+      this.#close(name, group);
+      group.last = change;
+      this.#due.add(group);
+    }
+  }
+
   async #deliver(): Promise<void> {
     const slices = new TimeSlices();
     for (const group of this.#due) {
@@ -114,8 +141,10 @@ export class WatchHub {
       await slices.next();
       this.#due.delete(group);
       const batch = group.takeBatch(this.#node);
+      const { last } = group;
       for (const member of group.members) {
         member.deliver(batch);
+        if (last !== undefined) member.goOnWith(last);
         if (slices.isOver()) await slices.next();
       }
     }
@@ -151,6 +180,8 @@ type Allows = (event: KeyEvent) => boolean;
 /** Receives the changes of a group (watcher.ts). */
 export interface GroupMember {
   deliver(batch: ChangeBatch): void;
+  /** The group has ended with a large revision, which the member is to send itself. */
+  goOnWith(change: RevisionChange): void;
   /** The watch cannot go on at this node. */
   end(reason: MokvError): void;
   /** Too many changes wait for delivery. */
@@ -166,6 +197,8 @@ export class WatchGroup {
   readonly bounds: KeyBounds;
   readonly fields: EventFields;
   readonly members = new Set<GroupMember>();
+  /** The large revision with which the group ends, after its undelivered changes. */
+  last: RevisionChange | undefined;
   #changes: { readonly revision: number; readonly events: KeyEvent[] }[] = [];
   #bytes = 0;
 
@@ -186,7 +219,7 @@ export class WatchGroup {
     this.#bytes += eventBytesOf(event, this.fields);
   }
 
-  /** The changes since the last batch. There must be one at least. */
+  /** The changes since the last batch. */
   takeBatch(clock: StoreClock): ChangeBatch {
     const batch = new ChangeBatch(this.#changes, this.fields, clock);
     this.#changes = [];
@@ -197,12 +230,12 @@ export class WatchGroup {
 
 /** The changes that are delivered together to a group. */
 export class ChangeBatch {
-  readonly #changes: readonly RevisionChange[];
+  readonly #changes: readonly WatchedChange[];
   readonly #fields: EventFields;
   readonly #clock: StoreClock;
   #messages: readonly Buffer[] | undefined;
 
-  constructor(changes: readonly RevisionChange[], fields: EventFields, clock: StoreClock) {
+  constructor(changes: readonly WatchedChange[], fields: EventFields, clock: StoreClock) {
     this.#changes = changes;
     this.#fields = fields;
     this.#clock = clock;

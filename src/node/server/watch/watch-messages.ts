@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
+import type { Events, KeyEvent } from '../../kv/events.ts';
 import type { Item } from '../../kv/items.ts';
 import { entryMessage, keyFields, keyMessage } from '../keys/response-of-outcome.ts';
 import type { StoreClock } from '../local-node.ts';
@@ -13,7 +13,22 @@ const limits = {
   chunkBytesMin: 64 * 1024,
   /** What an event takes in a message beside keys and values, about. */
   eventBytes: 64,
+  /** The events of a revision that are looked at without a pause: a few milliseconds of work. */
+  eventsAtOnceMax: 2048,
 } as const;
+
+/** The events of a revision that a watcher is to get, or some of them. */
+export interface WatchedChange {
+  readonly revision: number;
+  readonly events: readonly KeyEvent[];
+  /** More events of the revision follow. */
+  readonly isPartial?: boolean;
+}
+
+/** Each watcher goes through the events of a large revision at its own pace. */
+export function isLarge(events: Events): boolean {
+  return events.length > limits.eventsAtOnceMax;
+}
 
 /** The optional parts of an event that a watcher requested. */
 export interface EventFields {
@@ -46,21 +61,23 @@ export function progressMessage(revision: number): Buffer {
 
 /** The messages for these changes, of which each has one event at least. */
 export function changeMessages(
-  changes: readonly RevisionChange[],
+  changes: readonly WatchedChange[],
   fields: EventFields,
   clock: StoreClock,
 ): Buffer[] {
   const messages: Buffer[] = [];
   let events: mokv.v1.IWatchEvent[] = [];
   let bytes = 0;
-  for (const [position, { revision, events: ofRevision }] of changes.entries()) {
+  for (const [position, { revision, events: ofRevision, isPartial = false }] of changes.entries()) {
     for (const [index, event] of ofRevision.entries()) {
       events.push(eventMessage(event, revision, fields, clock));
       bytes += eventBytesOf(event, fields);
-      const partial = index < ofRevision.length - 1;
-      const isLast = !partial && position === changes.length - 1;
+      const hasMore = index < ofRevision.length - 1;
+      const isLast = !hasMore && position === changes.length - 1;
       if (bytes < limits.chunkBytesMin && !isLast) continue;
-      messages.push(encoded({ kind: Kind.CHANGES, revision, events, partial }));
+      messages.push(
+        encoded({ kind: Kind.CHANGES, revision, events, partial: hasMore || isPartial }),
+      );
       events = [];
       bytes = 0;
     }

@@ -296,6 +296,42 @@ describe('Watch', () => {
     }
   });
 
+  it('brings a revision of thousands of keys whole and in its place, also one that the history cannot hold', async () => {
+    const keys = Array.from({ length: 5000 }, (_, at) => `app/${10_000 + at}`);
+    const deleteAll = {
+      type: 'deleteRange',
+      start: byteStringOfText('app/'),
+      end: undefined,
+    } as const;
+    const expectedAt = (revision: number) => [
+      `${revision - 1} app/a=1`,
+      ...[...keys, 'app/a'].map((key) => `${revision} -${key}`),
+      `${revision + 1} app/b=2`,
+    ];
+    for (const valueBytes of [0, 14_000]) {
+      server.node.putAll(keys.map((key) => [key, 'x'.repeat(valueBytes)]));
+      const revision = server.node.revision + 2;
+      const live = await liveWatch({ range: { prefix: 'app/' } });
+      const single = await liveWatch({ range: { start: 'app/10007', end: 'app/10008' } });
+      server.node.put('app/a', '1');
+      server.node.apply(deleteAll);
+      server.node.put('app/b', '2');
+      expect(await changesOf(live, 5003)).toEqual(expectedAt(revision));
+      expect(await changesOf(single, 1)).toEqual([`${revision} -app/10007`]);
+      const partials = live.messages
+        .filter((each) => each.revision === revision)
+        .map(({ partial }) => partial);
+      expect([partials.length > 2, partials.indexOf(false)]).toEqual([true, partials.length - 1]);
+      const late = await watch({ range: { prefix: 'app/' }, fromRevision: revision - 1 });
+      if (valueBytes > 0) expect((await late.ended).code).toBe('OUT_OF_RANGE');
+      else expect(await changesOf(late, 5003)).toEqual(expectedAt(revision));
+      remove('app/b');
+      expect((await changesOf(live, 5004)).at(-1)).toBe(`${revision + 2} -app/b`);
+      for (const stream of [live, single, late]) stream.cancel();
+    }
+    await until('nobody to follow', () => server.node.listeners.size === 0 || undefined);
+  });
+
   it('follows the store only while somebody watches', async () => {
     expect(server.node.listeners.size).toBe(0);
     const streams = await Promise.all([

@@ -1,8 +1,9 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { KeyEvent, RevisionChange } from '../../kv/history.ts';
-import { contains, type KeyBounds } from '../access/key-bounds.ts';
+import type { KeyEvent } from '../../kv/events.ts';
+import type { RevisionChange } from '../../kv/history.ts';
+import type { KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { checkSomeOfRange } from '../keys/check-rights.ts';
 import type { KeyContext } from '../keys/key-context.ts';
@@ -18,8 +19,10 @@ import {
   eventBytesOf,
   initialEndMessage,
   initialMessage,
+  isLarge,
   itemWithFields,
   progressMessage,
+  type WatchedChange,
 } from './watch-messages.ts';
 
 const limits = {
@@ -44,6 +47,7 @@ export interface WatcherOptions {
  * One watch. It sends past changes at the pace of its reader, and then those that the hub delivers.
  *
  *   initial keys --> past changes --nothing left--> live --> ended
+ *                         ^------- a large revision --'
  */
 export class Watcher implements GroupMember {
   readonly #options: WatcherOptions;
@@ -59,6 +63,8 @@ export class Watcher implements GroupMember {
   #right: { readonly policy: unknown; readonly isWhole: boolean } | undefined;
   #isEnded = false;
   #progress: NodeJS.Timeout | undefined;
+  /** Ends the wait of a live watch. */
+  #wake: (large: RevisionChange | undefined) => void = () => {};
 
   constructor(options: WatcherOptions) {
     this.#options = options;
@@ -73,25 +79,43 @@ export class Watcher implements GroupMember {
     } finally {
       this.#isEnded = true;
       this.#forgetWaiting();
-      clearTimeout(this.#progress);
     }
   }
 
   async #watch(request: mokv.v1.IWatchRequest): Promise<void> {
-    const { context, hub, bounds, fields, stream } = this.#options;
+    const { context, stream } = this.#options;
     this.#checkRight();
     if (request.initial) await this.#sendInitial();
     else this.#start(request.fromRevision || context.node.revision + 1);
-    const slices = new TimeSlices();
-    // No change is missed: nothing runs between the last look at the history and `join`.
-    while (!stream.cancelled && this.#revision < context.node.revision) {
-      await this.#sendPast(slices);
+    const wake = (): void => this.#wake(undefined);
+    const over = Promise.race([this.#ended.promise, stream.whenCancelled()]);
+    over.then(wake, wake);
+    while (!stream.cancelled && !this.#isEnded) {
+      this.#checkRight();
+      const slices = new TimeSlices();
+      // No change is missed: nothing runs between the last look at the history and `join`.
+      const isBehind = this.#revision < context.node.revision;
+      const large = isBehind ? await this.#sendPast(slices) : await this.#live();
+      if (large !== undefined) await this.#sendLarge(large, slices);
     }
-    if (stream.cancelled) return;
+    await over;
+  }
+
+  /** Has the hub deliver the changes, until the watch is over or a large revision comes. */
+  async #live(): Promise<RevisionChange | undefined> {
+    const { hub, bounds, fields, progressIntervalMs } = this.#options;
     using membership = hub.join(bounds, fields, this);
-    const sendProgress = (): void => this.#sendProgress(membership);
-    this.#progress = setTimeout(sendProgress, this.#options.progressIntervalMs);
-    await Promise.race([this.#ended.promise, stream.whenCancelled()]);
+    this.#progress = setTimeout(() => this.#sendProgress(membership), progressIntervalMs);
+    const large = await new Promise<RevisionChange | undefined>((resolve) => {
+      this.#wake = resolve;
+    });
+    clearTimeout(this.#progress);
+    this.#progress = undefined;
+    return large;
+  }
+
+  goOnWith(change: RevisionChange): void {
+    this.#wake(change);
   }
 
   deliver(batch: ChangeBatch): void {
@@ -162,29 +186,57 @@ export class Watcher implements GroupMember {
     this.#write(initialEndMessage(view.revision));
   }
 
-  async #sendPast(slices: TimeSlices): Promise<void> {
+  /** Sends changes of the history for one message size or slice of time. Stops at a large revision, and returns it. */
+  async #sendPast(slices: TimeSlices): Promise<RevisionChange | undefined> {
+    const { context, fields, bounds } = this.#options;
     this.#checkKnown();
-    this.#checkRight();
-    for (const message of this.#pastMessages(slices)) this.#write(message);
-    await this.#drained();
+    const changes: WatchedChange[] = [];
+    let large: RevisionChange | undefined;
+    let bytes = 0;
+    for (const change of context.node.history.since(this.#revision + 1)) {
+      if (isLarge(change.events)) large = change;
+      if (large !== undefined) break;
+      const { revision } = change;
+      const events = [...change.events.between(bounds.lo, bounds.hi)].filter(({ key }) =>
+        this.#may(key),
+      );
+      if (events.length > 0) changes.push({ revision, events });
+      for (const event of events) bytes += eventBytesOf(event, fields);
+      this.#revision = revision;
+      if (bytes >= limits.chunkBytesMin || slices.isOver(1 + change.events.length)) break;
+    }
+    await this.#send(changes);
     await slices.next();
+    return large;
   }
 
-  /** The next messages from the history, as many as fit into one message size and one slice of time. */
-  #pastMessages(slices: TimeSlices): Buffer[] {
-    const { context, fields, bounds } = this.#options;
-    const changes: RevisionChange[] = [];
+  /** A revision may have millions of events, and be too large for the history. */
+  async #sendLarge({ revision, events: all }: RevisionChange, slices: TimeSlices): Promise<void> {
+    const { fields, bounds, stream } = this.#options;
+    if (revision <= this.#revision) return;
+    let events: KeyEvent[] = [];
     let bytes = 0;
-    for (const { revision, events } of context.node.history.since(this.#revision + 1)) {
-      const matching = events.filter(({ key }) => contains(bounds, key) && this.#may(key));
-      if (matching.length > 0) changes.push({ revision, events: matching });
-      for (const event of matching) bytes += eventBytesOf(event, fields);
-      this.#revision = revision;
-      if (bytes >= limits.chunkBytesMin || slices.isOver())
-        return changeMessages(changes, fields, context.node);
+    for (const event of all.between(bounds.lo, bounds.hi)) {
+      if (slices.isOver()) await slices.next();
+      if (stream.cancelled) return;
+      if (!this.#may(event.key)) continue;
+      if (bytes >= limits.chunkBytesMin) {
+        await this.#send([{ revision, events, isPartial: true }]);
+        events = [];
+        bytes = 0;
+      }
+      events.push(event);
+      bytes += eventBytesOf(event, fields);
     }
-    this.#revision = context.node.revision;
-    return changeMessages(changes, fields, context.node);
+    this.#revision = revision;
+    await this.#send(events.length > 0 ? [{ revision, events }] : []);
+  }
+
+  /** Resolves when the caller has room for more. */
+  #send(changes: readonly WatchedChange[]): Promise<void> {
+    const { context, fields } = this.#options;
+    for (const message of changeMessages(changes, fields, context.node)) this.#write(message);
+    return this.#drained();
   }
 
   #checkKnown(): void {

@@ -1,0 +1,225 @@
+import type { ByteString } from '../../shared/byte-string.ts';
+import { compareKey, hasKey, type PackedItem, unpack } from './packed-item.ts';
+import {
+  add,
+  branchOf,
+  childAt,
+  isLeaf,
+  isTooWide,
+  leafOf,
+  nothing,
+  ownedChild,
+  type Summary,
+  splitChild,
+  subtract,
+  summaryOf,
+  type TreeNode,
+  tidyChild,
+} from './tree-node.ts';
+
+// A copy-on-write B+ tree of packed items (docs/decisions.md, "The store is a tree of strings"). The functions that
+// change it take a root that its owner may change.
+
+/** The leaf that has the key, or would have it. */
+export function leafFor(root: TreeNode, key: ByteString): TreeNode {
+  let node = root;
+  while (!isLeaf(node)) node = childAt(node, placeOfChild(node, key));
+  return node;
+}
+
+/** -1 when the leaf does not have the key. */
+export function placeOfItem(
+  leaf: TreeNode,
+  key: ByteString,
+  fingerprint = fingerprintOf(key),
+): number {
+  let place = leaf.fingerprints.indexOf(fingerprint);
+  while (place !== -1 && !hasKey(leaf.items[place] as PackedItem, key)) {
+    place = leaf.fingerprints.indexOf(fingerprint, place + 1);
+  }
+  return place;
+}
+
+/** Counts that the value of a key has changed its length. The nodes on its way must be ready to be changed. */
+export function addBytes(node: TreeNode, key: ByteString, bytes: number): void {
+  node.bytes += bytes;
+  if (!isLeaf(node)) addBytes(childAt(node, placeOfChild(node, key)), key, bytes);
+}
+
+/** How many keys come before this one. */
+export function rank(node: TreeNode, key: ByteString): number {
+  if (isLeaf(node)) return placeFrom(node, key);
+  const place = placeOfChild(node, key);
+  let before = rank(childAt(node, place), key);
+  for (let at = 0; at < place; at += 1) before += childAt(node, at).size;
+  return before;
+}
+
+/** The items from `start` on, a leaf at a time. */
+export function* runsFrom(node: TreeNode, start?: ByteString): Generator<readonly PackedItem[]> {
+  if (isLeaf(node)) {
+    yield start === undefined ? node.items : node.items.slice(placeFrom(node, start));
+    return;
+  }
+  const first = start === undefined ? 0 : placeOfChild(node, start);
+  for (let place = first; place < node.children.length; place += 1) {
+    yield* runsFrom(childAt(node, place), place === first ? start : undefined);
+  }
+}
+
+/** The items before `end` against their order, a leaf at a time. */
+export function* runsBefore(node: TreeNode, end?: ByteString): Generator<readonly PackedItem[]> {
+  if (isLeaf(node)) {
+    yield node.items.slice(0, end === undefined ? undefined : placeFrom(node, end)).reverse();
+    return;
+  }
+  const last = end === undefined ? node.children.length - 1 : placeOfChild(node, end);
+  for (let place = last; place >= 0; place -= 1) {
+    yield* runsBefore(childAt(node, place), place === last ? end : undefined);
+  }
+}
+
+/** The items of the leaves in which some have a lease. */
+export function* runsWithLeases(node: TreeNode): Generator<readonly PackedItem[]> {
+  if (node.leased === 0) return;
+  if (isLeaf(node)) yield node.items;
+  for (const child of node.children) yield* runsWithLeases(child);
+}
+
+/** Of those that expire at the same time, the one with the lowest key. */
+export function firstExpiring(node: TreeNode): PackedItem | undefined {
+  const { firstExpiryMs } = node;
+  const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
+  if (child !== undefined) return firstExpiring(child);
+  return node.items.find((packed) => unpack(packed).expiresAtMs === firstExpiryMs);
+}
+
+/** One change on its way down to its leaf, and what the nodes above have to know of it. */
+interface Write {
+  readonly key: ByteString;
+  readonly packed: PackedItem | undefined;
+  readonly added: Summary;
+  removed: Summary;
+  /** The key is the last one of every node that it has gone into so far. */
+  isLast: boolean;
+}
+
+/** Sets the item of a key, or removes the key. Returns the root. */
+export function write(root: TreeNode, key: ByteString, packed: PackedItem | undefined): TreeNode {
+  const added = packed === undefined ? nothing : summaryOf(packed);
+  const change: Write = { key, packed, added, removed: nothing, isLast: false };
+  writeBelow(root, change);
+  if (!isTooWide(root)) return lowestRoot(root);
+  const higher = branchOf(root.owner, [root], []);
+  splitChild(higher, 0, change.isLast);
+  return higher;
+}
+
+function writeBelow(node: TreeNode, change: Write): void {
+  if (isLeaf(node)) writeToLeaf(node, change);
+  else {
+    const place = placeOfChild(node, change.key);
+    const child = ownedChild(node, place);
+    writeBelow(child, change);
+    const { isLast } = change;
+    change.isLast &&= place === node.separators.length;
+    if (change.packed === undefined) tidyChild(node, place);
+    else if (isTooWide(child)) splitChild(node, place, isLast);
+  }
+  add(node, change.added);
+  subtract(node, change.removed);
+}
+
+function writeToLeaf(leaf: TreeNode, change: Write): void {
+  const { key, packed } = change;
+  const { items, fingerprints } = leaf;
+  const fingerprint = fingerprintOf(key);
+  const place = placeOfItem(leaf, key, fingerprint);
+  const previous = place === -1 ? undefined : items[place];
+  if (previous !== undefined) {
+    change.removed = summaryOf(previous);
+    if (packed === undefined) takeItems(leaf, place, place + 1);
+    else items[place] = packed;
+  } else if (packed !== undefined) {
+    const last = items.at(-1);
+    change.isLast = last === undefined || compareKey(last, key) < 0;
+    const at = change.isLast ? items.length : placeFrom(leaf, key);
+    items.splice(at, 0, packed);
+    leaf.fingerprints = fingerprints.slice(0, at) + fingerprint + fingerprints.slice(at);
+  }
+}
+
+/**
+ * Takes the keys from `start` to before `end` out of the tree, and returns them as a tree of their own. Only the
+ * nodes at the two ends of the range are looked at. The root may be left too high: see `lowestRoot`.
+ */
+export function cut(node: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const taken = isLeaf(node) ? cutLeaf(node, start, end) : cutBranch(node, start, end);
+  subtract(node, taken);
+  return taken;
+}
+
+function cutLeaf(leaf: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const from = placeFrom(leaf, start);
+  const to = end === undefined ? leaf.items.length : placeFrom(leaf, end);
+  const fingerprints = leaf.fingerprints.slice(from, to);
+  return leafOf(leaf.owner, takeItems(leaf, from, to), fingerprints);
+}
+
+function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const first = placeOfChild(branch, start);
+  const last = end === undefined ? branch.separators.length : placeOfChild(branch, end);
+  const separators = branch.separators.slice(first, last);
+  const children = [cut(ownedChild(branch, first), start, end)];
+  if (last > first) {
+    const between = last - first - 1;
+    children.push(...branch.children.splice(first + 1, between));
+    branch.separators = branch.separators.toSpliced(first, between);
+    children.push(cut(ownedChild(branch, first + 1), start, end));
+    tidyChild(branch, first + 1);
+  }
+  tidyChild(branch, first);
+  return branchOf(branch.owner, children, separators);
+}
+
+/** Skips the branches with a single child. */
+export function lowestRoot(root: TreeNode): TreeNode {
+  if (isLeaf(root) || root.children.length > 1) return root;
+  return root.size === 0 ? leafOf(root.owner) : lowestRoot(childAt(root, 0));
+}
+
+function takeItems(leaf: TreeNode, from: number, to: number): PackedItem[] {
+  leaf.fingerprints = leaf.fingerprints.slice(0, from) + leaf.fingerprints.slice(to);
+  return leaf.items.splice(from, to - from);
+}
+
+/** The child that has the key, or would have it. */
+function placeOfChild({ separators }: TreeNode, key: ByteString): number {
+  let low = 0;
+  let high = separators.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (key < (separators[middle] as ByteString)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** The first item at or after the key. */
+function placeFrom({ items }: TreeNode, key: ByteString): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (compareKey(items[middle] as PackedItem, key) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Keys with the same fingerprint cost a comparison each, 64 at most. */
+function fingerprintOf(key: ByteString): string {
+  let hash = 0;
+  for (let at = 0; at < key.length; at += 1) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0;
+  return String.fromCharCode(Math.imul(hash, 0x9e3779b1) >>> 24);
+}
