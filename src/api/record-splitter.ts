@@ -30,11 +30,26 @@ export class RecordSplitter {
     const bytes = Buffer.from(piece.buffer, piece.byteOffset, piece.byteLength);
     let at = 0;
     while (at < bytes.length) {
+      if (this.isBetweenRecords) at = this.#takeWhole(bytes, at);
+      if (at === bytes.length) return;
       const end = Math.min(at + this.#wanted - this.#held, bytes.length);
       const part = this.#assemble(bytes.subarray(at, end));
       at = end;
       if (part !== undefined) this.#accept(part);
     }
+  }
+
+  /** Takes the records that lie in the piece whole, as nearly all do, and returns where they end. */
+  #takeWhole(bytes: Buffer, from: number): number {
+    let at = from;
+    while (at + lengthBytes <= bytes.length && bytes.readUInt32BE(at) === 0) {
+      const length = bytes.readUInt32BE(at + lengthBytes / 2);
+      const end = at + lengthBytes + length;
+      if (end > bytes.length || length > limits.recordBytesMax) break;
+      this.#take(bytes.subarray(at + lengthBytes, end));
+      at = end;
+    }
+    return at;
   }
 
   /** @returns the expected part once it is complete. Only a part that came in several pieces is copied. */

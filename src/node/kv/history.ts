@@ -149,7 +149,7 @@ export class RecentChanges implements History {
 }
 
 /** The events of a revision. Most revisions have one, which is kept alone: its list would take twice as much. */
-type KeptEvents = PackedEvent | Events;
+export type KeptEvents = PackedEvent | Events;
 
 /** Takes the place of events that are forgotten. */
 const forgotten = new Events([]);

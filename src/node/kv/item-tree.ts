@@ -1,9 +1,10 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { compareKey, hasKey, type PackedItem, unpack } from './packed-item.ts';
+import { compareKey, hasKey, keyOf, type PackedItem, unpack } from './packed-item.ts';
 import {
   add,
   branchOf,
   childAt,
+  insertChild,
   isLeaf,
   isTooWide,
   leafOf,
@@ -109,10 +110,34 @@ export function write(root: TreeNode, key: ByteString, packed: PackedItem | unde
   const added = packed === undefined ? nothing : summaryOf(packed);
   const change: Write = { key, packed, added, removed: nothing, isLast: false };
   writeBelow(root, change);
+  return balanced(root, change.isLast);
+}
+
+function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
   if (!isTooWide(root)) return lowestRoot(root);
   const higher = branchOf(root.owner, [root], []);
-  splitChild(higher, 0, change.isLast);
+  splitChild(higher, 0, isInOrder);
   return higher;
+}
+
+/** Adds a leaf of items whose keys are in order and after all others. Returns the root. */
+export function append(root: TreeNode, items: PackedItem[]): TreeNode {
+  const [first] = items;
+  if (first === undefined) return root;
+  const leaf = leafOf(root.owner, items, items.map((each) => fingerprintOf(keyOf(each))).join(''));
+  if (root.size === 0) return leaf;
+  const branch = isLeaf(root) ? branchOf(root.owner, [root], []) : root;
+  appendBelow(branch, keyOf(first), leaf);
+  return balanced(branch, true);
+}
+
+function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): void {
+  const last = branch.separators.length;
+  const child = ownedChild(branch, last);
+  if (isLeaf(child)) insertChild(branch, last, separator, leaf);
+  else appendBelow(child, separator, leaf);
+  if (isTooWide(child)) splitChild(branch, last, true);
+  add(branch, leaf);
 }
 
 function writeBelow(node: TreeNode, change: Write): void {

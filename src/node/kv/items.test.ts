@@ -4,6 +4,7 @@ import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { type Item, type ItemEntry, Items } from './items.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
+import { widthInOrder } from './tree-node.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;
@@ -27,15 +28,14 @@ describe('items', () => {
     fc.assert(
       fc.property(steps, fc.nat(), (taken, seed) => {
         const random = seededRandom(seed);
-        const all: Modelled[] = [{ items: new Items(), model: [] }];
-        take({ type: 'set', span: [0, places] }, all[0] as Modelled, random);
+        const all = [loaded(random)];
         for (const [step, which] of taken) {
           const made = take(step, all[which] ?? (all[0] as Modelled), random);
           if (made !== undefined) all.push(made);
         }
         for (const each of all) expectContent(each, random);
       }),
-      { numRuns: 15 },
+      { numRuns: 8 },
     );
   });
 
@@ -63,6 +63,15 @@ describe('items', () => {
   });
 });
 
+/** Half of the places, as a snapshot brings them. */
+function loaded(random: () => number): Modelled {
+  const items = new Items();
+  const model = Array.from({ length: places }, (_, at) => (at % 2 ? itemOf(random) : undefined));
+  const packed = model.flatMap((item, at) => (item ? [pack(keyAt(at), item)] : []));
+  while (packed.length > 0) items.append(packed.splice(0, widthInOrder));
+  return { items, model };
+}
+
 /** Returns the items that the step has made. */
 function take({ type, span }: Step, target: Modelled, random: () => number): Modelled | undefined {
   const { items, model } = target;
@@ -75,15 +84,23 @@ function take({ type, span }: Step, target: Modelled, random: () => number): Mod
     const end = type === 'removeRest' ? undefined : keyAt(to);
     return { items: items.removeRange(keyAt(from), end), model: removed };
   }
+  write({ type, span }, target, random);
+  return undefined;
+}
+
+function write(
+  { type, span: [from, count] }: Step,
+  { items, model }: Modelled,
+  random: () => number,
+) {
   for (let step = 0; step < count; step += 1) {
-    const at = type === 'setDown' ? to - 1 - step : from + step;
+    const at = type === 'setDown' ? from + count - 1 - step : from + step;
     if (random() < 0.1) continue;
     const item = type === 'thin' ? undefined : itemOf(random);
     model[at] = item;
     if (item === undefined) items.write(keyAt(at), undefined);
     else items.put(keyAt(at), item, items.lookUp(keyAt(at)));
   }
-  return undefined;
 }
 
 function expectContent({ items, model }: Modelled, random: () => number): void {

@@ -1,6 +1,7 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import {
   addBytes,
+  append,
   cut,
   firstExpiring,
   leafFor,
@@ -148,6 +149,11 @@ export class Items implements ItemsView {
   /** Sets the item of a key, or removes the key. */
   write(key: ByteString, packed: PackedItem | undefined): void {
     this.#root = write(owned(this.#root, this.#owner), key, packed);
+  }
+
+  /** Adds up to `widthInOrder` items whose keys are in order and after all others, and keeps their array. */
+  append(items: PackedItem[]): void {
+    this.#root = append(owned(this.#root, this.#owner), items);
   }
 
   /** Removes the keys from `start` to before `end`, or to the last one, and returns them. O(log n). */

@@ -6,12 +6,13 @@ import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string
 import {
   compareKey,
   contentBytesOf,
+  eventFieldsBytesMax,
   type Item,
   keyOf,
-  type PackedItem,
   pack,
+  readItemRecord,
   unpack,
-  unpackChecked,
+  writeEventFields,
 } from './packed-item.ts';
 
 type KeyRecord = Item & { readonly key: ByteString };
@@ -67,6 +68,25 @@ describe('a packed item', () => {
     );
   });
 
+  it('is read out of an event as the message has it', () => {
+    fc.assert(
+      fc.property(records, positive, fc.boolean(), (record, eventRevision, expired) => {
+        const { key, leaseAlias: _, ...item } = record;
+        const packed = pack(key, item);
+        const chunk = Buffer.concat([bytesOf(packed), Buffer.alloc(eventFieldsBytesMax)]);
+        const event = chunk.subarray(
+          0,
+          writeEventFields(chunk, packed.length, eventRevision, expired),
+        );
+        expect(readItemRecord(event)).toEqual({ packed, item, eventRevision, expired });
+        expect(SnapshotRecord.decode(StrictReader.over(event))).toMatchObject({
+          eventRevision,
+          expired,
+        });
+      }),
+    );
+  });
+
   it('holds a value of any size', () => {
     const [record] = fc.sample(records, 1) as [KeyRecord];
     const { key, ...item } = { ...record, value: byteStringOf(Buffer.alloc(2 ** 21, 0xff)) };
@@ -113,8 +133,8 @@ function writtenOf(record: KeyRecord): Buffer {
 }
 
 function readKeyRecord(record: Buffer): KeyRecord | undefined {
-  const item = unpackChecked(byteStringOf(record));
-  return item && { key: keyOf(byteStringOf(record) as PackedItem), ...item };
+  const read = readItemRecord(record);
+  return read && { key: keyOf(read.packed), ...read.item };
 }
 
 function encoded({ key, value, expiresAtMs, leaseId, ...revisions }: KeyRecord): Buffer {

@@ -1,4 +1,4 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
 import { writeByteString, writeVarint } from '../../shared/protobuf-fields.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */
@@ -100,13 +100,27 @@ export function unpack(packed: PackedItem): Item {
   return aliasLength === 0 ? item : { ...item, leaseAlias: takeBytes(packed, aliasLength) };
 }
 
-/** The item of a record that has the form which `pack` writes, without an alias; undefined for any other record. */
-export function unpackChecked(record: ByteString): Item | undefined {
-  const packed = record as PackedItem;
-  skipKey(packed);
-  if (packed.charCodeAt(0) !== tags.key || packed.charCodeAt(at) !== tags.value) return undefined;
-  const item = unpack(packed);
-  return at === packed.length && item.leaseAlias === undefined ? item : undefined;
+/** A mokv.v1.SnapshotRecord of a key, or of an event with the item that it replaced. */
+export interface ItemRecord {
+  readonly packed: PackedItem;
+  readonly item: Item;
+  /** 0: it is a key. */
+  readonly eventRevision: number;
+  readonly expired: boolean;
+}
+
+/** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
+export function readItemRecord(record: Buffer): ItemRecord | undefined {
+  const all = byteStringOf(record) as PackedItem;
+  skipKey(all);
+  if (all.charCodeAt(0) !== tags.key || record[at] !== tags.value) return undefined;
+  const item = unpack(all);
+  const end = at;
+  const eventRevision = takeNumber(all, tags.eventRevision);
+  const expired = takeNumber(all, tags.expired) !== 0;
+  if (at !== all.length || item.leaseAlias !== undefined) return undefined;
+  const packed = end === at ? all : (record.toString('latin1', 0, end) as PackedItem);
+  return { packed, item, eventRevision, expired };
 }
 
 export function keyOf(packed: PackedItem): ByteString {

@@ -1,8 +1,8 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { Events, type PackedEvent } from './events.ts';
-import { type HistoryState, leanest } from './history.ts';
+import { type HistoryState, type KeptEvents, leanest } from './history.ts';
 import type { Items } from './items.ts';
-import { type Item, type PackedItem, pack, unpack } from './packed-item.ts';
+import { type ItemRecord, keyOf, unpack } from './packed-item.ts';
 
 /**
  * A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
@@ -11,10 +11,10 @@ import { type Item, type PackedItem, pack, unpack } from './packed-item.ts';
  */
 export class UndoReader {
   readonly #items: Items;
-  /** What each key had before its earliest event so far. */
-  readonly #earlier = new Map<ByteString, PackedItem | undefined>();
-  /** The events of each revision, last first. */
-  readonly #events = new Map<number, PackedEvent[]>();
+  /** The earliest event so far of each key. */
+  readonly #earliest = new Map<ByteString, PackedEvent>();
+  /** The events of each revision that has some, last first. */
+  readonly #revisions: { readonly revision: number; readonly events: PackedEvent[] }[] = [];
   #size = 0;
 
   /** `items` must have all keys of the store before the first event is added. */
@@ -28,22 +28,28 @@ export class UndoReader {
   }
 
   /** Returns false when the event cannot have led to what came after it. */
-  add(revision: number, key: ByteString, before: Item | undefined, expired: boolean): boolean {
-    const item = this.#earlier.has(key) ? this.#earlier.get(key) : this.#items.packed(key);
-    const event = { item, previous: before && pack(key, before), expired };
-    this.#earlier.set(key, event.previous);
-    const events = this.#events.get(revision);
-    if (events === undefined) this.#events.set(revision, [event]);
-    else events.push(event);
+  add({ packed, item: before, eventRevision: revision, expired }: ItemRecord): boolean {
+    const key = keyOf(packed);
+    const next = this.#earliest.get(key);
+    const item = next === undefined ? this.#items.packed(key) : next.previous;
+    const event = { item, previous: before.version === 0 ? undefined : packed, expired };
+    this.#earliest.set(key, event);
+    const last = this.#revisions.at(-1);
+    if (last?.revision === revision) last.events.push(event);
+    else this.#revisions.push({ revision, events: [event] });
     this.#size += 1;
-    if (before !== undefined && before.modRevision >= revision) return false;
-    return item === undefined ? before !== undefined : unpack(item).modRevision === revision;
+    if (before.modRevision >= revision || revision > (last?.revision ?? revision)) return false;
+    return item === undefined
+      ? event.previous !== undefined
+      : unpack(item).modRevision === revision;
   }
 
   /** The changes after one revision up to another. Some revisions have no event. */
   changes(after: number, last: number): HistoryState['changes'] {
-    return Array.from({ length: last - after }, (_, at) =>
-      leanest(new Events(this.#events.get(after + at + 1)?.toReversed() ?? [])),
-    );
+    const changes = new Array<KeptEvents>(last - after).fill(new Events([]));
+    for (const { revision, events } of this.#revisions) {
+      changes[revision - after - 1] = leanest(new Events(events.reverse()));
+    }
+    return changes;
   }
 }

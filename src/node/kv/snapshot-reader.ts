@@ -9,13 +9,21 @@ import { unknownItem } from './command-versions.ts';
 import { revisionsMax } from './history.ts';
 import { Items } from './items.ts';
 import { noLeases } from './leases.ts';
-import { type Item, keyOf, type PackedItem, pack, unpackChecked } from './packed-item.ts';
+import {
+  type Item,
+  type ItemRecord,
+  keyOf,
+  type PackedItem,
+  pack,
+  readItemRecord,
+} from './packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
 import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 import { stagedItem } from './staged-restore.ts';
 import { Store } from './store.ts';
 import type { StoreState } from './store-state.ts';
+import { widthInOrder } from './tree-node.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
@@ -34,6 +42,8 @@ export class SnapshotReader {
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
   #records = 0;
+  /** The last keys, which go into `#items` together. */
+  #run: PackedItem[] = [];
   #lastKey: ByteString | undefined;
   #header: Header | undefined;
   readonly #splitter = new RecordSplitter((record) => this.#acceptRecord(record));
@@ -45,7 +55,7 @@ export class SnapshotReader {
 
   /** The number of keys read so far. */
   get keys(): number {
-    return this.#items.size;
+    return this.#items.size + this.#run.length;
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */
@@ -66,6 +76,7 @@ export class SnapshotReader {
   finish(): Store {
     const where = `after ${this.#records} records`;
     if (!this.#splitter.isBetweenRecords) throw corrupt(`it ends inside a record, ${where}`);
+    this.#finishRun();
     this.#finishClient();
     const keys = this.#items.size;
     const header = this.#header ?? headerOfMigration(keys);
@@ -94,10 +105,8 @@ export class SnapshotReader {
   }
 
   #acceptRecord(part: Buffer): void {
-    // Nearly all records are keys, which the store keeps as they are.
-    const packed = byteStringOf(part) as PackedItem;
-    const item = this.#header && unpackChecked(packed);
-    if (this.#header && item) this.#addOwn(keyOf(packed), item, this.#header, packed);
+    const record = this.#header && readItemRecord(part);
+    if (this.#header && record) this.#addItemRecord(record, this.#header);
     else this.#acceptMessage(decodedRecord(part, this.#records));
     this.#records += 1;
   }
@@ -110,8 +119,7 @@ export class SnapshotReader {
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);
     } else if (record.key.length > 0) {
-      const value = byteStringOf(record.value);
-      this.#add(byteStringOf(record.key), { ...itemOfMigration, value });
+      this.#addMigrated(byteStringOf(record.key), byteStringOf(record.value));
     }
     // mökv stores our records without a key under the key "" when it restores a snapshot of mokv. They are skipped.
   }
@@ -121,25 +129,40 @@ export class SnapshotReader {
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
     else if (staged) this.#addStaged(staged);
-    else if (record.eventRevision > 0) this.#addEvent(record, header);
-    else this.#addOwn(byteStringOf(record.key), itemOfRecord(record), header);
+    else this.#addItemRecord(itemRecordOf(record), header);
   }
 
-  #addEvent(record: mokv.v1.SnapshotRecord, { state, history }: Header): void {
-    const { eventRevision: revision, expired } = record;
-    const item = itemOfRecord(record);
-    const previous = item.version === 0 ? undefined : item;
+  #addItemRecord(record: ItemRecord, header: Header): void {
+    if (record.eventRevision > 0) this.#addEvent(record, header);
+    else this.#addOwn(record, header);
+  }
+
+  #addEvent(record: ItemRecord, { state, history }: Header): void {
+    const { eventRevision: revision } = record;
+    this.#finishRun();
     const isInHistory = history.compactedRevision < revision && revision <= state.revision;
-    if (!(isInHistory && this.#events.add(revision, byteStringOf(record.key), previous, expired))) {
+    if (!(isInHistory && this.#events.add(record))) {
       throw corrupt(`record ${this.#records} is an impossible event`);
     }
   }
 
-  #addOwn(key: ByteString, item: Item, { state }: Header, packed?: PackedItem): void {
-    if (!isPossible(item, state.revision)) {
-      throw corrupt(`record ${this.#records} has impossible revisions`);
+  #addOwn({ packed, item }: ItemRecord, { state }: Header): void {
+    const key = keyOf(packed);
+    this.#refuse(
+      isPossible(item, state.revision) ? flawOf(key, item.value) : 'impossible revisions',
+    );
+    if (this.#lastKey !== undefined && key <= this.#lastKey) {
+      throw corrupt(`record ${this.#records} is out of order`);
     }
-    this.#add(key, item, packed);
+    this.#lastKey = key;
+    if (this.#run.push(packed) === widthInOrder) this.#finishRun();
+  }
+
+  #finishRun(): void {
+    if (this.#run.length === 0) return;
+    // The copy has no spare room.
+    this.#items.append(this.#run.slice());
+    this.#run = [];
   }
 
   #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
@@ -175,21 +198,18 @@ export class SnapshotReader {
   #addStaged(record: mokv.v1.IStagedKey): void {
     const key = byteStringOf(record.key ?? noBytes);
     const value = byteStringOf(record.value ?? noBytes);
-    const flaw = flawOf(key, value);
-    if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
+    this.#refuse(flawOf(key, value));
     this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
   }
 
-  #add(key: ByteString, item: Item, packed?: PackedItem): void {
-    const { value } = item;
-    // A snapshot without a header is one of mökv, whose clusters follow the first version.
-    const flaw = flawOf(key, value) ?? (this.#header ? undefined : unknownItem({ key, value }));
+  /** The clusters of mökv follow the first version. */
+  #addMigrated(key: ByteString, value: ByteString): void {
+    this.#refuse(flawOf(key, value) ?? unknownItem({ key, value }));
+    this.#addNew(this.#items, key, pack(key, { ...itemOfMigration, value }));
+  }
+
+  #refuse(flaw: string | undefined): void {
     if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
-    if (this.#header && this.#lastKey !== undefined && key <= this.#lastKey) {
-      throw corrupt(`record ${this.#records} is out of order`);
-    }
-    this.#addNew(this.#items, key, packed ?? pack(key, item));
-    this.#lastKey = key;
   }
 
   #addNew(items: Items, key: ByteString, packed: PackedItem): void {
@@ -286,14 +306,12 @@ function requestOfRecord(
   return { sequence, commandHash: commandHash ?? 0, outcome: remembered };
 }
 
-function itemOfRecord(record: mokv.v1.SnapshotRecord): Item {
+function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
   const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
-  return {
-    value: byteStringOf(record.value),
-    ...numbers,
-    ...(leaseAlias && { leaseAlias }),
-  };
+  const item = { value: byteStringOf(record.value), ...numbers, ...(leaseAlias && { leaseAlias }) };
+  const { eventRevision, expired } = record;
+  return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired };
 }
 
 function isPossible({ createRevision, modRevision, version }: Item, revision: number): boolean {

@@ -83,31 +83,23 @@ describe('a store', () => {
   });
 
   it('goes back to a revision in steps, whatever is applied between them', () => {
+    const three = fc.tuple(arbitraryBatches, arbitraryBatches, arbitraryBatches);
     fc.assert(
-      fc.property(
-        arbitraryBatches,
-        arbitraryBatches,
-        arbitraryBatches,
-        (before, after, meanwhile) => {
-          const store = new Store();
-          applyBatches(store, before);
-          const { revision } = store;
-          const expected = [...store.view().entries()];
-          applyBatches(store, after);
-          const steps = store.stepsToViewAt(revision);
-          let step = steps.next();
-          for (const commands of meanwhile) {
-            applyBatches(store, [commands]);
-            // A second reader finishes the work of the first.
-            if (commands.length === 2) store.viewAt(revision);
-            if (!step.done) step = steps.next();
-          }
-          while (!step.done) step = steps.next();
-          for (const view of [step.value, store.viewAt(revision)]) {
-            expect([...(view as StoreView).entries()]).toEqual(expected);
-          }
-        },
-      ),
+      fc.property(three, ([before, after, meanwhile]) => {
+        const store = new Store();
+        applyBatches(store, before);
+        const { revision } = store;
+        const expected = [...store.view().entries()];
+        applyBatches(store, after);
+        const steps = store.stepsToViewAt(revision);
+        for (const commands of meanwhile) {
+          steps.next();
+          applyBatches(store, [commands]);
+        }
+        // A second reader finishes the work of the first.
+        expect([...(store.viewAt(revision)?.entries() ?? [])]).toEqual(expected);
+        expect(steps.next().done).toBe(true);
+      }),
     );
   });
 

@@ -127,6 +127,8 @@ function widthOf(node: TreeNode): number {
   return isLeaf(node) ? node.items.length : node.children.length;
 }
 
+export const { widthInOrder } = limits;
+
 export function isTooWide(node: TreeNode): boolean {
   return widthOf(node) > limits.widthMax;
 }
@@ -138,7 +140,17 @@ export function splitChild(branch: TreeNode, place: number, isInOrder: boolean):
   const [separator, right] = isLeaf(left) ? splitLeaf(left, at) : splitBranch(left, at);
   invariant(separator !== undefined, 'a node that is too wide has something to give');
   subtract(left, right);
-  branch.children.splice(place + 1, 0, right);
+  insertChild(branch, place, separator, right);
+}
+
+/** Puts a child behind the one at `place`. */
+export function insertChild(
+  branch: TreeNode,
+  place: number,
+  separator: ByteString,
+  child: TreeNode,
+): void {
+  branch.children.splice(place + 1, 0, child);
   // A key would keep the whole item in memory of which it is a part.
   branch.separators = branch.separators.toSpliced(place, 0, byteStringOf(bytesOf(separator)));
 }
