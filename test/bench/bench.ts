@@ -1,67 +1,53 @@
-// Measures mokv against etcd: npm run bench, or, with options (--help names them),
-//   node test/bench/bench.ts --quick
+// Measures mokv beside etcd, NATS and Redis: npm run bench, or, with options (--help names them),
+//   node test/bench/bench.ts --only set --systems mokv,etcd
 // Rates of one run can be compared with each other and with nothing else; see docs/benchmarks.
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { hasProgram } from '../support/prerequisites.ts';
-import { estimateSeconds, loadCount } from './measure/estimate.ts';
-import { describeMachine } from './measure/machine.ts';
+import { describeMachine, scratchDirectory } from './measure/machine.ts';
 import { measureCommands } from './measure/measure-commands.ts';
-import { measureCrossChecks } from './measure/measure-cross-checks.ts';
 import { measureLoads } from './measure/measure-loads.ts';
-import { measureMemory } from './measure/measure-memory.ts';
-import type { Results } from './measure/results.ts';
-import type { BenchRun } from './measure/start-systems.ts';
+import type { CommandResult, Results } from './measure/results.ts';
+import { type BenchRun, contendersOf, remarking } from './measure/start-systems.ts';
 import { profileReport } from './profile/profile-report.ts';
 import { markdownOf } from './report/markdown.ts';
 import { writeReport } from './report/write-report.ts';
-import { type BenchSettings, settingsOf, usage } from './settings.ts';
+import { type BenchSettings, orUsageError, settingsOf, usage } from './settings.ts';
 
-const settings = settingsOf(process.argv.slice(2));
-if (settings === undefined) process.stdout.write(usage);
-else await bench(settings);
+const chosen = orUsageError(() => settingsOf(process.argv.slice(2)));
+if (chosen === undefined) process.stdout.write(usage);
+else await bench(chosen);
 
-async function bench(chosen: BenchSettings): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'mokv-bench-'));
-  const hasEtcd = hasProgram('etcd', 'The rounds of etcd', '--version');
-  const hasH2load =
-    chosen.hasCrossCheck && hasProgram('h2load', 'Comparisons with h2load', '--version');
-  const started = performance.now();
+async function bench(settings: BenchSettings): Promise<void> {
+  const { outDirectory, profileDirectory } = settings;
   const progress = (line: string): void => {
-    const minutes = ((performance.now() - started) / 60_000).toFixed(1);
+    const minutes = (performance.now() / 60_000).toFixed(1);
     process.stderr.write(`${minutes.padStart(5)} min  ${line}\n`);
   };
-  const run = { settings: { ...chosen, hasCrossCheck: hasH2load }, directory, hasEtcd, progress };
-  progress(expectation(run));
-  try {
-    const results = await measure(run);
-    process.stdout.write(markdownOf(results));
-    if (chosen.outDirectory !== undefined) await writeReport(chosen.outDirectory, results);
-    if (chosen.profileDirectory !== undefined) {
-      process.stdout.write(await profileReport(chosen.profileDirectory));
-    }
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  const results = await measure({
+    settings,
+    directory: await scratchDirectory(),
+    remarks: [],
+    progress,
+  });
+  process.stdout.write(markdownOf(results));
+  if (outDirectory !== undefined) await writeReport(outDirectory, results);
+  if (profileDirectory !== undefined) process.stdout.write(await profileReport(profileDirectory));
 }
 
-function expectation({ settings: wanted, hasEtcd }: BenchRun): string {
-  const minutes = Math.ceil(estimateSeconds(wanted, hasEtcd) / 60);
-  const loads = loadCount(wanted, hasEtcd) * wanted.nodeCounts.length;
-  return `${loads} loads in ${wanted.rounds} rounds: about ${minutes} min on an idle machine`;
-}
-
-async function measure(run: BenchRun): Promise<Results> {
-  const { rounds, memoryKeys, commandRuns, hasCrossCheck } = run.settings;
-  const part = (name: string): BenchRun => ({ ...run, directory: join(run.directory, name) });
+async function measure(run: Required<BenchRun>): Promise<Results> {
+  const { rounds, measuredMs, commandRuns } = run.settings;
+  const contenders = await contendersOf(run, run.settings.systems);
+  const systems = contenders.map(({ name, description }) => ({ name, description }));
+  const cells = await measureLoads(run, contenders);
+  const commands: CommandResult[] = [];
+  await remarking(run, 'the commands are left out', async () => {
+    if (commandRuns > 0) commands.push(...(await measureCommands(run, commandRuns, contenders)));
+  });
   return {
-    date: new Date().toISOString().slice(0, 10),
-    machine: describeMachine(run.hasEtcd, hasCrossCheck),
+    machine: describeMachine(),
     rounds,
-    loads: await measureLoads(part('loads')),
-    crossChecks: hasCrossCheck ? await measureCrossChecks(part('cross-checks')) : [],
-    commands: commandRuns === undefined ? [] : await measureCommands(part('commands'), commandRuns),
-    memory: memoryKeys === undefined ? [] : await measureMemory(part('memory'), memoryKeys),
+    measuredMs,
+    systems,
+    remarks: run.remarks,
+    cells,
+    commands,
   };
 }

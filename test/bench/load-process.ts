@@ -1,8 +1,31 @@
-// One load on one system, in a process of its own: started by bench.ts with the plan as its argument, it
-// prints what it measured and ends.
-import type { LoadPlan } from './load/plan.ts';
-import { runLoad } from './load/run-load.ts';
+// Puts loads on one system, one after the other, as load/load-generator.ts orders. It answers each order.
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Order, Reply } from './load/load-generator.ts';
+import { RunningLoad } from './load/running-load.ts';
+import { scenarioOf } from './scenarios/scenarios.ts';
 
-const [plan = ''] = process.argv.slice(2);
-const measured = await runLoad(JSON.parse(plan) as LoadPlan);
-process.stdout.write(`${JSON.stringify(measured)}\n`, () => process.exit());
+let running: RunningLoad | undefined;
+
+process.on('message', async (order: Order) => process.send?.(await obey(order)));
+process.on('disconnect', () => process.exit());
+process.on('uncaughtException', ({ message }) => {
+  process.send?.({ error: message } satisfies Reply, () => process.exit(1));
+});
+
+async function obey(order: Order): Promise<Reply> {
+  if (order.type === 'begin') {
+    const { plan } = order;
+    const load = scenarioOf(plan.scenario).loads[plan.system];
+    if (load === undefined) throw new Error(`${plan.system} has no "${plan.scenario}"`);
+    running = new RunningLoad(plan, load);
+    await running.begin();
+    return {};
+  }
+  if (running === undefined) throw new Error('no load has begun');
+  if (order.type === 'end') {
+    await Promise.race([running.over, delay(order.afterMs)]);
+    return { measured: await running.end() };
+  }
+  running.meter.restart();
+  return {};
+}

@@ -2,14 +2,13 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Scenario } from './scenarios/scenario.ts';
-import { scenarioOf, scenarios } from './scenarios/scenarios.ts';
-import type { Security } from './systems/system.ts';
+import { type SystemName, systemNames } from './load/plan.ts';
+import { type Cell, cells } from './measure/cells.ts';
+import type { MokvOptions } from './systems/mokv-system.ts';
 
-export interface BenchSettings {
-  readonly scenarios: readonly Scenario[];
-  readonly nodeCounts: readonly number[];
-  readonly securities: readonly Security[];
+export interface BenchSettings extends MokvOptions {
+  readonly cells: readonly Cell[];
+  readonly systems: readonly SystemName[];
   readonly rounds: number;
   readonly warmUpMs: number;
   readonly measuredMs: number;
@@ -17,84 +16,103 @@ export interface BenchSettings {
   readonly keys: number;
   /** As `keys`, of values of 1 KiB and more. */
   readonly largeKeys: number;
-  /** Keys of the memory measurement; undefined: it is left out. */
-  readonly memoryKeys: number | undefined;
-  /** Runs of each command line; undefined: they are left out. */
-  readonly commandRuns: number | undefined;
-  /** Whether h2load is asked, too, where it is installed. */
-  readonly hasCrossCheck: boolean;
-  /** Where the CPU profiles of mokv's nodes go; undefined: none, they would cost time. */
-  readonly profileDirectory: string | undefined;
+  /** Runs of each command line; 0: they are left out. */
+  readonly commandRuns: number;
   /** Where the table, the numbers and the chart go; undefined: the table is only printed. */
   readonly outDirectory: string | undefined;
 }
 
-export const usage = `Measures mokv and, where it is installed, etcd: the same work in turn, on this machine.
-  --quick        short rounds, few scenarios
-  --only NAME    one scenario, or several with commas between them: ${scenarios.map(({ name }) => name).join(', ')}
-  --h2load       with --only or --quick: also ask h2load how fast plain unary calls are
-  --rounds N     rounds of each measurement, of which the median counts
-  --profile      leave a CPU profile of each node of mokv, and say what is in them; best with --only
-  --out DIR      where the results go; by default docs/benchmarks, and nowhere with the options above
+const parts = [...new Set(cells.map(({ scenario }) => scenario)), 'commands'];
+
+export const usage = `Measures mokv and the other systems that this machine has or can build: the same work in turns.
+  --only NAMES      with commas between them: ${parts.join(', ')}
+  --in-flight N,N   only these loads
+  --nodes N         only clusters of 1 or of 3
+  --security WHICH  only TLS or plain
+  --systems NAMES   only some of ${systemNames.join(', ')}
+  --rounds N        rounds of each measurement, of which the median counts (3)
+  --quick           one short round with few keys, to see that everything works
+  --program FILE    another build of mokv than dist/mokv.js
+  --profile         leave a CPU profile of each node of mokv, and say what is in them
+  --out DIR         where the results go; without any option docs/benchmarks, else nowhere
 `;
 
 const full = {
-  scenarios,
-  nodeCounts: [1, 3],
-  securities: ['TLS', 'plain'],
   rounds: 3,
-  warmUpMs: 500,
-  measuredMs: 1500,
+  warmUpMs: 300,
+  measuredMs: 1200,
   keys: 100_000,
-  largeKeys: 25_000,
-  memoryKeys: 1_000_000,
-  commandRuns: 20,
-  hasCrossCheck: true,
-} as const;
-
-const quick = {
-  ...full,
-  scenarios: ['set', 'get'].map(scenarioOf).map(short),
-  measuredMs: 1000,
-  keys: 10_000,
-  memoryKeys: undefined,
-  commandRuns: 5,
+  largeKeys: 10_000,
+  commandRuns: 21,
 };
-
-const loadsOnly = { memoryKeys: undefined, commandRuns: undefined };
+const quick = {
+  rounds: 1,
+  warmUpMs: 50,
+  measuredMs: 200,
+  keys: 2000,
+  largeKeys: 200,
+  commandRuns: 3,
+};
 
 /** Undefined when the user asks for help. */
 export function settingsOf(args: readonly string[]): BenchSettings | undefined {
   const text = { type: 'string' } as const;
-  const flag = { type: 'boolean', default: false } as const;
+  const flag = { type: 'boolean' } as const;
   const { values } = parseArgs({
     args: [...args],
     options: {
-      ...{ quick: flag, help: flag, profile: flag, h2load: flag },
-      ...{ only: text, rounds: text, out: text },
+      ...{ only: text, 'in-flight': text, nodes: text, security: text, systems: text },
+      ...{ rounds: text, quick: flag, program: text, profile: flag, out: text, help: flag },
     },
   });
   if (values.help) return undefined;
-  const { quick: isQuick, only, profile } = values;
-  const isPart = isQuick || profile || only !== undefined;
-  const base = isQuick ? quick : full;
+  const base = values.quick ? quick : full;
+  const only = chosen('--only', values.only, parts);
+  const all = <Field extends keyof Cell>(field: Field) => [
+    ...new Set(cells.map((cell) => cell[field])),
+  ];
+  const loads = chosen('--in-flight', values['in-flight'], all('inFlight'));
+  const sizes = chosen('--nodes', values.nodes, all('nodes'));
+  const securities = chosen('--security', values.security, all('security'));
   return {
     ...base,
-    ...(only === undefined ? {} : { scenarios: only.split(',').map(scenarioOf) }),
-    ...(profile || only !== undefined ? loadsOnly : {}),
-    rounds: values.rounds === undefined ? base.rounds : roundsOf(values.rounds),
-    hasCrossCheck: values.h2load || !isPart,
-    profileDirectory: profile ? mkdtempSync(join(tmpdir(), 'mokv-profiles-')) : undefined,
-    outDirectory: values.out ?? (isPart ? undefined : 'docs/benchmarks'),
+    cells: cells
+      .filter(({ scenario, inFlight }) => only.includes(scenario) && loads.includes(inFlight))
+      .filter(({ nodes, security }) => sizes.includes(nodes) && securities.includes(security)),
+    systems: chosen('--systems', values.systems, systemNames),
+    rounds: values.rounds === undefined ? base.rounds : countOf('--rounds', values.rounds),
+    commandRuns: only.includes('commands') ? base.commandRuns : 0,
+    program: values.program,
+    profileDirectory: values.profile ? mkdtempSync(join(tmpdir(), 'mokv-profiles-')) : undefined,
+    outDirectory: values.out ?? (args.length === 0 ? 'docs/benchmarks' : undefined),
   };
 }
 
-function short(scenario: Scenario): Scenario {
-  return { ...scenario, sizes: [{ valueBytes: 128, inFlight: [16, 128] }] };
+/** Those that an option names with commas between them, in the order of `all`. Without the option, all. */
+export function chosen<Choice>(
+  option: string,
+  text: string | undefined,
+  all: readonly Choice[],
+): Choice[] {
+  const names = text?.split(',') ?? all.map(String);
+  const unknown = names.find((name) => !all.map(String).includes(name));
+  if (unknown !== undefined)
+    throw new Error(`${option} knows ${all.join(', ')}, but no "${unknown}"`);
+  return all.filter((choice) => names.includes(String(choice)));
 }
 
-export function roundsOf(text: string): number {
+export function countOf(option: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new Error(`--rounds needs a whole number above 0, not "${text}"`);
+  throw new Error(`${option} needs a whole number above 0, not "${text}"`);
+}
+
+/** Ends the process with one line when the arguments are wrong. */
+export function orUsageError<Settings>(parse: () => Settings): Settings {
+  try {
+    return parse();
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}; --help shows the options\n`);
+    process.exit(2);
+  }
 }

@@ -1,4 +1,5 @@
-import { frameOf as messageFrameOf, prefixBytes } from '../../../src/api/message-frame.ts';
+import { frameOf, prefixBytes } from '../../../src/api/message-frame.ts';
+import type { Wire } from './wire.ts';
 
 /** RFC 9113 §6, as far as gRPC needs them. */
 export const frames = {
@@ -26,53 +27,44 @@ export interface FrameHead {
   readonly stream: number;
 }
 
-/** The frames of a call with one request, in one piece as far as they fit: every microsecond counts here. */
-export function callFrames(stream: number, headerBlock: Buffer, message: Uint8Array): Buffer[] {
-  const headers = { type: frames.headers, flags: flags.endHeaders, stream };
-  const bodyBytes = prefixBytes + message.length;
-  if (bodyBytes > limits.framePayloadBytes) {
-    return [frameOf(headers, headerBlock), ...dataFrames(stream, message, flags.endStream)];
-  }
-  const dataAt = frameHeaderBytes + headerBlock.length;
-  const body = dataAt + frameHeaderBytes;
-  const bytes = Buffer.allocUnsafe(body + bodyBytes);
-  writeHead(bytes, 0, headers, headerBlock.length);
-  bytes.set(headerBlock, frameHeaderBytes);
-  writeHead(bytes, dataAt, { type: frames.data, flags: flags.endStream, stream }, bodyBytes);
-  bytes.writeUInt8(0, body);
-  bytes.writeUInt32BE(message.length, body + 1);
-  bytes.set(message, body + prefixBytes);
-  return [bytes];
-}
-
 /** A message of gRPC in as many DATA frames as it takes; the last one has the flags. */
-export function dataFrames(stream: number, message: Uint8Array, lastFlags: number): Buffer[] {
-  const body = messageFrameOf(message);
-  const made: Buffer[] = [];
-  for (let at = 0; at < body.length; at += limits.framePayloadBytes) {
-    const end = at + limits.framePayloadBytes;
-    const frameFlags = end >= body.length ? lastFlags : flags.none;
-    made.push(frameOf({ type: frames.data, flags: frameFlags, stream }, body.subarray(at, end)));
+export function sendMessage(
+  wire: Wire,
+  stream: number,
+  message: Uint8Array,
+  lastFlags: number,
+): void {
+  const bodyBytes = prefixBytes + message.length;
+  if (bodyBytes <= limits.framePayloadBytes) {
+    const at = reserveFrame(wire, { type: frames.data, flags: lastFlags, stream }, bodyBytes);
+    wire.output[at] = 0;
+    wire.output.writeUInt32BE(message.length, at + 1);
+    wire.output.set(message, at + prefixBytes);
+    return;
   }
-  return made;
+  const body = frameOf(message);
+  for (let at = 0; at < bodyBytes; at += limits.framePayloadBytes) {
+    const end = at + limits.framePayloadBytes;
+    const head = { type: frames.data, flags: end >= bodyBytes ? lastFlags : flags.none, stream };
+    sendFrame(wire, head, body.subarray(at, end));
+  }
 }
 
-export function windowUpdate(bytes: number): Buffer {
-  const payload = Buffer.alloc(4);
-  payload.writeUInt32BE(bytes);
-  return frameOf({ type: frames.windowUpdate, flags: flags.none, stream: 0 }, payload);
+export function sendWindowUpdate(wire: Wire, bytes: number): void {
+  const at = reserveFrame(wire, { type: frames.windowUpdate, flags: flags.none, stream: 0 }, 4);
+  wire.output.writeUInt32BE(bytes, at);
 }
 
-export function frameOf(head: FrameHead, payload: Uint8Array): Buffer {
-  const bytes = Buffer.allocUnsafe(frameHeaderBytes + payload.length);
-  writeHead(bytes, 0, head, payload.length);
-  bytes.set(payload, frameHeaderBytes);
-  return bytes;
+export function sendFrame(wire: Wire, head: FrameHead, payload: Uint8Array): void {
+  const at = reserveFrame(wire, head, payload.length);
+  wire.output.set(payload, at);
 }
 
-function writeHead(bytes: Buffer, at: number, head: FrameHead, length: number): void {
-  bytes.writeUIntBE(length, at, 3);
-  bytes.writeUInt8(head.type, at + 3);
-  bytes.writeUInt8(head.flags, at + 4);
-  bytes.writeUInt32BE(head.stream, at + 5);
+/** @returns where the payload goes. */
+function reserveFrame(wire: Wire, head: FrameHead, length: number): number {
+  const at = wire.reserve(frameHeaderBytes + length);
+  wire.output.writeUInt32BE(length * 256 + head.type, at);
+  wire.output[at + 4] = head.flags;
+  wire.output.writeUInt32BE(head.stream, at + 5);
+  return at + frameHeaderBytes;
 }

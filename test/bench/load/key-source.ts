@@ -1,13 +1,3 @@
-import { seededRandom } from '../../../src/shared/random.ts';
-import type { Until } from './plan.ts';
-
-/** Which keys a load uses. All have the same length, and the order of their positions. */
-export interface KeySource {
-  /** @param behind at least so many keys are behind it, as far as there are any. */
-  next(behind?: number): string;
-  isExhausted(): boolean;
-}
-
 /** With it a key has 23 bytes. NATS allows no colon in one. */
 export const keyPrefix = 'user/';
 const digits = 18;
@@ -16,35 +6,36 @@ export function keyAt(position: number, prefix = keyPrefix): string {
   return `${prefix}${`${position}`.padStart(digits, '0')}`;
 }
 
-/** For one transaction: etcd refuses one that puts a key twice. There must be so many keys. */
-export function distinctKeys(keys: KeySource, count: number): Set<string> {
-  const chosen = new Set<string>();
-  while (chosen.size < count) chosen.add(keys.next());
-  return chosen;
+/** The positions of the keys that a load uses. None comes again before all others have: etcd refuses a transaction that puts a key twice. */
+export class KeySource {
+  readonly #keys: number;
+  readonly #step: number;
+  #position: number;
+  #drawn = 0;
+
+  constructor(keys: number, order: 'ascending' | 'scattered') {
+    this.#keys = keys;
+    this.#step = order === 'ascending' ? 1 : scatteringStep(keys);
+    this.#position = order === 'ascending' ? 0 : Math.floor(Math.random() * keys);
+  }
+
+  /** Whether every key was drawn. */
+  get isExhausted(): boolean {
+    return this.#drawn >= this.#keys;
+  }
+
+  next(): number {
+    const position = this.#position;
+    this.#position = (position + this.#step) % this.#keys;
+    this.#drawn += 1;
+    return position;
+  }
 }
 
-export function keySourceOf(until: Until, keys: number): KeySource {
-  return until.type === 'everyKey' ? everyKey(keys) : randomKeys(keys);
-}
-
-function everyKey(keys: number): KeySource {
-  let position = 0;
-  return {
-    next: () => {
-      const key = keyAt(position % keys);
-      position += 1;
-      return key;
-    },
-    isExhausted: () => position >= keys,
-  };
-}
-
-function randomKeys(keys: number): KeySource {
-  const random = seededRandom(Date.now());
-  // Made before the load: it would take a third of a microsecond for each operation.
-  const known = Array.from({ length: keys }, (_, position) => keyAt(position));
-  return {
-    next: (behind = 0) => known[Math.floor(random() * Math.max(1, keys - behind))] ?? keyAt(0),
-    isExhausted: () => false,
-  };
+/** Steps of the golden ratio keep neighbours in time far apart. Without a common divisor they reach every key. */
+function scatteringStep(keys: number): number {
+  const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b));
+  let step = Math.ceil(keys * 0.618_034);
+  while (divisor(keys, step) > 1) step += 1;
+  return step;
 }

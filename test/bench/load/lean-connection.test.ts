@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
-import { type AddressInfo, connect, type Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LeanConnection } from './lean-connection.ts';
 import { messagesOfPieces } from './message-pieces.ts';
@@ -18,7 +18,6 @@ function answer(stream: ServerHttp2Stream, path: string | undefined): void {
 
 describe('a connection of the load generator', () => {
   let server: Http2Server;
-  let socket: Socket;
   let connection: LeanConnection;
 
   beforeEach(async () => {
@@ -27,13 +26,11 @@ describe('a connection of the load generator', () => {
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
-    socket = connect({ host: '127.0.0.1', port });
-    connection = new LeanConnection(socket, 'http', () => undefined);
-    await connection.ready;
+    connection = await LeanConnection.open({ host: '127.0.0.1', port, tls: undefined });
   });
 
   afterEach(async () => {
-    socket.destroy();
+    connection.close();
     server.close();
     await once(server, 'close');
   });

@@ -1,16 +1,17 @@
-import type { Duplex } from 'node:stream';
 import { prefixBytes } from '../../../src/api/message-frame.ts';
 import {
-  callFrames,
   flags,
   frameHeaderBytes,
-  frameOf,
   frames,
+  sendFrame,
+  sendMessage,
+  sendWindowUpdate,
   settings,
-  windowUpdate,
 } from './frames.ts';
 import { HeaderEncoder } from './header-encoder.ts';
+import type { Target } from './plan.ts';
 import { type Carrier, RequestStream } from './request-stream.ts';
+import { type OnLost, Wire } from './wire.ts';
 
 const limits = {
   /** So much may arrive on a stream unasked: more than any stream of a measurement brings. */
@@ -23,8 +24,8 @@ const defaultWindowBytes = 65_535;
 const settingBytes = 6;
 
 export interface AnswerListener {
-  /** The next piece of the answer's body, cut anywhere. */
-  data(piece: Buffer): void;
+  /** The next piece of the answer's body, cut anywhere. The bytes are overwritten afterwards. */
+  data(bytes: Buffer, start: number, end: number): void;
   /** Nothing more comes, for whatever reason. */
   ended(): void;
 }
@@ -37,41 +38,33 @@ interface Request {
 
 /**
  * The client side of one HTTP/2 connection that makes gRPC calls and nothing else. It writes the frames
- * itself, for a few microseconds a call, so that the measured servers have the machine and not the client.
+ * itself, so that the measured servers have the machine and not the client.
  */
 export class LeanConnection {
-  /** Resolves when the server has sent its settings. */
-  readonly ready: Promise<void>;
-  readonly #socket: Duplex;
+  readonly #wire: Wire;
   readonly #headers: HeaderEncoder;
   readonly #listeners = new Map<number, AnswerListener>();
   readonly #requests = new Map<number, RequestStream>();
   readonly #blocked: Request[] = [];
   readonly #carrier: Carrier;
-  readonly #onReady: () => void;
-  #outgoing: Buffer[] = [];
-  #unread: Buffer = Buffer.alloc(0);
+  readonly #ready = Promise.withResolvers<void>();
   #nextStream = 1;
   #sendWindow = defaultWindowBytes;
   #streamWindow = defaultWindowBytes;
   #receivedBytes = 0;
 
-  /** @param onClosed called once when the connection can carry no more calls. */
-  constructor(socket: Duplex, scheme: 'http' | 'https', onClosed: (reason: string) => void) {
-    this.#socket = socket;
-    this.#headers = new HeaderEncoder(scheme);
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.ready = promise;
-    this.#onReady = resolve;
-    this.#carrier = {
-      take: (bytes) => this.#take(bytes),
-      write: (made) => void this.#outgoing.push(...made),
-    };
-    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
-    socket.on('error', (error) => onClosed(error.message));
-    socket.once('close', () => onClosed('the server closed the connection'));
-    this.#outgoing.push(preface());
-    this.flush();
+  private constructor(target: Target, onLost: OnLost | undefined) {
+    this.#wire = new Wire(target, (bytes) => this.#parse(bytes), onLost);
+    this.#headers = new HeaderEncoder(target.tls === undefined ? 'http' : 'https');
+    this.#carrier = { take: (bytes) => this.#take(bytes), wire: this.#wire };
+    sendPreface(this.#wire);
+  }
+
+  /** Resolves when the server has sent its settings. */
+  static async open(target: Target, onLost?: OnLost): Promise<LeanConnection> {
+    const connection = new LeanConnection(target, onLost);
+    await connection.#ready.promise;
+    return connection;
   }
 
   /** A call with one request. It leaves with the others of this turn of the event loop, or by `flush`. */
@@ -80,34 +73,31 @@ export class LeanConnection {
       this.#blocked.push({ path, message, listener });
       return;
     }
-    const stream = this.#opened(listener);
-    this.#outgoing.push(...callFrames(stream, this.#headers.encode(path), message));
+    sendMessage(this.#wire, this.#opened(path, listener), message, flags.endStream);
   }
 
-  /** A call whose request goes on, once the connection is ready. */
+  /** A call whose request goes on. */
   stream(path: string, listener: AnswerListener): RequestStream {
-    const id = this.#opened(listener);
-    const head = { type: frames.headers, flags: flags.endHeaders, stream: id };
-    this.#outgoing.push(frameOf(head, this.#headers.encode(path)));
+    const id = this.#opened(path, listener);
     const request = new RequestStream(id, this.#carrier, this.#streamWindow);
     this.#requests.set(id, request);
     return request;
   }
 
   flush(): void {
-    if (this.#outgoing.length === 0) return;
-    this.#socket.write(Buffer.concat(this.#outgoing));
-    this.#outgoing = [];
+    this.#wire.flush();
   }
 
   close(): void {
-    this.#socket.destroy();
+    this.#wire.close();
   }
 
-  #opened(listener: AnswerListener): number {
+  #opened(path: string, listener: AnswerListener): number {
     const stream = this.#nextStream;
     this.#nextStream += 2;
     this.#listeners.set(stream, listener);
+    const head = { type: frames.headers, flags: flags.endHeaders, stream };
+    sendFrame(this.#wire, head, this.#headers.encode(path));
     return stream;
   }
 
@@ -117,26 +107,25 @@ export class LeanConnection {
     return true;
   }
 
-  #receive(chunk: Buffer): void {
-    const bytes = this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk]);
+  #parse(bytes: Buffer): number {
     let at = 0;
     while (bytes.length - at >= frameHeaderBytes) {
-      const end = at + frameHeaderBytes + bytes.readUIntBE(at, 3);
+      const end = at + frameHeaderBytes + (bytes.readUInt32BE(at) >>> 8);
       if (end > bytes.length) break;
-      this.#frame(bytes.subarray(at, end));
+      this.#frame(bytes, at, end);
       at = end;
     }
-    this.#unread = bytes.subarray(at);
-    this.flush();
+    return at;
   }
 
-  #frame(frame: Buffer): void {
-    const flag = frame.readUInt8(4);
-    const stream = frame.readUInt32BE(5);
-    const payload = frame.subarray(frameHeaderBytes);
-    switch (frame.readUInt8(3)) {
+  #frame(bytes: Buffer, at: number, end: number): void {
+    const flag = bytes[at + 4] ?? 0;
+    const stream = bytes.readUInt32BE(at + 5);
+    const start = at + frameHeaderBytes;
+    switch (bytes[at + 3]) {
       case frames.data:
-        this.#data(stream, payload);
+        if (end > start) this.#listeners.get(stream)?.data(bytes, start, end);
+        this.#received(end - start);
         break;
       case frames.headers:
         if ((flag & flags.endStream) !== 0) this.#ended(stream);
@@ -145,26 +134,26 @@ export class LeanConnection {
         this.#ended(stream);
         break;
       case frames.settings:
-        if ((flag & flags.ack) === 0) this.#settings(payload);
+        if ((flag & flags.ack) === 0) this.#settings(bytes.subarray(start, end));
         break;
       case frames.ping:
-        if ((flag & flags.ack) === 0) {
-          const head = { type: frames.ping, flags: flags.ack, stream: 0 };
-          this.#outgoing.push(frameOf(head, payload));
-        }
+        if ((flag & flags.ack) === 0) this.#acknowledge(frames.ping, bytes.subarray(start, end));
         break;
       case frames.goAway:
-        throw new Error(`the server sent GOAWAY: ${payload.subarray(8).toString()}`);
+        throw new Error(`the server sent GOAWAY: ${bytes.subarray(start + 8, end)}`);
       case frames.windowUpdate:
-        this.#windowGrew(stream, payload.readUInt32BE(0));
+        this.#windowGrew(stream, bytes.readUInt32BE(start));
     }
   }
 
-  #data(stream: number, payload: Buffer): void {
-    if (payload.length > 0) this.#listeners.get(stream)?.data(payload);
-    this.#receivedBytes += payload.length;
+  #acknowledge(type: number, payload: Buffer): void {
+    sendFrame(this.#wire, { type, flags: flags.ack, stream: 0 }, payload);
+  }
+
+  #received(bytes: number): void {
+    this.#receivedBytes += bytes;
     if (this.#receivedBytes < limits.connectionWindowBytes / 2) return;
-    this.#outgoing.push(windowUpdate(this.#receivedBytes));
+    sendWindowUpdate(this.#wire, this.#receivedBytes);
     this.#receivedBytes = 0;
   }
 
@@ -184,10 +173,8 @@ export class LeanConnection {
       }
       if (id === settings.initialWindowSize) this.#streamWindowIs(value);
     }
-    this.#outgoing.push(
-      frameOf({ type: frames.settings, flags: flags.ack, stream: 0 }, Buffer.alloc(0)),
-    );
-    this.#onReady();
+    this.#acknowledge(frames.settings, Buffer.alloc(0));
+    this.#ready.resolve();
   }
 
   #streamWindowIs(bytes: number): void {
@@ -212,15 +199,14 @@ export class LeanConnection {
   }
 }
 
-function preface(): Buffer {
+function sendPreface(wire: Wire): void {
   const wanted = Buffer.alloc(settingBytes * 2);
   wanted.writeUInt16BE(settings.enablePush, 0);
   wanted.writeUInt32BE(0, 2);
   wanted.writeUInt16BE(settings.initialWindowSize, settingBytes);
   wanted.writeUInt32BE(limits.streamWindowBytes, settingBytes + 2);
-  return Buffer.concat([
-    Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
-    frameOf({ type: frames.settings, flags: flags.none, stream: 0 }, wanted),
-    windowUpdate(limits.connectionWindowBytes - defaultWindowBytes),
-  ]);
+  wire.send(Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'));
+  sendFrame(wire, { type: frames.settings, flags: flags.none, stream: 0 }, wanted);
+  sendWindowUpdate(wire, limits.connectionWindowBytes - defaultWindowBytes);
+  wire.flush();
 }

@@ -10,7 +10,8 @@ it('gives the messages of a body that is cut anywhere', () => {
       const found: string[] = [];
       const push = messagesOfPieces((message) => found.push(message.toString()));
       const places = cuts.map((cut) => cut % (body.length + 1)).sort((a, b) => a - b);
-      for (const [at, start] of [0, ...places].entries()) push(body.subarray(start, places[at]));
+      for (const [at, start] of [0, ...places].entries())
+        push(body, start, places[at] ?? body.length);
       expect(found).toEqual(texts);
     }),
   );

@@ -1,17 +1,26 @@
 import { prefixBytes } from '../../../src/api/message-frame.ts';
+import type { AnswerListener } from './lean-connection.ts';
 
-/** Calls `take` for each message of a body that arrives in pieces, cut anywhere. */
-export function messagesOfPieces(take: (message: Buffer) => void): (piece: Buffer) => void {
-  let unread: Buffer = Buffer.alloc(0);
-  return (piece) => {
-    const bytes = unread.length === 0 ? piece : Buffer.concat([unread, piece]);
+/** Calls `take` for each message of a body that arrives in pieces, cut anywhere. It must not keep the bytes. */
+export function messagesOfPieces(take: (message: Buffer) => void): AnswerListener['data'] {
+  let unread: Buffer[] = [];
+  let missing = 0;
+  return (chunk, start, end) => {
+    const piece = chunk.subarray(start, end);
+    missing -= piece.length;
+    if (missing > 0) {
+      unread.push(Buffer.from(piece));
+      return;
+    }
+    const bytes = unread.length === 0 ? piece : Buffer.concat([...unread, piece]);
     let at = 0;
     while (bytes.length - at >= prefixBytes) {
-      const end = at + prefixBytes + bytes.readUInt32BE(at + 1);
-      if (end > bytes.length) break;
-      take(bytes.subarray(at + prefixBytes, end));
-      at = end;
+      const messageEnd = at + prefixBytes + bytes.readUInt32BE(at + 1);
+      missing = messageEnd - bytes.length;
+      if (missing > 0) break;
+      take(bytes.subarray(at + prefixBytes, messageEnd));
+      at = messageEnd;
     }
-    unread = bytes.subarray(at);
+    unread = at === bytes.length ? [] : [Buffer.from(bytes.subarray(at))];
   };
 }

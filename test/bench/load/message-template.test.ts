@@ -1,25 +1,25 @@
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { mokv } from '../../../src/api/gen/messages.js';
-import { pipelineMessage } from '../scenarios/mokv-calls.ts';
-import { keyAt } from './key-source.ts';
-import { MessageTemplate } from './message-template.ts';
+import { KeySource, keyAt } from './key-source.ts';
+import { anyKey, MessageTemplate } from './message-template.ts';
 
-it('is the message that the encoder would make of the other keys', () => {
-  const value = Buffer.from('some value');
-  const ofKeys = (positions: readonly number[]): Uint8Array =>
-    pipelineMessage(
-      positions.map((position) => ({ key: keyAt(position), value })),
-      40,
-    );
-  const template = new MessageTemplate(ofKeys([0, 0, 0]), keyAt(0));
-  for (const positions of [
-    [7, 123_456, 99],
-    [1, 0, 999_999],
-  ]) {
-    const left = [...positions];
-    const keys = { next: () => keyAt(left.shift() ?? 0), isExhausted: () => false };
-    expect(mokv.v1.PipelineRequest.decode(template.filled(keys))).toEqual(
-      mokv.v1.PipelineRequest.decode(ofKeys(positions)),
-    );
-  }
+it('puts other keys into a message and leaves the rest', () => {
+  const template = new MessageTemplate(`a ${anyKey} b ${anyKey}`);
+  const keys = new KeySource(11, 'ascending');
+  const messages = Array.from({ length: 7 }, () => `${template.filled(keys)}`);
+  expect(messages.slice(4)).toEqual([
+    `a ${keyAt(8)} b ${keyAt(9)}`,
+    `a ${keyAt(10)} b ${keyAt(0)}`,
+    `a ${keyAt(1)} b ${keyAt(2)}`,
+  ]);
+});
+
+it('draws every key before one comes again', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 500 }), (length) => {
+      const keys = new KeySource(length, 'scattered');
+      const drawn = Array.from({ length }, () => keys.next());
+      expect(drawn.sort((a, b) => a - b)).toEqual(Array.from({ length }, (_, at) => at));
+    }),
+  );
 });

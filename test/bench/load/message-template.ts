@@ -1,30 +1,35 @@
-import type { KeySource } from './key-source.ts';
+import { type KeySource, keyAt } from './key-source.ts';
 
-/**
- * A message that is encoded once and then only changes its keys, which all have the same length: encoding
- * hundreds of thousands of operations a second would take the machine from the servers.
- */
+/** The key that a message has wherever a template puts another one. */
+export const anyKey = keyAt(0);
+
+/** Enough for 100 million keys. */
+const changingDigits = 8;
+const zero = 0x30;
+
+/** A message that is encoded once and then only changes its keys, so that the machine is left to the servers. */
 export class MessageTemplate {
   readonly #bytes: Buffer;
-  readonly #places: readonly number[];
+  /** Where each key ends. */
+  readonly #ends: number[] = [];
 
-  /** @param placeholder the key that the message has wherever another one goes */
-  constructor(message: Uint8Array, placeholder: string) {
-    this.#bytes = Buffer.from(message);
-    this.#places = placesOf(this.#bytes, placeholder);
+  constructor(message: Uint8Array | string) {
+    const bytes = Buffer.from(message);
+    this.#bytes = bytes;
+    for (let at = bytes.indexOf(anyKey); at >= 0; at = bytes.indexOf(anyKey, at + 1)) {
+      this.#ends.push(at + anyKey.length);
+    }
   }
 
-  /** The same bytes each time. */
-  filled(keys: KeySource): Uint8Array {
-    for (const place of this.#places) this.#bytes.write(keys.next(), place, 'latin1');
+  /** With the next keys, in the same buffer each time. */
+  filled(keys: KeySource): Buffer {
+    for (const end of this.#ends) {
+      let rest = keys.next();
+      for (let at = end - 1; at >= end - changingDigits; at -= 1) {
+        this.#bytes[at] = zero + (rest % 10);
+        rest = (rest / 10) | 0;
+      }
+    }
     return this.#bytes;
   }
-}
-
-function placesOf(bytes: Buffer, text: string): number[] {
-  const places: number[] = [];
-  for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + text.length)) {
-    places.push(at);
-  }
-  return places;
 }

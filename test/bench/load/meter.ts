@@ -5,59 +5,46 @@ import { cpuSecondsOf } from './process-cpu.ts';
 /** Counts what a load does and how long that takes, from its start or the last `restart`. */
 export class Meter {
   readonly #pids: readonly number[];
-  readonly #latency = createHistogram({ figures: 3 });
-  #calls = 0;
+  readonly #micros = createHistogram({ figures: 3 });
   #operations = 0;
   #failures = 0;
-  #began: Began;
+  #began = { atMs: 0, serverCpuSeconds: 0, clientCpu: process.cpuUsage() };
 
   /** @param pids the processes of the servers */
   constructor(pids: readonly number[]) {
     this.#pids = pids;
-    this.#began = beginning(pids);
+    this.restart();
   }
 
   /** What was counted so far was to warm up. */
   restart(): void {
-    this.#latency.reset();
-    this.#calls = 0;
+    this.#micros.reset();
     this.#operations = 0;
     this.#failures = 0;
-    this.#began = beginning(this.#pids);
+    const serverCpuSeconds = cpuSecondsOf(this.#pids);
+    this.#began = { atMs: performance.now(), serverCpuSeconds, clientCpu: process.cpuUsage() };
   }
 
   /** One call has ended. */
-  count(sentMs: number, operations: number, failures: number): void {
-    this.#latency.record(Math.max(1, Math.round((performance.now() - sentMs) * 1e6)));
-    this.#calls += 1;
+  count(waitedMs: number, operations: number, failures: number): void {
+    this.#micros.record(Math.max(1, Math.round(waitedMs * 1000)));
     this.#operations += operations;
     this.#failures += failures;
   }
 
-  measured(): Measured {
-    const ms = (percentile: number): number => this.#latency.percentile(percentile) / 1e6;
+  counts(): Omit<Measured, 'latencyMs' | 'failures'> {
+    const { user, system } = process.cpuUsage(this.#began.clientCpu);
     return {
-      calls: this.#calls,
       operations: this.#operations,
-      failures: this.#failures,
       seconds: (performance.now() - this.#began.atMs) / 1000,
       serverCpuSeconds: cpuSecondsOf(this.#pids) - this.#began.serverCpuSeconds,
-      clientCpuSeconds: cpuSecondsOf([process.pid]) - this.#began.clientCpuSeconds,
-      latencyMs: { p50: ms(50), p99: ms(99), p999: ms(99.9) },
+      clientCpuSeconds: (user + system) / 1e6,
     };
   }
-}
 
-interface Began {
-  readonly atMs: number;
-  readonly serverCpuSeconds: number;
-  readonly clientCpuSeconds: number;
-}
-
-function beginning(pids: readonly number[]): Began {
-  return {
-    atMs: performance.now(),
-    serverCpuSeconds: cpuSecondsOf(pids),
-    clientCpuSeconds: cpuSecondsOf([process.pid]),
-  };
+  outcomes(): Pick<Measured, 'latencyMs' | 'failures'> {
+    const ms = (percentile: number): number => this.#micros.percentile(percentile) / 1000;
+    const latencyMs = { p50: ms(50), p99: ms(99), longest: this.#micros.max / 1000 };
+    return { latencyMs, failures: this.#failures };
+  }
 }

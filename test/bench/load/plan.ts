@@ -1,25 +1,25 @@
-export type SystemName = 'mokv' | 'etcd';
+/** `floor` is the bare loop of floor-process.ts. */
+export const systemNames = ['mokv', 'etcd', 'NATS', 'Redis', 'floor'] as const;
+export type SystemName = (typeof systemNames)[number];
 
 /** What a load process is asked to do. */
 export interface LoadPlan {
   readonly system: SystemName;
+  readonly nodes: number;
   readonly scenario: string;
   readonly target: Target;
   /** Processes whose CPU is counted: all nodes of the system. */
   readonly pids: readonly number[];
-  /** Calls, messages or callers at a time, or watchers: what the scenario says. */
+  /** So many callers each wait for their answer before they call again. */
   readonly inFlight: number;
   /** Keys are drawn from so many. */
   readonly keys: number;
   readonly valueBytes: number;
-  readonly until: Until;
+  /** The keys are taken in their order, and the load ends behind the last. */
+  readonly isEveryKeyOnce?: boolean;
+  /** Of a caller, before each call. */
+  readonly pauseMs?: number;
 }
-
-export type Until =
-  /** As fast as answers come, counted once the warm-up is over. */
-  | { readonly type: 'time'; readonly warmUpMs: number; readonly measuredMs: number }
-  /** Every key once. */
-  | { readonly type: 'everyKey' };
 
 export interface Target {
   readonly host: string;
@@ -35,15 +35,14 @@ export interface TlsFiles {
 }
 
 export interface Measured {
-  /** Whole calls, messages of a stream, or writes that were watched. */
-  readonly calls: number;
-  /** What they did: keys read and written, or events that arrived. */
+  /** Keys read and written, or events that arrived. */
   readonly operations: number;
+  /** Those of them that failed. */
   readonly failures: number;
   readonly seconds: number;
   /** Of all nodes and all their threads. */
   readonly serverCpuSeconds: number;
   readonly clientCpuSeconds: number;
-  /** Of what `calls` counts. */
-  readonly latencyMs: { readonly p50: number; readonly p99: number; readonly p999: number };
+  /** Of a call, however many operations it carries. */
+  readonly latencyMs: { readonly p50: number; readonly p99: number; readonly longest: number };
 }

@@ -1,11 +1,12 @@
 import { prefixBytes } from '../../../src/api/message-frame.ts';
-import { dataFrames, flags } from './frames.ts';
+import { flags, sendMessage } from './frames.ts';
+import type { Wire } from './wire.ts';
 
 /** The connection, as a stream on it sees it. */
 export interface Carrier {
   /** False when the window of the connection has no room for so much. */
   take(bytes: number): boolean;
-  write(frames: readonly Buffer[]): void;
+  readonly wire: Wire;
 }
 
 /** A call whose request goes on. What the server's windows have no room for waits its turn. */
@@ -47,7 +48,7 @@ export class RequestStream {
     const bytes = message.length + prefixBytes;
     if (this.#window < bytes || !this.#carrier.take(bytes)) return false;
     this.#window -= bytes;
-    this.#carrier.write(dataFrames(this.#id, message, flags.none));
+    sendMessage(this.#carrier.wire, this.#id, message, flags.none);
     return true;
   }
 }

@@ -1,38 +1,52 @@
-import type { LoadPlan } from '../load/plan.ts';
-import type { Scenario } from '../scenarios/scenario.ts';
-import type { BenchSettings } from '../settings.ts';
-import type { System } from '../systems/system.ts';
+import type { Shape } from '../systems/system.ts';
 
 /** One scenario at one load. */
-export interface Cell extends Pick<LoadPlan, 'inFlight' | 'valueBytes'> {
-  readonly scenario: Scenario;
+export interface Cell extends Shape {
+  readonly scenario: string;
+  readonly valueBytes: number;
+  readonly inFlight: number;
+  /** mokv's rate is to be so many times etcd's, with a p99 that is not above etcd's. */
+  readonly aim: number | undefined;
 }
 
-/**
- * In the order in which they are measured: by size, because all keys are set anew for each, and from the most
- * in flight down, because a runtime that compiles what it runs often would not get there with one call at a time.
- */
-export function cellsOf({ scenarios }: Pick<BenchSettings, 'scenarios'>): Map<number, Cell[]> {
-  const cells = scenarios.flatMap((scenario) =>
-    scenario.sizes.flatMap(({ valueBytes, inFlight: list }) =>
-      list.toReversed().map((inFlight) => ({ scenario, valueBytes, inFlight })),
-    ),
-  );
-  return Map.groupBy(cells, ({ valueBytes }) => valueBytes);
-}
+const plain = { nodes: 3, security: 'plain' } as const;
+const tls = { nodes: 3, security: 'TLS' } as const;
+const single = { nodes: 1, security: 'plain' } as const;
 
-/** From how many keys the loads with such values draw. */
-export function keysOf(
-  { keys, largeKeys }: Pick<BenchSettings, 'keys' | 'largeKeys'>,
+const largeAims = { 16: 1.5, 128: 1.5 };
+const none = undefined;
+
+/** Everything that is measured, in the order of the report. */
+export const cells: readonly Cell[] = [
+  ...row('set', [plain, tls], 128, { 1: 1.2, 16: 2.5, 128: 4, 512: 4 }),
+  ...row('set', [single], 128, { 1: 1.2, 16: 2, 128: 3, 512: 3 }),
+  ...row('get', [plain, tls], 128, { 1: 2, 16: 4, 128: 4, 512: 4 }),
+  ...row('set', [plain, tls, single], 4096, largeAims),
+  ...row('get', [plain, tls], 4096, largeAims),
+  ...row('pipeline', [plain, tls], 128, { 16: 3 }),
+  ...row('follower', [tls], 128, { 1: none, 128: none }),
+  // mokv lets a user have four ranges under way.
+  ...row('range', [tls], 128, { 4: none }),
+  ...row('watch', [tls], 128, { 1: none }),
+  ...row('etcd-put', [tls], 128, { 1: none, 128: none }),
+  ...row('etcd-range', [tls], 128, { 128: none }),
+  ...row('etcd-txn', [tls], 128, { 128: none }),
+];
+
+/** `mokv get` is to take at most so many times what `node -e 0` takes. */
+export const commandAim = 2.2;
+
+/** @param aims for each number in flight */
+function row(
+  scenario: string,
+  shapes: readonly Shape[],
   valueBytes: number,
-): number {
-  return valueBytes < 1024 ? keys : largeKeys;
-}
-
-/** Those that have something to do in the scenario. */
-export function systemsFor<Named extends Pick<System, 'name'>>(
-  { scenario }: Cell,
-  systems: readonly Named[],
-): readonly Named[] {
-  return systems.filter(({ name }) => scenario[name] !== undefined);
+  aims: Readonly<Record<number, number | undefined>>,
+): Cell[] {
+  return shapes.flatMap((shape) =>
+    Object.entries(aims).map(([inFlight, aim]) => ({
+      ...{ scenario, ...shape, valueBytes },
+      ...{ inFlight: Number(inFlight), aim },
+    })),
+  );
 }

@@ -1,30 +1,20 @@
-import { execFileSync } from 'node:child_process';
-import { cpus, release, totalmem } from 'node:os';
-import { version } from '../../../src/cli/version.ts';
-import { etcdVersion } from '../systems/etcd-system.ts';
-import { h2loadVersion } from './h2load.ts';
-import type { Machine } from './results.ts';
+import { rmSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { cpus, release, tmpdir, totalmem } from 'node:os';
+import { join } from 'node:path';
 
-export function describeMachine(hasEtcd: boolean, hasH2load = false): Machine {
+/** With the date. */
+export function describeMachine(): string {
   const processors = cpus();
-  return {
-    cpu: processors[0]?.model.trim() ?? 'unknown',
-    cores: processors.length,
-    memoryGib: Math.round(totalmem() / 1024 ** 3),
-    kernel: release(),
-    node: process.version,
-    mokv: `${version}${commitSuffix()}`,
-    etcd: hasEtcd ? etcdVersion() : undefined,
-    h2load: hasH2load ? h2loadVersion() : undefined,
-  };
+  const memory = `${Math.round(totalmem() / 1024 ** 3)} GiB`;
+  const date = new Date().toISOString().slice(0, 10);
+  return `${date}, ${processors.length} cores of ${processors[0]?.model.trim()}, ${memory}, Linux ${release()}`;
 }
 
-/** Nothing outside a checkout. */
-function commitSuffix(): string {
-  try {
-    const args = ['describe', '--always', '--dirty'];
-    return ` (${execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe' }).trim()})`;
-  } catch {
-    return '';
-  }
+/** A directory that goes with this process, also when that is interrupted. */
+export async function scratchDirectory(): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-bench-'));
+  process.once('exit', () => rmSync(directory, { recursive: true, maxRetries: 5 }));
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+  return directory;
 }

@@ -1,22 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { homedir } from 'node:os';
 import { keyAt } from '../load/key-source.ts';
+import { LoadGenerator } from '../load/load-generator.ts';
 import { cpuSecondsOfEndedChildren } from '../load/process-cpu.ts';
-import { etcdctlFlags } from '../systems/etcd-system.ts';
+import { etcdCommand } from '../systems/etcd-system.ts';
 import { mokvBinary } from '../systems/mokv-system.ts';
-import type { System } from '../systems/system.ts';
-import { loadOn } from './load-on.ts';
+import type { Contender, System } from '../systems/system.ts';
 import { type CommandResult, median } from './results.ts';
-import { type BenchRun, withSystems } from './start-systems.ts';
+import { type BenchRun, contendersOf, withSystems } from './start-systems.ts';
 
 const key = keyAt(0);
-const onlyKey = {
-  scenario: 'set',
-  inFlight: 1,
-  valueBytes: 128,
-  keys: 1,
-  until: { type: 'everyKey' },
-} as const;
 
 interface Command {
   readonly title: string;
@@ -25,13 +17,30 @@ interface Command {
   readonly env: NodeJS.ProcessEnv;
 }
 
+const nothing: Command = {
+  title: 'node -e 0',
+  program: process.execPath,
+  args: ['-e', '0'],
+  env: {},
+};
+
 /** Whole processes, from their start to their end, that read one key of one node. */
-export function measureCommands(run: BenchRun, runs: number): Promise<CommandResult[]> {
-  return withSystems(run, { nodes: 1, securities: ['TLS'] }, async (systems) => {
-    for (const system of systems) await loadOn(system, onlyKey);
-    const commands = [nothing(), help(), ...(await Promise.all(systems.map(getOf)))];
+export async function measureCommands(
+  run: BenchRun,
+  runs: number,
+  contenders?: readonly Contender[],
+): Promise<CommandResult[]> {
+  const all = contenders ?? (await contendersOf(run, ['mokv', 'etcd']));
+  const both = all.filter(({ name }) => name === 'mokv' || name === 'etcd');
+  return await withSystems(run, both, { nodes: 1, security: 'TLS' }, async (systems) => {
+    const commands = [nothing];
+    for (const system of systems) {
+      using generator = new LoadGenerator(system);
+      await generator.fill(1, 1024);
+      commands.push(await getOf(system, run));
+    }
     const samples = commands.map((command) => ({ command, wallMs: [], cpuMs: [] }) as Samples);
-    for (const { command } of samples) runOnce(command); // fills caches of files and code
+    for (const { command } of [...samples, ...samples]) runOnce(command); // fills caches of files and code
     for (let round = 0; round < runs; round += 1) {
       for (const sample of samples) addTo(sample);
     }
@@ -58,34 +67,32 @@ function addTo({ command, wallMs, cpuMs }: Samples): void {
   cpuMs.push((cpuSecondsOfEndedChildren() - cpu) * 1000);
 }
 
-function nothing(): Command {
-  return { title: 'node -e 0', program: process.execPath, args: ['-e', '0'], env: {} };
-}
-
-function help(): Command {
-  const args = [mokvBinary, '--help'];
-  return { title: 'mokv --help', program: process.execPath, args, env: { HOME: homedir() } };
-}
-
-async function getOf(system: System): Promise<Command> {
+async function getOf(system: System, { directory, settings }: BenchRun): Promise<Command> {
   const target = await system.leader();
   if (system.name === 'etcd') {
-    const args = [...etcdctlFlags(target), 'get', key];
-    return { title: `etcdctl get, ${system.security}`, program: 'etcdctl', args, env: {} };
+    const { port, tls } = target;
+    const files = [`--cacert=${tls?.ca}`, `--cert=${tls?.cert}`, `--key=${tls?.key}`];
+    const args = [`--endpoints=https://127.0.0.1:${port}`, ...files, 'get', key];
+    return { title: 'etcdctl get', program: await etcdCommand('etcdctl'), args, env: {} };
   }
   const env = {
     // mokv keeps compiled code there.
-    HOME: homedir(),
+    HOME: directory,
     MOKV_ENDPOINTS: `${target.host}:${target.port}`,
     MOKV_CACERT: target.tls?.ca,
     MOKV_CERT: target.tls?.cert,
     MOKV_KEY: target.tls?.key,
   };
-  return { title: 'mokv get', program: process.execPath, args: [mokvBinary, 'get', key], env };
+  return {
+    title: 'mokv get',
+    program: process.execPath,
+    args: [settings.program ?? mokvBinary, 'get', key],
+    env,
+  };
 }
 
 function runOnce({ title, program, args, env }: Command): void {
   const { PATH } = process.env;
-  const { status, stderr } = spawnSync(program, args, { env: { PATH, ...env } });
+  const { status, stderr } = spawnSync(program, args, { env: { PATH, ...env }, timeout: 10_000 });
   if (status !== 0) throw new Error(`${title} failed: ${stderr}`);
 }

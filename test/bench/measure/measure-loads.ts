@@ -1,74 +1,135 @@
-import type { Measured } from '../load/plan.ts';
-import type { System } from '../systems/system.ts';
-import { type Cell, cellsOf, keysOf, systemsFor } from './cells.ts';
-import { loadOn, setEveryKey } from './load-on.ts';
-import { type LoadResult, labelOf, summarised } from './results.ts';
-import { type BenchRun, withSystems } from './start-systems.ts';
+import { LoadGenerator } from '../load/load-generator.ts';
+import type { Measured, SystemName } from '../load/plan.ts';
+import { untilQuiet } from '../load/process-cpu.ts';
+import { countText, titleOf } from '../report/words.ts';
+import { scenarioOf } from '../scenarios/scenarios.ts';
+import { type Contender, pidsOf, type System, shapeText, stopSystem } from '../systems/system.ts';
+import type { Cell } from './cells.ts';
+import { type CellResult, summarised } from './results.ts';
+import { type BenchRun, remarking, withSystems } from './start-systems.ts';
 
-/** Every load on every system. Only those that are compared run at the same time: an idle node takes some of a core. */
-export async function measureLoads(run: BenchRun): Promise<LoadResult[]> {
-  const results: LoadResult[] = [];
-  const { nodeCounts, securities } = run.settings;
-  for (const nodes of nodeCounts) {
-    for (const security of securities) {
-      await withSystems(run, { nodes, securities: [security] }, async (systems) => {
-        results.push(...(await measureSystems(run, systems)));
+const limits = {
+  /** A system may finish what it does in the background, such as a snapshot, before another has its turn. */
+  settleMs: 1500,
+  lookMs: 70,
+  /** The first turn of a system in a scenario warms up so many times as long, until its code is compiled. */
+  firstWarmUps: 4,
+} as const;
+
+/** Every cell on every system. Only clusters of one shape run at a time: an idle node takes some of a core. */
+export async function measureLoads(
+  run: BenchRun,
+  contenders: readonly Contender[],
+): Promise<CellResult[]> {
+  const results = run.settings.cells.map((cell): CellResult => ({ ...cell, systems: {} }));
+  for (const cells of Map.groupBy(results, shapeText).values()) {
+    const [{ nodes, security }] = cells as [CellResult];
+    const wanted = contenders.filter(({ name }) => cells.some((cell) => takesPart(name, cell)));
+    await withSystems(run, wanted, { nodes, security }, async (systems) => {
+      using turns = new Turns(run, systems);
+      for (const [valueBytes, ofSize] of Map.groupBy(cells, (cell) => cell.valueBytes)) {
+        await turns.fill(valueBytes);
+        for (const cell of inOrder(ofSize)) await turns.measure(cell);
+      }
+    });
+  }
+  return results;
+}
+
+/** The most in flight come first: code is compiled when it runs often, which takes long with one call at a time. */
+function inOrder(cells: readonly CellResult[]): CellResult[] {
+  const rows = Map.groupBy(cells, ({ scenario }) => scenario).values();
+  return [...rows].flatMap((row) => row.toSorted((a, b) => b.inFlight - a.inFlight));
+}
+
+function takesPart(name: SystemName, cell: Cell): boolean {
+  if (!(name in scenarioOf(cell.scenario).loads)) return false;
+  if (name === 'floor') return cell.nodes === 1 && cell.inFlight === 1;
+  return name === 'mokv' || name === 'etcd' || cell.security === 'plain';
+}
+
+interface Player {
+  readonly generator: LoadGenerator;
+  /** How many it has of the current size. */
+  keys: number;
+  readonly warmScenarios: Set<string>;
+}
+
+/** The systems take turns, so that what the machine does meanwhile hits all of them. One that fails drops out. */
+class Turns implements Disposable {
+  readonly #run: BenchRun;
+  readonly #players: Map<System, Player>;
+
+  constructor(run: BenchRun, systems: readonly System[]) {
+    this.#run = run;
+    this.#players = new Map(
+      systems.map((system) => [
+        system,
+        { generator: new LoadGenerator(system), keys: 1, warmScenarios: new Set() },
+      ]),
+    );
+  }
+
+  async fill(valueBytes: number): Promise<void> {
+    const { settings, progress, remarks } = this.#run;
+    const keys = valueBytes < 1024 ? settings.keys : settings.largeKeys;
+    for (const [system, player] of this.#players) {
+      if (system.name === 'floor') continue;
+      const who = `${system.name} on ${shapeText(system)}`;
+      progress(`${who}: setting ${countText(keys)} keys of ${valueBytes} B`);
+      await this.#turn(system, 'setting its keys', async () => {
+        player.keys = await player.generator.fill(keys, valueBytes);
+        if (player.keys === keys) return;
+        remarks?.push(
+          `${who} had ${countText(player.keys)} keys of ${valueBytes} B: it took too long to set ${countText(keys)}`,
+        );
       });
+      if (system.name !== 'mokv' || settings.profileDirectory === undefined) continue;
+      if (player.warmScenarios.size === 0)
+        for (const pid of pidsOf(system)) process.kill(pid, 'SIGUSR2');
     }
   }
-  return results;
-}
 
-async function measureSystems(run: BenchRun, systems: readonly System[]): Promise<LoadResult[]> {
-  const { settings, progress } = run;
-  const results: LoadResult[] = [];
-  for (const [valueBytes, cells] of cellsOf(settings)) {
-    const keys = keysOf(settings, valueBytes);
-    for (const system of systems) {
-      progress(`${labelOf(system)}: setting ${keys} keys of ${valueBytes} B`);
-      await setEveryKey(system, { keys, valueBytes });
+  /** Puts what it measures into the cell. */
+  async measure(cell: CellResult): Promise<void> {
+    const { settings, progress } = this.#run;
+    const { scenario, inFlight, valueBytes } = cell;
+    const title = `${titleOf(cell)}, ${inFlight} in flight`;
+    const rounds = new Map<SystemName, Measured[]>();
+    for (let round = 1; round <= settings.rounds; round += 1) {
+      for (const [system, { generator, keys, warmScenarios }] of this.#players) {
+        if (!takesPart(system.name, cell)) continue;
+        const warmUpMs =
+          settings.warmUpMs * (warmScenarios.has(scenario) ? 1 : limits.firstWarmUps);
+        warmScenarios.add(scenario);
+        await this.#turn(system, title, async () => {
+          const load = { scenario, inFlight, valueBytes, keys };
+          const measured = await generator.measure(load, warmUpMs, settings.measuredMs);
+          const all = [...(rounds.get(system.name) ?? []), measured];
+          rounds.set(system.name, all);
+          if (round === settings.rounds) cell.systems[system.name] = summarised(all);
+        });
+      }
     }
-    if (results.length === 0) for (const system of systems) system.startProfiles();
-    for (const cell of cells) {
-      results.push(...(await interleaved(run, systemsFor(cell, systems), cell)));
-    }
+    const rates = Object.entries(cell.systems).map(
+      ([name, { operationsPerSecond }]) => `${name} ${countText(operationsPerSecond)}/s`,
+    );
+    progress(`${title}: ${rates.join(', ')}`);
   }
-  return results;
-}
 
-/** The systems take turns, so that what the machine does meanwhile hits all of them. */
-async function interleaved(
-  { settings, progress }: BenchRun,
-  systems: readonly System[],
-  { scenario, inFlight, valueBytes }: Cell,
-): Promise<LoadResult[]> {
-  const { warmUpMs, measuredMs } = settings;
-  const keys = keysOf(settings, valueBytes);
-  const load = { scenario: scenario.name, inFlight, valueBytes };
-  const plan = { ...load, keys, until: { type: 'time', warmUpMs, measuredMs } } as const;
-  const measured = new Map<System, Measured[]>(systems.map((system) => [system, []]));
-  for (let round = 0; round < settings.rounds; round += 1) {
-    for (const system of systems) measured.get(system)?.push(await loadOn(system, plan));
+  [Symbol.dispose](): void {
+    for (const { generator } of this.#players.values()) generator[Symbol.dispose]();
   }
-  return [...measured].map(([system, rounds]) => {
-    const { nodes } = system;
-    const result = summarised({ ...load, nodes, system: labelOf(system) }, rounds);
-    progress(lineOf(result, scenario.words.inFlight));
-    return result;
-  });
-}
 
-function lineOf(result: LoadResult, unit: string): string {
-  const columns = [
-    `${result.nodes} x ${result.system}`.padEnd(14),
-    result.scenario.padEnd(14),
-    `${result.valueBytes} B`.padStart(7),
-    `${result.inFlight} ${unit}`.padStart(14),
-    `${result.operationsPerSecond.toFixed(0)}/s`.padStart(10),
-    `p99 ${result.p99Ms.toFixed(1)} ms`.padStart(13),
-    `CPU ${result.serverCpuMicrosPerOperation.toFixed(1)} us`.padStart(12),
-    `client ${result.clientCpuMicrosPerOperation.toFixed(1)} us`.padStart(15),
-  ];
-  if (result.failures > 0) columns.push(`${result.failures} FAILED`);
-  return columns.join(' ');
+  async #turn(system: System, what: string, work: () => Promise<void>): Promise<void> {
+    const consequence = `${system.name} dropped out on ${shapeText(system)} (${what})`;
+    const isWell = await remarking(this.#run, consequence, async () => {
+      await work();
+      await untilQuiet(pidsOf(system), limits.settleMs, limits.lookMs);
+    });
+    if (isWell) return;
+    this.#players.get(system)?.generator[Symbol.dispose]();
+    this.#players.delete(system);
+    await stopSystem(system);
+  }
 }

@@ -1,36 +1,86 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { messageOf } from '../../../src/shared/errors.ts';
+import type { SystemName } from '../load/plan.ts';
 import type { BenchSettings } from '../settings.ts';
-import { startEtcd } from '../systems/etcd-system.ts';
-import { startMokv } from '../systems/mokv-system.ts';
-import type { Security, System } from '../systems/system.ts';
+import { etcdContender } from '../systems/etcd-system.ts';
+import { type MokvOptions, mokvContender } from '../systems/mokv-system.ts';
+import { natsContender } from '../systems/nats-system.ts';
+import { floorContender, redisContender } from '../systems/redis-system.ts';
+import {
+  type Contender,
+  type Shape,
+  type System,
+  shapeText,
+  stopSystem,
+} from '../systems/system.ts';
 
 export interface BenchRun {
   readonly settings: BenchSettings;
   readonly directory: string;
-  readonly hasEtcd: boolean;
+  /** What went wrong, for the report. */
+  readonly remarks?: string[];
   progress(line: string): void;
 }
 
-/** Calls `use` with a running cluster of each system, and stops them all. */
+const finders: Record<SystemName, (options: MokvOptions) => Promise<Contender>> = {
+  mokv: async (options) => mokvContender(options),
+  etcd: etcdContender,
+  NATS: natsContender,
+  Redis: redisContender,
+  floor: async () => floorContender,
+};
+
+/** Those of the systems that this machine has or can build. */
+export async function contendersOf(
+  run: Pick<BenchRun, 'remarks' | 'progress'> & { readonly settings: MokvOptions },
+  names: readonly SystemName[],
+): Promise<Contender[]> {
+  const contenders: Contender[] = [];
+  for (const name of names) {
+    await remarking(run, `${name} is left out`, async () => {
+      contenders.push(await finders[name](run.settings));
+    });
+  }
+  return contenders;
+}
+
+/** Calls `use` with a cluster of each system that starts, and removes them all. */
 export async function withSystems<Result>(
   run: BenchRun,
-  { nodes, securities }: { readonly nodes: number; readonly securities: readonly Security[] },
+  contenders: readonly Contender[],
+  shape: Shape,
   use: (systems: readonly System[]) => Promise<Result>,
 ): Promise<Result> {
-  const { profileDirectory } = run.settings;
-  run.progress(`starting ${nodes} node${nodes === 1 ? '' : 's'} of each system`);
+  const directory = join(run.directory, 'systems');
   const systems: System[] = [];
   try {
-    for (const start of run.hasEtcd ? [startMokv, startEtcd] : [startMokv]) {
-      for (const security of securities) {
-        const name = `${start === startMokv ? 'mokv' : 'etcd'}-${security}-${nodes}`;
-        const profiles = profileDirectory && join(profileDirectory, `${nodes}-nodes-${security}`);
-        const directory = join(run.directory, name);
-        systems.push(await start({ nodes, security, directory, profileDirectory: profiles }));
-      }
+    for (const { name, start } of contenders) {
+      await remarking(run, `${name} did not start on ${shapeText(shape)}`, async () => {
+        systems.push(await start({ ...shape, directory: join(directory, name) }));
+      });
     }
     return await use(systems);
   } finally {
-    for (const system of systems) await system.stop();
+    const signal = run.settings.profileDirectory === undefined ? 'SIGKILL' : 'SIGTERM';
+    await Promise.all(systems.map((system) => stopSystem(system, signal)));
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}
+
+/** A failure of the work does not end the run. @returns whether there was none. */
+export async function remarking(
+  run: Pick<BenchRun, 'remarks' | 'progress'>,
+  consequence: string,
+  work: () => Promise<void>,
+): Promise<boolean> {
+  try {
+    await work();
+    return true;
+  } catch (error) {
+    const reason = messageOf(error).replace(/spawn\w* (\S+) ENOENT/, 'there is no $1 on PATH');
+    run.progress(`${consequence}: ${reason}`);
+    run.remarks?.push(`${consequence}: ${reason.split('\n')[0]}`);
+    return false;
   }
 }

@@ -1,20 +1,21 @@
-import type { LoadResult, Results, SystemLabel } from '../measure/results.ts';
-import { scenarioOf } from '../scenarios/scenarios.ts';
-import { groups } from './groups.ts';
+import type { SystemName } from '../load/plan.ts';
+import type { CellResult, Results } from '../measure/results.ts';
+import { countText, titleOf } from './words.ts';
 
-const colours: Readonly<Record<SystemLabel, string>> = {
-  'mokv TLS': '#1f6feb',
-  'mokv plain': '#79b8ff',
-  'etcd TLS': '#d97706',
-  'etcd plain': '#fbbf24',
-};
-const panel = { width: 420, height: 200, gap: 30, left: 50, top: 30, bottom: 20 };
+const colours = new Map<SystemName, string>([
+  ['mokv', '#1f6feb'],
+  ['etcd', '#d97706'],
+  ['NATS', '#1a7f37'],
+  ['Redis', '#8c959f'],
+]);
+const panel = { width: 420, height: 200, gap: 30, left: 60, top: 30, bottom: 20 };
 const columns = 2;
 const legendHeight = 40;
 
-/** Operations a second as bars, a panel for each load. */
-export function chartOf({ loads }: Results): string {
-  const panels = [...groups(loads)];
+/** Operations a second as bars, a panel for each row of sets and gets. */
+export function chartOf({ cells }: Results): string {
+  const shown = cells.filter(({ scenario }) => scenario === 'set' || scenario === 'get');
+  const panels = [...Map.groupBy(shown, titleOf)];
   const width = columns * (panel.width + panel.gap) + panel.gap;
   const rows = Math.ceil(panels.length / columns);
   const height = legendHeight + rows * (panel.height + panel.gap);
@@ -27,16 +28,16 @@ export function chartOf({ loads }: Results): string {
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${style}>`,
-    '<title>Operations a second of mokv and etcd</title>',
+    '<title>Operations a second of mokv and of the systems beside it</title>',
     '<rect width="100%" height="100%" fill="#ffffff"/>',
-    legendOf(loads),
+    legendOf(shown),
     ...body,
     '</svg>\n',
   ].join('\n');
 }
 
-function legendOf(loads: readonly LoadResult[]): string {
-  const systems = [...new Set(loads.map(({ system }) => system))];
+function legendOf(cells: readonly CellResult[]): string {
+  const systems = [...new Set(cells.flatMap(ratesOf).map(({ system }) => system))];
   const entries = systems.map((system, at) => {
     const x = panel.gap + panel.left + at * 110;
     return `${bar({ x, y: 14, width: 12, height: 12, system })}<text x="${x + 18}" y="24">${system}</text>`;
@@ -44,33 +45,37 @@ function legendOf(loads: readonly LoadResult[]): string {
   return entries.join('');
 }
 
-function panelOf(title: string, loads: readonly LoadResult[]): string {
-  const [first] = loads;
-  if (first === undefined) return '';
-  const { words } = scenarioOf(first.scenario);
-  const top = niceCeiling(Math.max(...loads.map((load) => load.operationsPerSecond)));
+function panelOf(title: string, cells: readonly CellResult[]): string {
+  const top = niceCeiling(Math.max(1, ...cells.flatMap(ratesOf).map(({ rate }) => rate)));
   const plotHeight = panel.height - panel.top - panel.bottom;
   const plotWidth = panel.width - panel.left;
-  const clusters = [...Map.groupBy(loads, ({ inFlight }) => inFlight)];
-  const clusterWidth = plotWidth / clusters.length;
+  const clusterWidth = plotWidth / cells.length;
   const yOf = (rate: number): number => panel.top + plotHeight * (1 - rate / top);
   const lines = [0, top / 2, top].map((rate) => {
     const y = yOf(rate);
-    const label = `<text x="${panel.left - 6}" y="${y + 4}" text-anchor="end">${rate}</text>`;
+    const label = `<text x="${panel.left - 6}" y="${y + 4}" text-anchor="end">${countText(rate)}</text>`;
     return `<path d="M${panel.left} ${y}H${panel.width}" stroke="#d0d7de"/>${label}`;
   });
-  const bars = clusters.map(([inFlight, cluster], at) => {
+  const bars = cells.map((cell, at) => {
+    const cluster = ratesOf(cell);
     const left = panel.left + at * clusterWidth;
     const width = (clusterWidth * 0.8) / cluster.length;
-    const drawn = cluster.map(({ system, operationsPerSecond: rate }, position) => {
+    const drawn = cluster.map(({ system, rate }, position) => {
       const x = left + clusterWidth * 0.1 + position * width;
       return bar({ x, y: yOf(rate), width: width - 1, height: (plotHeight * rate) / top, system });
     });
-    const label = `<text x="${left + clusterWidth / 2}" y="${panel.height - 4}" text-anchor="middle">${inFlight} ${words.inFlight}</text>`;
+    const label = `<text x="${left + clusterWidth / 2}" y="${panel.height - 4}" text-anchor="middle">${cell.inFlight} in flight</text>`;
     return drawn.join('') + label;
   });
-  const heading = `<text x="${panel.left}" y="16" font-weight="bold" fill="#1f2328">${title}: ${words.operations}/s</text>`;
+  const heading = `<text x="${panel.left}" y="16" font-weight="bold" fill="#1f2328">${title}: operations/s</text>`;
   return [heading, ...lines, ...bars].join('');
+}
+
+function ratesOf({ systems }: CellResult): { system: SystemName; rate: number }[] {
+  return [...colours.keys()].flatMap((system) => {
+    const rate = systems[system]?.operationsPerSecond;
+    return rate === undefined ? [] : [{ system, rate }];
+  });
 }
 
 interface Bar {
@@ -78,12 +83,12 @@ interface Bar {
   readonly y: number;
   readonly width: number;
   readonly height: number;
-  readonly system: SystemLabel;
+  readonly system: SystemName;
 }
 
 function bar({ x, y, width, height, system }: Bar): string {
   const [left, top, w, h] = [x, y, width, height].map((value) => value.toFixed(1));
-  return `<rect x="${left}" y="${top}" width="${w}" height="${h}" fill="${colours[system]}"/>`;
+  return `<rect x="${left}" y="${top}" width="${w}" height="${h}" fill="${colours.get(system)}"/>`;
 }
 
 /** 1, 2 or 5 times a power of ten, not below the value. */

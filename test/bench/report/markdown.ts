@@ -1,141 +1,135 @@
-import type {
-  CommandResult,
-  CrossCheck,
-  LoadResult,
-  Machine,
-  MemoryResult,
-  Results,
-} from '../measure/results.ts';
-import { scenarioOf } from '../scenarios/scenarios.ts';
-import { figuresOf, slowerTails } from './figures.ts';
-import { groups } from './groups.ts';
-import { p99Ratio, rateRatio } from './ratios.ts';
+import type { SystemName } from '../load/plan.ts';
+import { commandAim } from '../measure/cells.ts';
+import type { CellResult, CommandResult, Results, Summary } from '../measure/results.ts';
+import { countText, table, titleOf, verdict } from './words.ts';
 
-/** The results as tables. */
+const compared = ['mokv', 'etcd', 'NATS', 'Redis'] as const;
+
 export function markdownOf(results: Results): string {
-  const { date, machine, rounds, loads, memory, commands, crossChecks } = results;
+  const { machine, rounds, measuredMs, systems, cells, commands } = results;
+  const remarks = [...results.remarks, ...cells.flatMap(failuresOf)];
   const sections = [
     '# Results',
-    `${date}, ${machineText(machine)}.`,
-    'All nodes and the client run on this one machine and share its cores. Both systems run with their defaults, ' +
-      'write to the same disk and sync every write; every call goes to the leader, for a random key. ' +
-      `Medians of ${rounds} rounds in which the systems took turns. CPU is the time of all threads of all ` +
-      'nodes for one operation. Ratios are of the rate and of p99 to those of etcd with the same security, and ' +
-      'where etcd has nothing like it, to what the text says.',
-    ...figureSections(loads),
-    ...[...groups(loads)].map(([title, group]) => loadSection(title, group, loads)),
-    ...(crossChecks.length === 0 ? [] : [crossCheckSection(crossChecks)]),
-    ...(commands.length === 0 ? [] : [commandSection(commands)]),
-    ...(memory.length === 0 ? [] : [memorySection(memory)]),
+    `${machine}. All nodes and the client share these cores and one disk. Keys have 23 B, and values 128 B where no ` +
+      `size is named. Medians of ${rounds} rounds of ${measuredMs / 1000} s in which the systems took turns.`,
+    systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
+    ...aimSections(cells),
+    ...floorSection(cells),
+    ...commandSection(commands),
+    ...loadSection(cells),
+    ...(remarks.length === 0
+      ? []
+      : ['## Remarks', remarks.map((remark) => `- ${remark}`).join('\n')]),
   ];
   return `${sections.join('\n\n')}\n`;
 }
 
-function machineText({ cpu, cores, memoryGib, kernel, node, mokv, etcd, h2load }: Machine): string {
-  const versions = [
-    `mokv ${mokv}`,
-    `Node ${node}`,
-    ...(etcd === undefined ? [] : [`etcd ${etcd}`]),
-    ...(h2load === undefined ? [] : [`h2load ${h2load}`]),
+function aimSections(all: readonly CellResult[]): string[] {
+  const cells = all.filter(({ aim }) => aim !== undefined);
+  if (cells.length === 0) return [];
+  const columns = [...new Set(cells.map(({ inFlight }) => inFlight))].sort((a, b) => a - b);
+  const tableOf = (text: (mokv: Summary, etcd: Summary, aim: number) => string): string => {
+    const rows = [...Map.groupBy(cells, titleOf)].map(([title, row]) => [
+      title,
+      ...columns.map((column) => {
+        const cell = row.find(({ inFlight }) => inFlight === column);
+        if (cell?.aim === undefined) return '';
+        const { mokv, etcd } = cell.systems;
+        return mokv && etcd ? text(mokv, etcd, cell.aim) : 'not measured';
+      }),
+    ]);
+    return table(['in flight', ...columns.map(String)], rows);
+  };
+  return [
+    '## Aims',
+    "mokv's rate as a multiple of etcd's, with the aim in brackets. Gets are linearizable.",
+    tableOf((mokv, etcd, aim) => {
+      const ratio = mokv.operationsPerSecond / etcd.operationsPerSecond;
+      return verdict(`${ratio.toFixed(2)} (${aim})`, ratio >= aim && mokv.failures === 0);
+    }),
+    "mokv's p99 as a multiple of etcd's. The aim is at most 1.",
+    tableOf((mokv, etcd) =>
+      verdict((mokv.p99Ms / etcd.p99Ms).toFixed(2), mokv.p99Ms <= etcd.p99Ms),
+    ),
   ];
-  return `${cpu}, ${cores} cores, ${memoryGib} GiB, Linux ${kernel}; ${versions.join(', ')}`;
 }
 
-function figureSections(loads: readonly LoadResult[]): string[] {
-  const figures = figuresOf(loads);
-  if (figures.length === 0) return [];
-  const rows = figures.map(({ what, aim, measured, isReached }) => [
-    what,
-    aim.toFixed(1),
-    measured.toFixed(2),
-    isReached ? 'yes' : '**no**',
-  ]);
-  const tails = slowerTails(loads).map(({ load, ratio }) => [
-    `${titleOf(load)}, ${load.inFlight} ${scenarioOf(load.scenario).words.inFlight}`,
-    load.system,
-    ratio.toFixed(2),
+function floorSection(cells: readonly CellResult[]): string[] {
+  const systems = cells.find((cell) => 'floor' in cell.systems)?.systems ?? {};
+  const { floor } = systems;
+  if (floor === undefined) return [];
+  const rows = Object.entries(systems).map(([name, { p50Ms, p99Ms }]) => [
+    name,
+    ...[p50Ms, p99Ms].map((ms) => countText(ms * 1000)),
+    (p50Ms / floor.p50Ms).toFixed(2),
   ]);
   return [
-    `## Aims\n\n${table(['ratio', 'at least', 'measured', 'reached'], rows)}`,
-    tails.length === 0
-      ? 'p99 is nowhere above that of etcd.'
-      : `p99 is above that of etcd here:\n\n${table(['load', 'system', 'p99 ratio'], tails)}`,
+    '## One Set at a time on one node',
+    table(['system', 'p50 µs', 'p99 µs', "p50 to the floor's"], rows),
   ];
 }
 
-function loadSection(
-  title: string,
-  group: readonly LoadResult[],
-  loads: readonly LoadResult[],
+/** The first command is the one that does nothing. */
+function commandSection(commands: readonly CommandResult[]): string[] {
+  const [node] = commands;
+  if (node === undefined) return [];
+  const rows = commands.map(({ command, medianMs, cpuMs }) => {
+    const ratio = medianMs / node.medianMs;
+    const text = ratio.toFixed(2);
+    const judged =
+      command === 'mokv get' ? verdict(`${text} (${commandAim})`, ratio <= commandAim) : text;
+    return [`\`${command}\``, countText(medianMs), countText(cpuMs), judged];
+  });
+  const header = ['command', 'ms', 'CPU ms', `to \`${node.command}\` (aim)`];
+  return ['## A command, from its start to its end, with TLS', table(header, rows)];
+}
+
+function loadSection(cells: readonly CellResult[]): string[] {
+  if (cells.length === 0) return [];
+  const names = compared.filter((name) => cells.some(({ systems }) => name in systems));
+  const rows = cells.map((cell) => [
+    ...[titleOf(cell), `${cell.inFlight}`, ...names.map((name) => rateText(cell.systems[name]))],
+    ratioRange(cell),
+    ...[cpuText(cell, names, 'server'), cpuText(cell, names, 'client')],
+  ]);
+  return [
+    '## All loads',
+    'Operations a second, with the p99 of a call in ms in brackets. The ratio is of mokv to etcd, in the worst and the best round. ' +
+      `CPU is in µs an operation, of all nodes together and of the client, for ${names.join(' / ')}.`,
+    table(['load', 'in flight', ...names, 'ratio', 'CPU of nodes', 'CPU of client'], rows),
+  ];
+}
+
+function rateText(summary: Summary | undefined): string {
+  return summary ? `${countText(summary.operationsPerSecond)} (${shortText(summary.p99Ms)})` : '';
+}
+
+function ratioRange({ systems: { mokv, etcd } }: CellResult): string {
+  if (mokv === undefined || etcd === undefined) return '';
+  const ratios = mokv.rates.map((rate, round) => rate / (etcd.rates[round] ?? Number.NaN));
+  return `${Math.min(...ratios).toFixed(1)}–${Math.max(...ratios).toFixed(1)}`;
+}
+
+function cpuText(
+  { systems }: CellResult,
+  names: readonly SystemName[],
+  side: 'server' | 'client',
 ): string {
-  const [first] = group;
-  if (first === undefined) return '';
-  const { words, ratioTo } = scenarioOf(first.scenario);
-  const calls = words.calls === undefined ? [] : [`${words.calls}/s`];
-  const header = [
-    ...[words.inFlight, 'system', ...calls, `${words.operations}/s`, 'ratio'],
-    ...['p50 ms', 'p99 ms', 'p99.9 ms', 'p99 ratio', 'CPU us/op', 'failed'],
-  ];
-  const rows = group.map((load) => [
-    ...[`${load.inFlight}`, load.system],
-    ...(words.calls === undefined ? [] : [load.callsPerSecond.toFixed(0)]),
-    ...[load.operationsPerSecond.toFixed(0), ratioText(rateRatio(load, loads))],
-    ...[load.p50Ms, load.p99Ms, load.p999Ms].map((ms) => ms.toFixed(2)),
-    ratioText(p99Ratio(load, loads)),
-    load.serverCpuMicrosPerOperation.toFixed(1),
-    `${load.failures}`,
-  ]);
-  const remark =
-    ratioTo === 'etcd' || ratioTo.scenario === first.scenario
-      ? ''
-      : `The ratios are to "${scenarioOf(ratioTo.scenario).title}".\n\n`;
-  return `## ${title}\n\n${remark}${table(header, rows)}`;
+  const micros = names.map((name) => systems[name]?.[`${side}CpuMicrosPerOperation`]);
+  const shown = micros.slice(0, micros.findLastIndex((value) => value !== undefined) + 1);
+  return shown.map((value) => (value === undefined ? '-' : shortText(value))).join(' / ');
 }
 
-function titleOf(load: LoadResult): string {
-  return [...groups([load]).keys()].join();
+function shortText(value: number): string {
+  if (!Number.isFinite(value)) return '-';
+  return value < 9.95 ? value.toFixed(1) : countText(value);
 }
 
-function ratioText(ratio: number | undefined): string {
-  return ratio?.toFixed(2) ?? '';
-}
-
-function crossCheckSection(checks: readonly CrossCheck[]): string {
-  const rows = checks.map((check) => [
-    scenarioOf(check.scenario).title,
-    `${check.inFlight}`,
-    check.system,
-    check.callsPerSecond.toFixed(0),
-    check.h2loadCallsPerSecond.toFixed(0),
-    (check.h2loadCallsPerSecond / check.callsPerSecond).toFixed(2),
-  ]);
-  const header = ['call', 'in flight', 'system', 'calls/s', 'by h2load', 'ratio'];
-  const text =
-    'The same call again and again, for one key, by the generator of all other tables and by h2load. ' +
-    'h2load shows no client certificate, so it can be asked without TLS only.';
-  return `## Cross-check with h2load, ${checks[0]?.nodes} nodes\n\n${text}\n\n${table(header, rows)}`;
-}
-
-function commandSection(commands: readonly CommandResult[]): string {
-  const rows = commands.map(({ command, medianMs, cpuMs }) => [
-    `\`${command}\``,
-    medianMs.toFixed(0),
-    cpuMs.toFixed(0),
-  ]);
-  return `## Commands, whole process\n\n${table(['command', 'median ms', 'CPU ms'], rows)}`;
-}
-
-function memorySection(memory: readonly MemoryResult[]): string {
-  const rows = memory.map(({ system, keys, bytesPerKey }) => [
-    system,
-    `${keys}`,
-    bytesPerKey.toFixed(0),
-  ]);
-  const header = ['system', 'keys', 'B a key'];
-  return `## Memory, 1 node, keys of 20 B with values of 128 B\n\n${table(header, rows)}`;
-}
-
-function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [header, header.map(() => '---'), ...rows];
-  return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+function failuresOf(cell: CellResult): string[] {
+  return Object.entries(cell.systems)
+    .filter(([, { failures }]) => failures > 0)
+    .map(
+      ([name, { failures }]) =>
+        `${countText(failures)} operations of ${name} failed (${titleOf(cell)}, ${cell.inFlight} in flight)`,
+    );
 }

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../src/api/gen/messages.js';
-import { frameOf } from '../../../src/api/message-frame.ts';
-import { allOrNothing, countOf, failuresInBatch, forEachResult, ofValues } from './answers.ts';
+import { countOf, forEachResult } from './answers.ts';
 
 const good: mokv.v1.IOperationResult = { set: { revision: 5, created: true } };
 const failed: mokv.v1.IOperationResult = { failure: { code: 'NOT_FOUND', message: 'no key' } };
@@ -21,33 +20,6 @@ describe('what is read of an answer', () => {
         expect(found).toEqual(wanted);
       }),
     );
-  });
-
-  it('is how many operations of a batch failed, wherever its answer is cut', () => {
-    const results = fc.array(fc.boolean(), { minLength: 1 });
-    fc.assert(
-      fc.property(results, fc.nat(), (wanted, cut) => {
-        const message = { results: wanted.map(resultOf) };
-        const body = frameOf(mokv.v1.BatchResponse.encode(message).finish());
-        const at = 1 + (cut % (body.length - 1));
-        const answer = [body.subarray(0, at), body.subarray(at)];
-        const failures = wanted.filter((isGood) => !isGood).length;
-        expect(failuresInBatch(wanted.length)(answer)).toBe(failures);
-      }),
-    );
-  });
-
-  it('counts the operations of a batch that have no result as failed', () => {
-    const body = frameOf(mokv.v1.BatchResponse.encode({ results: [good] }).finish());
-    expect(failuresInBatch(3)([body])).toBe(2);
-    expect(failuresInBatch(3)([])).toBe(3);
-  });
-
-  it('is whether there is one, and whether it can hold the values', () => {
-    expect(allOrNothing(16)([])).toBe(16);
-    expect(allOrNothing(16)([Buffer.alloc(7)])).toBe(0);
-    expect(ofValues(10, 128)([Buffer.alloc(1000), Buffer.alloc(280)])).toBe(0);
-    expect(ofValues(10, 128)([Buffer.alloc(1000), Buffer.alloc(279)])).toBe(10);
   });
 
   it('is how many events a watch brings', () => {

@@ -2,9 +2,8 @@ import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { leaseMethods } from '../../../src/node/server/etcd/lease-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
-import { messagesOfPieces } from '../load/message-pieces.ts';
-import { openConnection } from '../load/open-connection.ts';
-import type { Target } from '../load/plan.ts';
+import { allKeys } from '../scenarios/calls.ts';
+import { type Ask, withEtcdApi } from '../systems/etcd-api.ts';
 import {
   expectCount,
   inParallel,
@@ -17,26 +16,12 @@ import {
 /** The most that etcd takes in one transaction. */
 const putsPerTxn = 128;
 const value = Buffer.alloc(valueBytes, 'v');
-const all = { key: Buffer.from(keyPrefix), rangeEnd: Buffer.from(`${keyPrefix}~`) };
-
-interface Method<Request, Response> {
-  readonly path: string;
-  requestSerialize(request: Request): Buffer;
-  responseDeserialize(bytes: Buffer): Response;
-}
-
-/** Makes a call of etcd's API, and gives the last message of the answer. `take` sees all of them. */
-type Ask = <Request, Response>(
-  method: Method<Request, Response>,
-  request: Request,
-  take?: (response: Response) => void,
-) => Promise<Response>;
 
 /** mokv has this operation in etcd's API only. */
 export const compaction: Operation = ({ leader, keys, many }, measured) =>
   withEtcdApi(leader, async (ask) => {
     await put(ask, Math.min(many, keys), keyPrefix);
-    const { header } = await ask(kvMethods.range, { key: all.key });
+    const { header } = await ask(kvMethods.range, { key: allKeys.key });
     const request = { revision: header?.revision ?? 0, physical: true };
     await measured(() => ask(kvMethods.compact, request));
   });
@@ -50,7 +35,7 @@ export const etcdOperations: Operations = {
     withEtcdApi(leader, async (ask) => {
       let listed = 0;
       await measured(() =>
-        ask(kvMethods.rangeStream, all, ({ rangeResponse }) => {
+        ask(kvMethods.rangeStream, allKeys, ({ rangeResponse }) => {
           listed += rangeResponse?.kvs?.length ?? 0;
         }),
       );
@@ -72,7 +57,7 @@ export const etcdOperations: Operations = {
   delete: ({ leader, keys }, measured) =>
     withEtcdApi(leader, (ask) =>
       measured(async () =>
-        expectCount('deleted', Number((await ask(kvMethods.deleteRange, all)).deleted), keys),
+        expectCount('deleted', Number((await ask(kvMethods.deleteRange, allKeys)).deleted), keys),
       ),
     ),
 };
@@ -89,32 +74,4 @@ function put(ask: Ask, count: number, prefix: string, lease = 0n): Promise<void>
   }
   // As many keys at a time as an import of mokv has.
   return inParallel(transactions(), 8, (txn) => ask(kvMethods.txn, txn));
-}
-
-export async function withEtcdApi<Result>(
-  target: Target,
-  use: (ask: Ask) => Promise<Result>,
-): Promise<Result> {
-  const lost = Promise.withResolvers<never>();
-  lost.promise.catch(() => undefined); // it is also lost by being closed
-  const opening = openConnection(target, (reason) => lost.reject(new Error(reason)));
-  const connection = await Promise.race([opening, lost.promise]);
-  const ask: Ask = (method, request, take) =>
-    new Promise((resolve, reject) => {
-      let last: ReturnType<typeof method.responseDeserialize> | undefined;
-      connection.call(method.path, method.requestSerialize(request), {
-        data: messagesOfPieces((message) => {
-          last = method.responseDeserialize(message);
-          take?.(last);
-        }),
-        ended: () =>
-          last === undefined ? reject(new Error(`${method.path} failed`)) : resolve(last),
-      });
-      connection.flush();
-    });
-  try {
-    return await Promise.race([use(ask), lost.promise]);
-  } finally {
-    connection.close();
-  }
 }

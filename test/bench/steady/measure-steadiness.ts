@@ -1,16 +1,15 @@
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
-import { until } from '../../support/poll.ts';
 import { keyAt } from '../load/key-source.ts';
+import { LoadGenerator } from '../load/load-generator.ts';
+import type { Measured } from '../load/plan.ts';
 import { cpuSecondsOf, residentBytesOf, untilQuiet } from '../load/process-cpu.ts';
-import type { System } from '../systems/system.ts';
-import { etcdOperations, withEtcdApi } from './etcd-operations.ts';
+import { withEtcdApi } from '../systems/etcd-api.ts';
+import { pidsOf, type System, stopSystem, untilFound } from '../systems/system.ts';
+import { etcdOperations } from './etcd-operations.ts';
 import { mokvOperations } from './mokv-operations.ts';
-import type { Operation, OperationName, Store } from './operation.ts';
-import type { Waits } from './probe.ts';
+import { type Operation, type OperationName, type Store, valueBytes } from './operation.ts';
 
 const limits = {
   idleMs: 3000,
@@ -21,6 +20,15 @@ const limits = {
   aftermathMs: 8000,
   /** Millions of keys take their time to load. */
   restartMs: 300_000,
+} as const;
+
+/** With its pauses the other client takes little of the machine. */
+const otherLoad = {
+  scenario: 'set-and-get',
+  inFlight: 1,
+  keys: 1,
+  valueBytes,
+  pauseMs: 4,
 } as const;
 
 /** One operation on one system. */
@@ -34,7 +42,7 @@ export interface Row {
   /** Of the largest node, afterwards. */
   residentBytes?: number;
   /** Of the other client. */
-  waits?: Waits;
+  waits?: Measured['latencyMs'];
   readonly remarks: string[];
 }
 
@@ -48,13 +56,13 @@ export async function* measureSteadiness(
 ): AsyncGenerator<Row> {
   const idle: Operation = (_, measured) => measured(() => delay(limits.idleMs));
   const operations = { idle, ...(system.name === 'etcd' ? etcdOperations : mokvOperations) };
+  using other = new LoadGenerator(system);
   let hasKeys = false;
   for (const name of names) {
     const operation = operations[name];
     if (operation === undefined && name !== 'restart') continue;
     const row: Row = { operation: name, system: system.name, remarks: [] };
     try {
-      for (const program of system.programs) program.assertRunning();
       const store = { ...size, leader: await system.leader() };
       if (!hasKeys && name !== 'import') {
         await operations.import(store, async (work) => void (await work()));
@@ -62,7 +70,7 @@ export async function* measureSteadiness(
       }
       hasKeys = !name.endsWith('delete');
       if (operation === undefined) await restart(system, store, row);
-      else await operation(store, (work, beginMs) => beside(system, row, work, beginMs));
+      else await operation(store, (work, beginMs) => beside(other, row, work, beginMs));
       row.residentBytes = Math.max(...pidsOf(system).map((pid) => residentBytesOf([pid])));
     } catch (error) {
       row.remarks.push(`failed: ${messageOf(error).split('\n')[0]}`);
@@ -73,57 +81,40 @@ export async function* measureSteadiness(
 
 /** Does the work while the other client calls the leader. */
 async function beside(
-  system: System,
+  other: LoadGenerator,
   row: Row,
   work: () => Promise<unknown>,
   beginMs = 0,
 ): Promise<void> {
-  const target = await system.leader();
-  const plan = JSON.stringify({ system: system.name, target });
-  const probe = fork(new URL('./probe.ts', import.meta.url), [plan]);
-  const ended = once(probe, 'exit').then(() => Promise.reject(new Error('the other client ended')));
-  ended.catch(() => undefined);
-  const waits = async (): Promise<Waits> => {
-    probe.send('waits', () => undefined);
-    return (await Promise.race([once(probe, 'message'), ended]))[0];
-  };
-  try {
-    await waits();
-    await delay(Math.max(limits.warmUpMs, beginMs - Date.now() - limits.earlyMs));
-    await waits();
-    const pids = pidsOf(system);
-    const cpuSeconds = cpuSecondsOf(pids);
-    const startedMs = performance.now();
-    await work().catch((error) => row.remarks.push(`failed: ${messageOf(error)}`));
-    row.seconds = (performance.now() - startedMs) / 1000;
-    await untilQuiet(pids, limits.aftermathMs);
-    row.waits = await waits();
-    row.cpuSeconds = (cpuSecondsOf(pids) - cpuSeconds) / pids.length;
-    if (row.waits.failures > 0)
-      row.remarks.push(`${row.waits.failures} calls of the other client failed`);
-    if ((await system.leader()).port !== target.port) row.remarks.push('the leader changed');
-  } finally {
-    probe.kill();
-  }
+  const { system } = other;
+  const { port } = await system.leader();
+  const warmUpMs = Math.max(limits.warmUpMs, beginMs - Date.now() - limits.earlyMs);
+  const { latencyMs, failures, serverCpuSeconds } = await other.measure(
+    otherLoad,
+    warmUpMs,
+    async () => {
+      const startedMs = performance.now();
+      await work().catch((error) => row.remarks.push(`failed: ${messageOf(error)}`));
+      row.seconds = (performance.now() - startedMs) / 1000;
+      await untilQuiet(pidsOf(system), limits.aftermathMs);
+    },
+  );
+  row.waits = latencyMs;
+  row.cpuSeconds = serverCpuSeconds / system.nodes;
+  if (failures > 0) row.remarks.push(`${failures} calls of the other client failed`);
+  if ((await system.leader()).port !== port) row.remarks.push('the leader changed');
 }
 
 /** All nodes at once, from the start of their processes until a linearizable read is answered. */
 async function restart(system: System, { leader, keys }: Store, row: Row): Promise<void> {
-  await Promise.all(system.programs.map((program) => program.stop('SIGTERM')));
+  await stopSystem(system, 'SIGTERM');
   const startedMs = performance.now();
   for (const program of system.programs) program.startAgain();
   const key = Buffer.from(keyAt(keys - 1));
-  const read = () => {
-    for (const program of system.programs) program.assertRunning();
-    return withEtcdApi(leader, (ask) => ask(kvMethods.range, { key })).catch(() => undefined);
-  };
-  const { kvs } = await until('a linearizable read', read, limits.restartMs);
+  const read = () => withEtcdApi(leader, (ask) => ask(kvMethods.range, { key }));
+  const { kvs } = await untilFound(system.programs, 'a linearizable read', read, limits.restartMs);
   row.seconds = (performance.now() - startedMs) / 1000;
   if (kvs.length !== 1) throw new Error('a key is missing after the restart');
   await untilQuiet(pidsOf(system), limits.aftermathMs);
   row.cpuSeconds = cpuSecondsOf(pidsOf(system)) / system.nodes;
-}
-
-function pidsOf({ programs }: System): number[] {
-  return programs.map(({ pid }) => pid);
 }

@@ -1,4 +1,5 @@
 import type { Target } from '../load/plan.ts';
+import { countText } from '../report/words.ts';
 
 export const valueBytes = 128;
 
@@ -21,16 +22,16 @@ export type Operation = (
 
 /** In the order in which they are measured. A restart is the same for all systems, and no `Operation`. */
 export const titles = {
-  import: ({ keys }) => `import of ${counted(keys)} keys`,
+  import: ({ keys }) => `import of ${countText(keys)} keys`,
   idle: () => 'nothing',
   restart: () => 'restart',
   list: () => 'list of all keys',
   snapshot: () => 'snapshot of the leader',
   backup: () => 'backup',
-  compaction: ({ many }) => `compaction after ${counted(many)} changes`,
-  leases: (size) => `expiry of ${counted(leasesOf(size))} leases with a key each`,
-  ttl: ({ many }) => `expiry of ${counted(many)} keys`,
-  revoke: ({ many }) => `revoke of a lease with ${counted(many)} keys`,
+  compaction: ({ many }) => `compaction after ${countText(many)} changes`,
+  leases: (size) => `expiry of ${countText(leasesOf(size))} leases with a key each`,
+  ttl: ({ many }) => `expiry of ${countText(many)} keys`,
+  revoke: ({ many }) => `revoke of a lease with ${countText(many)} keys`,
   restore: () => 'restore over all keys',
   delete: () => 'delete of all keys by prefix',
   'watched-delete': () => 'the same with a watcher',
@@ -70,8 +71,4 @@ export async function inParallel<Item>(
 /** An operation that did less than it should must not count as a fast one. */
 export function expectCount(what: string, found: number, wanted: number): void {
   if (found !== wanted) throw new Error(`${found} keys were ${what}, not ${wanted}`);
-}
-
-export function counted(count: number): string {
-  return count.toLocaleString('en-US', { maximumFractionDigits: 0 });
 }

@@ -1,27 +1,30 @@
-import { table, verdict } from '../report/table.ts';
+import type { Results } from '../measure/results.ts';
+import { countText, table, verdict } from '../report/words.ts';
 import type { Row } from './measure-steadiness.ts';
-import { counted, type Store, titles, valueBytes } from './operation.ts';
+import { type Store, titles, valueBytes } from './operation.ts';
 
 /** Of mokv. Those of memory and of the restart are for a million keys. */
 const aims = { longestMs: 50, bytesPerKey: 450, restartSeconds: 5, keys: 1_000_000 } as const;
 
 export interface Steadiness extends Pick<Store, 'keys' | 'many'> {
-  /** The date, the machine and the versions. */
-  readonly setting: string;
+  readonly machine: string;
+  readonly systems: Results['systems'];
+  readonly remarks: readonly string[];
   readonly nodes: number;
   readonly rows: readonly Row[];
 }
 
 export function markdownOf(results: Steadiness): string {
-  const { setting, nodes, keys, rows } = results;
+  const { machine, systems, nodes, keys, rows } = results;
   const byOperation = [...Map.groupBy(rows, ({ operation }) => operation).values()].flat();
   const waits = byOperation.filter(({ operation }) => operation !== 'restart');
   const remarks = rows.flatMap(({ system, operation, remarks: said }) =>
-    said.map((remark) => `- ${system}, ${titles[operation](results)}: ${remark}`),
+    said.map((remark) => `${system}, ${titles[operation](results)}: ${remark}`),
   );
   const sections = [
-    `# ${nodes === 1 ? 'One node' : `${nodes} nodes`} with ${counted(keys)} keys`,
-    `${setting} Keys of 23 B, values of ${valueBytes} B, TLS.`,
+    `# ${nodes === 1 ? 'One node' : `${nodes} nodes`} with ${countText(keys)} keys`,
+    `${machine}. Keys of 23 B, values of ${valueBytes} B, TLS.`,
+    systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
       `Its waits count until the nodes are quiet again. The aim is no wait above ${aims.longestMs} ms. ` +
       'CPU is that of one node, memory that of the largest one afterwards.',
@@ -35,19 +38,19 @@ export function markdownOf(results: Steadiness): string {
       byOperation.flatMap((row) => figureCells(row, results)),
       2,
     ),
-    remarks.join('\n'),
+    [...results.remarks, ...remarks].map((remark) => `- ${remark}`).join('\n'),
   ];
   return `${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
 export function waitCells(row: Row, size: Pick<Store, 'keys' | 'many'>): string[] {
   const { operation, system, waits, seconds, cpuSeconds, residentBytes } = row;
-  const isReached = (waits?.longestMs ?? 0) <= aims.longestMs && row.remarks.length === 0;
+  const isReached = (waits?.longest ?? 0) <= aims.longestMs && row.remarks.length === 0;
   return [
-    ...[titles[operation](size), system, waits?.p99Ms.toFixed(1) ?? ''],
-    waits === undefined ? '' : verdict(counted(waits.longestMs), system !== 'mokv' || isReached),
+    ...[titles[operation](size), system, waits?.p99.toFixed(1) ?? ''],
+    waits === undefined ? '' : verdict(countText(waits.longest), system !== 'mokv' || isReached),
     ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
-    residentBytes === undefined ? '' : counted(residentBytes / 1e6),
+    residentBytes === undefined ? '' : countText(residentBytes / 1e6),
   ];
 }
 

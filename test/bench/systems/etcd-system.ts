@@ -1,131 +1,82 @@
-import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
+import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { etcdTlsFlags } from '../../interop/etcd/clusters.ts';
+import { etcdProgram, hasEtcdPrograms } from '../../interop/etcd/programs.ts';
 import { freePorts } from '../../support/free-port.ts';
-import { until } from '../../support/poll.ts';
-import type { Target } from '../load/plan.ts';
 import { clientFilesIn } from './client-files.ts';
+import { withEtcdApi } from './etcd-api.ts';
 import { NodeProgram } from './node-program.ts';
-import type { System, SystemRequest } from './system.ts';
+import {
+  type Contender,
+  onLoopback,
+  type System,
+  type SystemRequest,
+  untilFound,
+} from './system.ts';
 
-const limits = {
-  /** etcd keeps every revision; its default of 2 GiB would fill up during a run. */
-  storeBytes: 8 * 1024 ** 3,
-} as const;
+/** etcd keeps every revision; its default of 2 GiB could fill up during a run. */
+const storeBytes = 8 * 1024 ** 3;
+/** Under TLS etcd is much faster when gRPC has its port to itself. Old versions cannot do that. */
+const httpFlag = '--listen-client-http-urls';
 
-const installed = { etcd: 'etcd', etcdctl: 'etcdctl' };
-
-const run = promisify(execFile);
-
-interface EtcdNode {
-  readonly name: string;
-  readonly clientPort: number;
-  readonly peerPort: number;
-  readonly httpPort: number;
+/** Built from the Go modules of test/interop/etcd; without Go, the one on PATH. */
+export async function etcdCommand(name: 'etcd' | 'etcdctl'): Promise<string> {
+  return hasEtcdPrograms(`Builds of ${name}`) ? await etcdProgram(name) : name;
 }
 
-interface EtcdCluster extends SystemRequest {
-  readonly members: readonly EtcdNode[];
-  readonly commands: typeof installed;
-}
-
-/** Nodes of etcd with default settings; under TLS clients and peers show certificates, as mokv's do. */
-export async function startEtcd(request: SystemRequest, commands = installed): Promise<System> {
-  const { nodes, directory, security } = request;
-  await prepareDevCluster({ directory, count: 1, basePort: undefined });
-  const ports = await freePorts(nodes * 3);
-  const members = Array.from({ length: nodes }, (_, at) => ({
-    name: `e${at + 1}`,
-    clientPort: ports[at * 3] ?? 0,
-    peerPort: ports[at * 3 + 1] ?? 0,
-    httpPort: ports[at * 3 + 2] ?? 0,
-  }));
-  const cluster: EtcdCluster = { ...request, members, commands };
-  const programs = members.map((member) => startMember(cluster, member));
-  await until('a leader of etcd', async () => {
-    for (const program of programs) program.assertRunning();
-    return await leaderOf(cluster);
-  });
+export async function etcdContender(): Promise<Contender> {
+  const etcd = await etcdCommand('etcd');
+  const version = /Version: (\S+)/.exec(
+    execFileSync(etcd, ['--version'], { encoding: 'utf8' }),
+  )?.[1];
+  const hasHttpFlag = spawnSync(etcd, ['--help']).output.join().includes(httpFlag);
+  const origin =
+    etcd === 'etcd'
+      ? '**as installed, because Go could not build the newest**'
+      : 'built from its Go modules';
+  const port = hasHttpFlag ? 'gRPC on a port of its own' : 'gRPC through its HTTP server';
   return {
     name: 'etcd',
-    nodes,
-    security,
-    pids: programs.map(({ pid }) => pid),
-    programs,
-    ports: members.map(({ clientPort }) => clientPort),
-    leader: () => until('a leader of etcd', () => leaderOf(cluster)),
-    startProfiles: () => undefined,
-    stop: async () => {
-      await Promise.all(programs.map((program) => program.stop('SIGKILL')));
-    },
+    description: `${version}, ${origin}, with ${port} and no compaction. It promises the same as mokv.`,
+    start: (request) => startEtcd(request, etcd, hasHttpFlag),
   };
 }
 
-/** The flags that make etcdctl talk to this server. */
-export function etcdctlFlags({ port, tls }: Target): string[] {
-  if (tls === undefined) return [`--endpoints=http://127.0.0.1:${port}`];
-  const files = [`--cacert=${tls.ca}`, `--cert=${tls.cert}`, `--key=${tls.key}`];
-  return [`--endpoints=https://127.0.0.1:${port}`, ...files];
-}
-
-function startMember(
-  cluster: EtcdCluster,
-  { name, clientPort, peerPort, httpPort }: EtcdNode,
-): NodeProgram {
-  const { directory, members, commands } = cluster;
-  const scheme = cluster.security === 'TLS' ? 'https' : 'http';
-  const clientUrl = `${scheme}://127.0.0.1:${clientPort}`;
-  const peerUrl = (port: number): string => `${scheme}://127.0.0.1:${port}`;
-  const initial = members.map((member) => `${member.name}=${peerUrl(member.peerPort)}`).join(',');
-  const args = [
-    ...['--name', name, '--data-dir', join(directory, name)],
-    ...['--listen-client-urls', clientUrl, '--advertise-client-urls', clientUrl],
-    ...httpFlags(commands.etcd, `${scheme}://127.0.0.1:${httpPort}`),
-    ...['--listen-peer-urls', peerUrl(peerPort)],
-    ...['--initial-advertise-peer-urls', peerUrl(peerPort)],
-    ...['--initial-cluster', initial, '--quota-backend-bytes', `${limits.storeBytes}`],
-    ...['--logger', 'zap', '--log-level', 'warn', '--enable-grpc-gateway=false'],
-    ...(cluster.security === 'TLS' ? etcdTlsFlags(directory) : []),
-  ];
-  return new NodeProgram(commands.etcd, args, join(directory, `${name}.log`));
-}
-
-/** Under TLS etcd is much faster when gRPC has its port to itself. Old versions cannot do that. */
-function httpFlags(etcd: string, url: string): string[] {
-  const flag = '--listen-client-http-urls';
-  const { output } = spawnSync(etcd, ['--help'], { encoding: 'utf8' });
-  return output.join().includes(flag) ? [flag, url] : [];
-}
-
-interface EndpointStatus {
-  readonly Status: {
-    readonly leader: number;
-    readonly header: { readonly member_id: number };
-  };
-}
-
-/** Undefined while there is none or some member does not answer. */
-async function leaderOf({
-  members,
-  directory,
-  security,
-  commands,
-}: EtcdCluster): Promise<Target | undefined> {
+/** Under TLS clients and peers show certificates, as mokv's do. */
+async function startEtcd(
+  request: SystemRequest,
+  etcd: string,
+  hasHttpFlag: boolean,
+): Promise<System> {
+  const { nodes, directory, security } = request;
+  await prepareDevCluster({ directory, count: 1, basePort: undefined });
   const tls = security === 'TLS' ? clientFilesIn(directory) : undefined;
-  for (const { clientPort: port } of members) {
-    const target = { host: '127.0.0.1', port, tls };
-    const args = [...etcdctlFlags(target), 'endpoint', 'status', '--write-out=json'];
-    const answer = await run(commands.etcdctl, args).catch(() => undefined); // it starts up
-    if (answer === undefined) return undefined;
-    const [found] = JSON.parse(answer.stdout) as EndpointStatus[];
-    if (found !== undefined && found.Status.leader === found.Status.header.member_id) return target;
-  }
-  return undefined;
-}
-
-export function etcdVersion(etcd = installed.etcd): string {
-  const text = execFileSync(etcd, ['--version'], { encoding: 'utf8' });
-  return /etcd Version: (\S+)/.exec(text)?.[1] ?? 'unknown';
+  const free = await freePorts(nodes * 3);
+  const ports = free.slice(0, nodes);
+  const url = (at: number): string => `${tls ? 'https' : 'http'}://127.0.0.1:${free[at]}`;
+  const initial = ports.map((_, at) => `e${at}=${url(nodes + at)}`).join();
+  const programs = ports.map((_, at) => {
+    const args = [
+      ...['--name', `e${at}`, '--data-dir', join(directory, `e${at}`)],
+      ...['--listen-client-urls', url(at), '--advertise-client-urls', url(at)],
+      ...['--listen-peer-urls', url(nodes + at), '--initial-advertise-peer-urls', url(nodes + at)],
+      ...(hasHttpFlag ? [httpFlag, url(2 * nodes + at)] : []),
+      ...['--initial-cluster', initial, '--quota-backend-bytes', `${storeBytes}`],
+      ...['--logger', 'zap', '--log-level', 'error', '--enable-grpc-gateway=false'],
+      ...(tls ? etcdTlsFlags(directory) : []),
+    ];
+    return new NodeProgram(etcd, args, join(directory, `e${at}.log`));
+  });
+  const leader = () =>
+    untilFound(programs, 'a leader of etcd', async () => {
+      for (const target of ports.map((port) => onLoopback(port, tls))) {
+        const status = await withEtcdApi(target, (ask) => ask(maintenanceMethods.status, {}));
+        if (status.leader === status.header?.memberId) return target;
+      }
+      return undefined;
+    });
+  await leader();
+  return { name: 'etcd', nodes, security, programs, ports, leader };
 }

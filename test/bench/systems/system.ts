@@ -1,34 +1,70 @@
+import { until } from '../../support/poll.ts';
 import type { SystemName, Target } from '../load/plan.ts';
 import type { NodeProgram } from './node-program.ts';
 
-/** Whether clients and peers show certificates, or nothing is encrypted at all. */
-export type Security = 'TLS' | 'plain';
+export interface Shape {
+  readonly nodes: number;
+  /** Whether clients and peers show certificates, or nothing is encrypted at all. */
+  readonly security: 'TLS' | 'plain';
+}
 
 /** A running cluster under measurement. */
-export interface System {
+export interface System extends Shape {
   readonly name: SystemName;
-  readonly nodes: number;
-  readonly security: Security;
-  readonly pids: readonly number[];
   readonly programs: readonly NodeProgram[];
   /** Where each node answers clients. */
   readonly ports: readonly number[];
-  /** The leader as it is now: every load goes there, where both systems are fastest. */
+  /** As it is now. */
   leader(): Promise<Target>;
-  /** From now on, where profiles are asked for and this system has any. */
-  startProfiles(): void;
-  stop(): Promise<void>;
 }
 
-export interface SystemRequest {
-  readonly nodes: number;
-  readonly security: Security;
+export interface SystemRequest extends Shape {
   /** Of its own, for data, logs and certificates. */
   readonly directory: string;
-  /** Where the nodes leave CPU profiles when they stop; undefined: none. They start when told to. */
-  readonly profileDirectory: string | undefined;
-  /** What is added to the configuration file of each node, where there is one. */
-  readonly configuration?: string;
-  /** Another build of mokv than that in dist. */
-  readonly program?: string | undefined;
+}
+
+/** A system that this machine can run. */
+export interface Contender {
+  readonly name: SystemName;
+  /** Its version, how it is set up, and what it promises so. */
+  readonly description: string;
+  start(request: SystemRequest): Promise<System>;
+}
+
+export function pidsOf({ programs }: System): number[] {
+  return programs.map(({ pid }) => pid);
+}
+
+export async function stopSystem(
+  { programs }: Pick<System, 'programs'>,
+  signal: 'SIGTERM' | 'SIGKILL' = 'SIGKILL',
+): Promise<void> {
+  await Promise.all(programs.map((program) => program.stop(signal)));
+}
+
+/** Waits for what `probe` finds; when it throws it is asked again. Programs that never get there are stopped. */
+export async function untilFound<Found>(
+  programs: readonly NodeProgram[],
+  what: string,
+  probe: () => Promise<Found | undefined>,
+  deadlineMs?: number,
+): Promise<Found> {
+  const look = (): Promise<Found | undefined> => {
+    for (const program of programs) program.assertRunning();
+    return probe().catch(() => undefined);
+  };
+  try {
+    return await until(what, look, deadlineMs);
+  } catch (error) {
+    await stopSystem({ programs });
+    throw error;
+  }
+}
+
+export function onLoopback(port: number, tls?: Target['tls']): Target {
+  return { host: '127.0.0.1', port, tls };
+}
+
+export function shapeText({ nodes, security }: Shape): string {
+  return `${nodes} node${nodes === 1 ? '' : 's'}, ${security}`;
 }

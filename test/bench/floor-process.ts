@@ -1,0 +1,17 @@
+// The least that a synced write takes: node floor-process.ts PORT FILE appends each request to the file, syncs it
+// and answers as Redis does. It serves one small request at a time.
+import { fdatasyncSync, openSync, writeSync } from 'node:fs';
+import { createServer } from 'node:net';
+
+const [port, file = ''] = process.argv.slice(2);
+const log = openSync(file, 'a');
+const answer = Buffer.from('+OK\r\n');
+
+createServer({ noDelay: true }, (socket) => {
+  socket.on('error', () => socket.destroy());
+  socket.on('data', (request: Buffer) => {
+    writeSync(log, request);
+    fdatasyncSync(log);
+    socket.write(answer);
+  });
+}).listen(Number(port), '127.0.0.1');

@@ -1,0 +1,96 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { scenarioOf } from '../scenarios/scenarios.ts';
+import { pidsOf, type System } from '../systems/system.ts';
+import type { LoadPlan, Measured } from './plan.ts';
+
+const limits = {
+  /** For the reply to an order. No server lets a call wait longer. */
+  replyMs: 35_000,
+  /** Of the sets before a load. */
+  fillMs: 10_000,
+  /** Larger values would not fit into what a server takes of a request at once. */
+  batchedValueBytes: 512,
+} as const;
+
+export type Order =
+  | { readonly type: 'begin'; readonly plan: LoadPlan }
+  /** The warm-up is over. */
+  | { readonly type: 'count' }
+  /** After so long, unless the load ends by itself before. */
+  | { readonly type: 'end'; readonly afterMs: number };
+
+export interface Reply {
+  readonly measured?: Measured;
+  readonly error?: string;
+}
+
+export type SystemLoad = Omit<LoadPlan, 'system' | 'nodes' | 'target' | 'pids'>;
+
+/** The client of one system. Its process lasts over all loads, so that no load pays for compiling it. */
+export class LoadGenerator implements Disposable {
+  readonly system: System;
+  readonly #child: ChildProcess = fork(new URL('../load-process.ts', import.meta.url));
+
+  constructor(system: System) {
+    this.system = system;
+  }
+
+  /** The load counts after the warm-up, for so many milliseconds or while `measured` works. */
+  async measure(
+    load: SystemLoad,
+    warmUpMs: number,
+    measured: number | (() => Promise<void>),
+  ): Promise<Measured> {
+    await this.#begin(load);
+    await delay(warmUpMs);
+    await this.#ask({ type: 'count' });
+    if (typeof measured === 'number') return await this.#end(measured);
+    await measured();
+    return await this.#end(0);
+  }
+
+  /** Sets the keys in their order. @returns how many there are: fewer when the system is too slow for all. */
+  async fill(keys: number, valueBytes: number): Promise<number> {
+    const isBatched =
+      valueBytes <= limits.batchedValueBytes && this.system.name in scenarioOf('pipeline').loads;
+    const load = isBatched
+      ? { scenario: 'pipeline', inFlight: 16 }
+      : { scenario: 'set', inFlight: 128 };
+    await this.#begin({ ...load, keys, valueBytes, isEveryKeyOnce: true });
+    const { operations, failures } = await this.#end(limits.fillMs);
+    if (failures > 0 || operations === 0) throw new Error('not all keys could be set');
+    return Math.min(keys, operations);
+  }
+
+  [Symbol.dispose](): void {
+    this.#child.kill();
+  }
+
+  async #begin(load: SystemLoad): Promise<void> {
+    const { name: system, nodes, ports, programs } = this.system;
+    for (const program of programs) program.assertRunning();
+    const leader = await this.system.leader();
+    const follower = { ...leader, port: ports.find((port) => port !== leader.port) ?? leader.port };
+    const target = scenarioOf(load.scenario).isAtFollower ? follower : leader;
+    const plan = { ...load, system, nodes, target, pids: pidsOf(this.system) };
+    await this.#ask({ type: 'begin', plan });
+  }
+
+  async #end(afterMs: number): Promise<Measured> {
+    const { measured } = await this.#ask({ type: 'end', afterMs });
+    if (measured === undefined) throw new Error('the load has measured nothing');
+    return measured;
+  }
+
+  async #ask(order: Order): Promise<Reply> {
+    if (!this.#child.connected) throw new Error('the client has lost its connection');
+    this.#child.send(order);
+    const signal = AbortSignal.timeout(limits.replyMs + (order.type === 'end' ? order.afterMs : 0));
+    const [reply]: Reply[] = await once(this.#child, 'message', { signal }).catch(() => []);
+    if (reply === undefined) throw new Error('calls were left without an answer');
+    if (reply.error !== undefined) throw new Error(reply.error);
+    return reply;
+  }
+}

@@ -1,0 +1,106 @@
+import { etcdserverpb as pb } from '../../../src/api/gen/etcd.js';
+import { api, mokv } from '../../../src/api/gen/messages.js';
+import { keysService, kvService } from '../../../src/api/services.ts';
+import { keyAt, keyPrefix } from '../load/key-source.ts';
+import { anyKey } from '../load/message-template.ts';
+
+/** A call of gRPC. Wherever its message has `anyKey`, each call has the next key of the load. */
+export interface Call {
+  readonly path: string;
+  readonly message: Uint8Array;
+  /** A good answer has so many bytes at least. */
+  readonly answerBytes?: number;
+  /** A good answer has a message in the field of this number. */
+  readonly answerField?: number;
+}
+
+/** A call that brings the changes of all keys for as long as it lasts. */
+export interface WatchCall extends Pick<Call, 'path' | 'message'> {
+  /** Whether the request ends with the message, or the server takes its end for the end of the watch. */
+  readonly requestEnds: boolean;
+  /** Of an answer: each of them is an event. */
+  readonly eventField: number;
+}
+
+const consistency = api.Consistency.CONSISTENCY_LINEARIZABLE;
+/** Ranges begin at one key, so that none of them runs out of keys. */
+const rangeStart = keyAt(1);
+
+export const mokvCalls = {
+  set: (value: Buffer, key = anyKey): Call => ({
+    path: kvService.set.path,
+    message: api.SetRequest.encode({ key, value }).finish(),
+  }),
+  get: (value: Buffer, key = anyKey): Call => ({
+    path: kvService.get.path,
+    message: api.GetRequest.encode({ key, consistency }).finish(),
+    answerBytes: value.length,
+  }),
+  range: (value: Buffer, count: number): Call => {
+    const range = { start: rangeStart, end: keyAt(1 + count) };
+    const message = mokv.v1.RangeRequest.encode({ range, limit: count, consistency }).finish();
+    return { path: keysService.range.path, message, answerBytes: count * value.length };
+  },
+  watch: {
+    path: keysService.watch.path,
+    message: mokv.v1.WatchRequest.encode({ range: { prefix: keyPrefix } }).finish(),
+    requestEnds: true,
+    eventField: 3,
+  } satisfies WatchCall,
+};
+
+/** Of so many sets, whose ids count up from `firstId`. */
+export function pipelineMessage(value: Buffer, firstId: number, length: number): Uint8Array {
+  const operation = { set: { key: anyKey, value } };
+  const operations = Array.from({ length }, (_, at) => ({ id: firstId + at, operation }));
+  return mokv.v1.PipelineRequest.encode({ operations }).finish();
+}
+
+/** All keys of the loads, in etcd's API. */
+export const allKeys = { key: Buffer.from(keyPrefix), rangeEnd: Buffer.from(`${keyPrefix}~`) };
+
+export const etcdCalls = {
+  put: (value: Buffer, key = anyKey): Call => ({
+    path: '/etcdserverpb.KV/Put',
+    message: pb.PutRequest.encode({ key: Buffer.from(key), value }).finish(),
+  }),
+  get: (value: Buffer, key = anyKey): Call => etcdRange({ key: Buffer.from(key) }, value.length),
+  /** With an end in place of a limit: etcd counts all keys up to the end. */
+  range: (value: Buffer, count: number): Call => {
+    const range = { key: Buffer.from(rangeStart), rangeEnd: Buffer.from(keyAt(1 + count)) };
+    return etcdRange(range, count * value.length);
+  },
+  puts: (value: Buffer, length: number): Call => {
+    const requestPut = { key: Buffer.from(anyKey), value };
+    return etcdTxn({ success: Array.from({ length }, () => ({ requestPut })) });
+  },
+  /** Compares one key and puts another. */
+  compareAndPut: (value: Buffer): Call => {
+    const key = Buffer.from(anyKey);
+    const { CompareResult, CompareTarget } = pb.Compare;
+    const isThere = {
+      key,
+      target: CompareTarget.MOD,
+      result: CompareResult.GREATER,
+      modRevision: 0,
+    };
+    return etcdTxn({ compare: [isThere], success: [{ requestPut: { key, value } }] });
+  },
+  watch: {
+    path: '/etcdserverpb.Watch/Watch',
+    message: pb.WatchRequest.encode({ createRequest: allKeys }).finish(),
+    requestEnds: false,
+    eventField: 11,
+  } satisfies WatchCall,
+};
+
+function etcdRange(request: pb.IRangeRequest, answerBytes: number): Call {
+  const message = pb.RangeRequest.encode(request).finish();
+  return { path: '/etcdserverpb.KV/Range', message, answerBytes };
+}
+
+/** Without a branch for failure, the answer has `responses` only if the comparisons held. */
+function etcdTxn(request: pb.ITxnRequest): Call {
+  const message = pb.TxnRequest.encode(request).finish();
+  return { path: '/etcdserverpb.KV/Txn', message, answerField: 3 };
+}
