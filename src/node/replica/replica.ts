@@ -338,10 +338,12 @@ export class Replica {
     if (this.#raft.isLeader && this.#store.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
-  /** Sends before it writes, so that the peers write at the same time. */
+  /** Sends, writes and applies in this order, so that the peers and the disk work while this node applies. */
   #pump(): void {
-    this.#release(this.#raft.takeOutput());
+    const output = this.#raft.takeOutput();
+    for (const message of output.messages) this.#ports.send(message);
     if (this.#writeStarted === undefined) this.#write();
+    this.#release(output);
     if (this.#restoring === undefined) this.#snapshots.saveIfDue(this.#raft, this.#store);
     this.#sendCommitLater();
   }
@@ -359,7 +361,6 @@ export class Replica {
   }
 
   #release(output: Output): void {
-    for (const message of output.messages) this.#ports.send(message);
     for (const event of output.events) this.#ports.observer.raftEvent(event);
     if (output.restore !== undefined) this.#restore(output.restore);
     for (const entry of output.committed) this.#toApply.push(entry);

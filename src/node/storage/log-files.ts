@@ -2,10 +2,11 @@ import { fstatSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { limits as databaseLimits } from './log-database.ts';
 
 const limits = {
   /** Bytes to append before a file is preallocated. The log of an idle node stays small. */
-  bytesMin: 64 * 1024,
+  preallocateFromBytes: 64 * 1024,
   /**
    * The time of a directory advances with the kernel's clock tick. Two changes within one tick look
    * like one.
@@ -14,48 +15,65 @@ const limits = {
 } as const;
 
 /**
- * Extends LevelDB's newest log file to its final length early, with a hole that takes no space on
- * the disk. Otherwise each append makes the file longer, and each sync must also write the new
- * length to the journal of the file system, which takes half as long again. LevelDB ignores the
- * zeros after the last record.
+ * Does two things for the file that LevelDB appends to:
+ *
+ * - It syncs the directory when LevelDB has started that file, which LevelDB does not. Compactions
+ *   change the directory far more often, but LevelDB syncs it for them.
+ * - It extends the file to its final length early, with a hole that takes no space on the disk.
+ *   Otherwise each sync must also write a new length to the journal of the file system, which takes
+ *   half as long again. LevelDB ignores the zeros after the last record.
  */
-export class LogFilePreallocation {
+export class LogDirectory {
   readonly #path: string;
-  readonly #roomBytes: number;
-  /** Bytes that were appended since the directory last changed. */
+  readonly #handle: FileHandle;
+  /** The time of the directory when it was listed last, if no change can hide behind that time. */
+  #listedMs: number | undefined;
+  /** The newest log file, whose name is durable, and the bytes that were appended to it. */
+  #newest: string | undefined;
   #bytes = 0;
-  #hasRoom = false;
 
-  /** @param roomBytes the length at which LevelDB starts another file */
-  constructor(path: string, roomBytes: number) {
+  private constructor(path: string, handle: FileHandle) {
     this.#path = path;
-    this.#roomBytes = roomBytes;
+    this.#handle = handle;
   }
 
-  /** LevelDB's directory has changed, so it may append to another file. */
-  mayBeGone(): void {
-    this.#bytes = 0;
-    this.#hasRoom = false;
-  }
-
-  /** Counts appended bytes. Returns whether `make` should be called. */
-  isDue(bytes: number): boolean {
-    this.#bytes += bytes;
-    return !this.#hasRoom && this.#bytes >= limits.bytesMin;
+  static async open(path: string): Promise<LogDirectory> {
+    return new LogDirectory(path, await open(path, 'r'));
   }
 
   /**
-   * Nothing may be appended until this resolves: it would cut a file that has become longer than
-   * `roomBytes` in the meantime.
+   * Follows each synced batch, which is durable when this resolves. Nothing may be appended
+   * meanwhile: a file that has become longer than its final length would be cut.
    */
-  async make(): Promise<void> {
-    this.#hasRoom = true;
-    const name = newestLogFile(await readdir(this.#path));
-    if (name === undefined) return;
-    const file = await open(join(this.#path, name), 'r+');
+  async appended(bytes: number): Promise<void> {
+    const { mtimeMs } = fstatSync(this.#handle.fd);
+    if (mtimeMs !== this.#listedMs) await this.#syncNewFile(mtimeMs);
+    const isSmall = this.#bytes < limits.preallocateFromBytes;
+    this.#bytes += bytes;
+    if (isSmall && this.#bytes >= limits.preallocateFromBytes) await this.#preallocate();
+  }
+
+  close(): Promise<void> {
+    return this.#handle.close();
+  }
+
+  async #syncNewFile(mtimeMs: number): Promise<void> {
+    const isSettled = Math.abs(Date.now() - mtimeMs) > limits.timestampDoubtMs;
+    const newest = newestLogFile(await readdir(this.#path));
+    if (newest !== this.#newest) {
+      await this.#handle.sync();
+      this.#newest = newest;
+      this.#bytes = 0;
+    }
+    this.#listedMs = isSettled ? mtimeMs : undefined;
+  }
+
+  async #preallocate(): Promise<void> {
+    if (this.#newest === undefined) return;
+    const file = await open(join(this.#path, this.#newest), 'r+');
     try {
       const { size } = await file.stat();
-      if (size < this.#roomBytes) await file.truncate(this.#roomBytes);
+      if (size < databaseLimits.logFileBytes) await file.truncate(databaseLimits.logFileBytes);
     } finally {
       await file.close();
     }
@@ -67,36 +85,4 @@ function newestLogFile(names: readonly string[]): string | undefined {
   const numbers = names.flatMap((name) => /^(\d+)\.log$/.exec(name)?.[1] ?? []);
   const newest = numbers.reduce((a, b) => (Number(b) > Number(a) ? b : a), '0');
   return newest === '0' ? undefined : `${newest}.log`;
-}
-
-/**
- * Syncs a directory only when files were created, renamed or removed in it since the last time.
- * LevelDB starts new log files without syncing their directory.
- */
-export class LogDirectory {
-  readonly #handle: FileHandle;
-  #syncedMs: number | undefined;
-
-  private constructor(handle: FileHandle) {
-    this.#handle = handle;
-  }
-
-  static async open(path: string): Promise<LogDirectory> {
-    return new LogDirectory(await open(path, 'r'));
-  }
-
-  hasChanged(): boolean {
-    return fstatSync(this.#handle.fd).mtimeMs !== this.#syncedMs;
-  }
-
-  async sync(): Promise<void> {
-    const { mtimeMs } = fstatSync(this.#handle.fd);
-    await this.#handle.sync();
-    const settled = Math.abs(Date.now() - mtimeMs) > limits.timestampDoubtMs;
-    this.#syncedMs = settled ? mtimeMs : undefined;
-  }
-
-  close(): Promise<void> {
-    return this.#handle.close();
-  }
 }

@@ -113,7 +113,7 @@ export const headKey = Buffer.from([0]);
 export function entryKey(index: number): Buffer {
   const key = Buffer.allocUnsafe(entryKeyBytes);
   key[0] = entryPrefix;
-  key.writeBigUInt64BE(BigInt(index), 1);
+  writeUint64(key, index, 1);
   return key;
 }
 
@@ -140,7 +140,7 @@ export interface Head {
   /** The position of the last entry, or `base` when there is none. */
   readonly last: Position;
   /** The commit index that the node knew. Absent after a write of mokv 0.1.0. */
-  readonly commitIndex?: number;
+  readonly commitIndex?: number | undefined;
 }
 
 /** Format: CRC-32 of the rest u32, version u8, JSON. */

@@ -1,9 +1,9 @@
-import { setImmediate } from 'node:timers/promises';
 import { invariant } from '../../shared/invariant.ts';
 import type { HardState, Write } from '../raft/persistence.ts';
 import type { HighWaterMark, Mark } from './high-water-mark.ts';
-import { limits as databaseLimits, type LogDatabase } from './log-database.ts';
-import { type LogDirectory, LogFilePreallocation } from './log-files.ts';
+import { LogBatch } from './log-batch.ts';
+import type { LogDatabase } from './log-database.ts';
+import type { LogDirectory } from './log-files.ts';
 import { encodeRecord, entryKey, type Head, HeadEncoder, headKey } from './log-records.ts';
 import type { FoundLog, IndexRange, StoredLog } from './stored-log.ts';
 
@@ -16,7 +16,6 @@ export type LogChange = Omit<Write, 'sequence'>;
 export class LogStore {
   readonly #database: LogDatabase;
   readonly #directory: LogDirectory;
-  readonly #room: LogFilePreallocation;
   readonly #highWaterMark: HighWaterMark;
   readonly #nodeId: string;
   readonly #heads = new HeadEncoder();
@@ -29,7 +28,6 @@ export class LogStore {
   constructor({ database, directory, highWaterMark, found }: LogStoreParts) {
     this.#database = database;
     this.#directory = directory;
-    this.#room = new LogFilePreallocation(database.location, databaseLimits.logFileBytes);
     this.#highWaterMark = highWaterMark;
     this.#nodeId = found.head.nodeId;
     this.#log = found.log;
@@ -52,19 +50,12 @@ export class LogStore {
 
   /** Writes one synced batch. The change is durable when this resolves. */
   async apply(change: LogChange): Promise<void> {
-    const batch = this.#database.batch();
-    const slices = new TimeSlices();
-    const remove = async ({ from, to }: IndexRange): Promise<void> => {
-      for (let index = from; index <= to; index += 1) {
-        batch.del(entryKey(index));
-        if (slices.isFull()) await setImmediate();
-      }
-    };
+    const batch = new LogBatch(this.#database);
     if (change.hardState !== undefined) this.#adopt(change.hardState);
     this.#commitIndex = change.commitIndex ?? this.#commitIndex;
     const { resetTo, truncateFrom } = change;
-    if (resetTo !== undefined) await remove(this.#log.reset(resetTo.index, resetTo.term));
-    if (truncateFrom !== undefined) await remove(this.#log.truncate(truncateFrom));
+    if (resetTo !== undefined) await remove(batch, this.#log.reset(resetTo.index, resetTo.term));
+    if (truncateFrom !== undefined) await remove(batch, this.#log.truncate(truncateFrom));
     let bytes = 0;
     for (const entry of change.entries) {
       const { index, term } = entry;
@@ -72,20 +63,16 @@ export class LogStore {
       this.#log.append({ index, term, chain: record.chain });
       batch.put(entryKey(index), record.bytes);
       bytes += record.bytes.length;
-      if (slices.isFull(record.bytes.length)) await setImmediate();
+      if (batch.isSliceFull) await batch.endSlice();
     }
     this.#compactTo = Math.max(this.#compactTo, change.compactTo ?? 0);
     if (this.#compactTo > this.#log.base.index) {
-      await remove(this.#log.compact(this.#compactTo, limits.compactedPerChangeMax));
+      await remove(batch, this.#log.compact(this.#compactTo, limits.compactedPerChangeMax));
     }
     const head = this.#nextHead();
     batch.put(headKey, this.#heads.encode(head));
-    await batch.write(synced);
-    if (this.#directory.hasChanged()) {
-      await this.#directory.sync();
-      this.#room.mayBeGone();
-    }
-    if (this.#room.isDue(bytes)) await this.#room.make();
+    await batch.write();
+    await this.#directory.appended(bytes);
     this.#highWaterMark.advance(markOf(head));
   }
 
@@ -111,7 +98,7 @@ export class LogStore {
       hardState: this.#hardState,
       base,
       last,
-      ...(this.#commitIndex === undefined ? {} : { commitIndex: this.#commitIndex }),
+      commitIndex: this.#commitIndex,
     };
   }
 }
@@ -132,29 +119,12 @@ const limits = {
    * How many covered entries one batch deletes; later batches delete the rest. A snapshot may cover
    * a hundred thousand, and no acknowledgement should wait for all of them.
    */
-  compactedPerChangeMax: 1024,
-  /**
-   * Operations and bytes to put into a batch before the event loop gets a turn. This takes about a
-   * millisecond.
-   */
-  operationsPerSlice: 512,
-  bytesPerSlice: 1024 * 1024,
+  compactedPerChangeMax: 256,
 } as const;
 
-const synced = { sync: true } as const;
-
-class TimeSlices {
-  #operations = 0;
-  #bytes = 0;
-
-  isFull(bytes = 0): boolean {
-    this.#operations += 1;
-    this.#bytes += bytes;
-    if (this.#operations < limits.operationsPerSlice && this.#bytes < limits.bytesPerSlice) {
-      return false;
-    }
-    this.#operations = 0;
-    this.#bytes = 0;
-    return true;
+async function remove(batch: LogBatch, { from, to }: IndexRange): Promise<void> {
+  for (let index = from; index <= to; index += 1) {
+    batch.delete(entryKey(index));
+    if (batch.isSliceFull) await batch.endSlice();
   }
 }
