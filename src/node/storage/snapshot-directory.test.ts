@@ -1,4 +1,5 @@
-import { readdir, readFile, truncate, writeFile } from 'node:fs/promises';
+import { link, open, readdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
@@ -10,7 +11,10 @@ import { SnapshotDirectory } from './snapshot-directory.ts';
 
 afterEach(removeDataDirectories);
 
-const chunkBytes = 64 * 1024;
+const chunkBytes = 256 * 1024;
+
+/** More than is freed in one piece. */
+const large = Buffer.alloc(9 * 1024 * 1024, 'z');
 
 async function save(
   snapshots: SnapshotDirectory,
@@ -41,7 +45,7 @@ async function newDirectory(): Promise<SnapshotDirectory> {
 }
 
 describe('a snapshot file', () => {
-  it('gives back its meta and payload in chunks of 64 KiB', async () => {
+  it('gives back its meta and payload in chunks of 256 KiB', async () => {
     const snapshots = await newDirectory();
     for (const bytes of [0, 1, chunkBytes, 2 * chunkBytes + 5]) {
       const payload = Buffer.alloc(bytes, 'mokv');
@@ -125,16 +129,26 @@ describe('the snapshot directory', () => {
     await expect(read(snapshots, 1)).rejects.toMatchObject({ code: 'NOT_FOUND' });
   });
 
-  it('goes on reading a snapshot that is replaced meanwhile', async () => {
+  it('frees a snapshot that is replaced while it is read when the last reader has all of it', async () => {
     const snapshots = await newDirectory();
-    const payload = Buffer.alloc(3 * chunkBytes, 'z');
-    await save(snapshots, 1, payload);
-    const file = await snapshots.openFile({ index: 1, term: 2 });
+    const watched = await open(await save(snapshots, 1, large));
+    const readers = [1, 2].map(() => snapshots.read({ index: 1, term: 2 }));
+    for (const reader of readers) await reader.next();
     for (const index of [2, 3]) await save(snapshots, index, Buffer.alloc(10));
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of file.payload()) chunks.push(chunk);
-    await file.close();
-    expect(Buffer.concat(chunks).equals(payload)).toBe(true);
+    for (const reader of readers) {
+      const rest = await buffer(reader);
+      expect(rest.equals(large.subarray(chunkBytes))).toBe(true);
+    }
+    expect((await watched.stat()).size).toBeLessThan(large.length / 2);
+    await watched.close();
+  });
+
+  it('leaves a replaced snapshot whole if somebody has made a hard link to it', async () => {
+    const snapshots = await newDirectory();
+    const path = await save(snapshots, 1, large);
+    await link(path, `${path}.kept`);
+    for (const index of [2, 3]) await save(snapshots, index, Buffer.alloc(10));
+    expect((await stat(`${path}.kept`)).size).toBeGreaterThan(large.length);
   });
 
   it('leaves nothing of a snapshot that was aborted', async () => {

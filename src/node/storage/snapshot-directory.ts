@@ -6,11 +6,18 @@ import type { SnapshotMeta } from '../raft/entry.ts';
 import { makePrivateDirectory, syncDirectory } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 import { SnapshotFile, SnapshotSink } from './snapshot-file.ts';
+import { UnlinkedFile } from './unlinked-file.ts';
 
 /** The index and term in the name of a snapshot file. */
 export interface SnapshotName {
   readonly index: number;
   readonly term: number;
+}
+
+/** A snapshot that is being read. If it is removed meanwhile, its last reader frees it. */
+interface Reading {
+  readers: number;
+  readonly removed: UnlinkedFile[];
 }
 
 /**
@@ -22,6 +29,8 @@ export class SnapshotDirectory {
   /** Newest first. */
   #names: readonly SnapshotName[];
   #sinks = 0;
+  /** By path. */
+  readonly #readings = new Map<string, Reading>();
 
   private constructor(path: string, names: readonly SnapshotName[]) {
     this.path = path;
@@ -53,6 +62,26 @@ export class SnapshotDirectory {
     return SnapshotSink.create({ final, temporary }, meta, () => this.#committed(meta));
   }
 
+  /** Yields the payload, even if the snapshot is removed meanwhile. Throws the errors of `openFile`. */
+  async *read(name: SnapshotName): AsyncGenerator<Uint8Array, void, undefined> {
+    const path = this.pathOf(name);
+    const reading = this.#readings.get(path) ?? { readers: 0, removed: [] };
+    this.#readings.set(path, reading);
+    reading.readers += 1;
+    let file: SnapshotFile | undefined;
+    try {
+      file = await this.openFile(name);
+      yield* file.payload();
+    } finally {
+      await file?.close();
+      reading.readers -= 1;
+      if (reading.readers === 0) {
+        this.#readings.delete(path);
+        for (const removed of reading.removed) await removed.free();
+      }
+    }
+  }
+
   /**
    * The caller must close the file. Throws NOT_FOUND when newer snapshots have replaced it,
    * CORRUPT, or DISK.
@@ -71,8 +100,12 @@ export class SnapshotDirectory {
   }
 
   async remove(name: SnapshotName): Promise<void> {
-    await rm(this.pathOf(name), { force: true });
+    const path = this.pathOf(name);
+    const file = await UnlinkedFile.of(path);
     this.#names = this.#names.filter((kept) => kept !== name);
+    const reading = this.#readings.get(path);
+    if (reading === undefined) await file.free();
+    else reading.removed.push(file);
   }
 
   /** Removes what interrupted writers have left. */

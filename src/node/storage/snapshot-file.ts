@@ -1,4 +1,4 @@
-import { type FileHandle, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { invariant } from '../../shared/invariant.ts';
@@ -6,6 +6,7 @@ import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Configuration, ServerId } from '../raft/membership/configuration.ts';
 import { fileMode, readFully, syncDirectory, writeFully } from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
+import { UnlinkedFile } from './unlinked-file.ts';
 
 /**
  * A snapshot file has a header, a payload and a trailer. Numbers are big-endian.
@@ -82,11 +83,9 @@ const checksumBytes = 4;
 const limits = {
   /** Enough for thousands of servers. A damaged length must not reserve gigabytes of memory. */
   metaBytesMax: 1024 * 1024,
-  chunkBytes: 64 * 1024,
-  /**
-   * The file is synced as it grows, because one large sync at the end would delay those of the log.
-   */
-  unsyncedBytesMax: 8 * 1024 * 1024,
+  chunkBytes: 256 * 1024,
+  /** The file is synced as it grows, because a sync of the log waits for all that the disk was given. */
+  unsyncedBytesMax: 1024 * 1024,
 } as const;
 
 /** The metadata in the file, where the removed members are called `former`. */
@@ -144,7 +143,7 @@ export class SnapshotFile {
   }
 
   /**
-   * Yields the payload in chunks of 64 KiB. Before the last chunk it checks the checksum of the
+   * Yields the payload in chunks of 256 KiB. Before the last chunk it checks the checksum of the
    * whole payload, and throws CORRUPT if that is wrong.
    */
   async *payload(): AsyncGenerator<Uint8Array, void, undefined> {
@@ -292,7 +291,7 @@ export class SnapshotSink {
     this.#state = 'done';
     try {
       await this.#handle.close();
-      await rm(this.#names.temporary, { force: true });
+      await (await UnlinkedFile.of(this.#names.temporary)).free();
     } catch (error) {
       throw diskError(this.#names.temporary, error);
     }

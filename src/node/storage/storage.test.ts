@@ -127,13 +127,13 @@ describe('a storage that starts again', () => {
 
   it('compacts a long log over several writes', async () => {
     const { dir, writer } = await newWriter();
-    await writer.write({ hardState: hardState(1), entries: entriesBetween(1, 3000, 1) });
-    await writer.saveSnapshot(snapshotMeta(3000, 1), Buffer.from('state'));
-    await writer.write({ compactTo: 2900 });
-    await writer.write({ entries: [entry(3001, 1)] });
-    await writer.write({ entries: [entry(3002, 1)] });
+    await writer.write({ hardState: hardState(1), entries: entriesBetween(1, 800, 1) });
+    await writer.saveSnapshot(snapshotMeta(800, 1), Buffer.from('state'));
+    await writer.write({ compactTo: 700 });
+    await writer.write({ entries: [entry(801, 1)] });
+    await writer.write({ entries: [entry(802, 1)] });
     await writer.storage.close();
-    expect((await durableIn(dir)).entries).toEqual(entriesBetween(2901, 3002, 1));
+    expect((await durableIn(dir)).entries).toEqual(entriesBetween(701, 802, 1));
   });
 
   it('finds only what came after a reset to a snapshot', async () => {
@@ -157,12 +157,12 @@ describe('a storage that starts again', () => {
 describe('a storage', () => {
   it('streams a snapshot whose size it knows', async () => {
     const { writer } = await newWriter();
-    const payload = Buffer.alloc(100_000, 'abc');
+    const payload = Buffer.alloc(300_000, 'abc');
     await writer.saveSnapshot(snapshotMeta(1, 1), payload);
-    expect(await writer.storage.snapshotSize(snapshotMeta(1, 1))).toBe(100_000);
+    expect(await writer.storage.snapshotSize(snapshotMeta(1, 1))).toBe(300_000);
     const chunks: Uint8Array[] = [];
     for await (const chunk of writer.storage.readSnapshot(snapshotMeta(1, 1))) chunks.push(chunk);
-    expect(chunks.map((chunk) => chunk.length)).toEqual([65_536, 34_464]);
+    expect(chunks.map((chunk) => chunk.length)).toEqual([262_144, 37_856]);
     expect(Buffer.concat(chunks).equals(payload)).toBe(true);
     await writer.storage.close();
   });

@@ -71,18 +71,13 @@ export class Storage {
   }
 
   /**
-   * Yields the payload in chunks of 64 KiB. The last chunk comes only if the checksum of the whole
+   * Yields the payload in chunks of 256 KiB. The last chunk comes only if the checksum of the whole
    * payload is right. Throws NOT_FOUND when newer snapshots have replaced this one, CORRUPT when it
    * is damaged, and DISK.
    */
   async *readSnapshot(meta: SnapshotMeta): AsyncGenerator<Uint8Array, void, undefined> {
     this.#requireOpen();
-    const file = await this.#snapshots.openFile(meta);
-    try {
-      yield* file.payload();
-    } finally {
-      await file.close();
-    }
+    yield* this.#snapshots.read(meta);
   }
 
   /** Returns the length of the payload. Throws the errors of readSnapshot. */
