@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LevelDatabase } from './level-database.ts';
+import { headKey } from './log-records.ts';
 
 export type LogDatabase = LevelDatabase;
 
@@ -21,6 +23,22 @@ export async function openLogDatabase(
     throw openError(path, error);
   }
   return database;
+}
+
+/**
+ * LevelDB keeps each table that was read mapped into the process, although a node never reads it
+ * again. Only closing ends that. Another process can take the lock in that moment, and then this
+ * one gives way.
+ */
+export async function unmapTables(database: LogDatabase): Promise<void> {
+  const head = await database.get(headKey);
+  await database.close();
+  try {
+    await database.open();
+  } catch (error) {
+    throw openError(database.location, error);
+  }
+  if (!isDeepStrictEqual(await database.get(headKey), head)) throw inUse(database.location);
 }
 
 /**
@@ -51,15 +69,17 @@ export const limits = {
 function openError(path: string, error: unknown): MokvError {
   const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
   const code = reason instanceof Error && 'code' in reason ? reason.code : undefined;
-  if (code === 'LEVEL_LOCKED') {
-    return new MokvError('CONFIG', `${path}: another mokv is running on this data directory`, {
-      hint: 'stop it, or give this node a data-dir of its own',
-      cause: reason,
-    });
-  }
+  if (code === 'LEVEL_LOCKED') return inUse(path, reason);
   const text = messageOf(reason);
   if (code === 'LEVEL_IO_ERROR' && !/No such file|not a directory/i.test(text)) {
     return diskError(path, reason);
   }
   return corrupt(path, `LevelDB cannot open the log: ${text.replaceAll(/\s+/g, ' ')}`, reason);
+}
+
+function inUse(path: string, cause?: unknown): MokvError {
+  return new MokvError('CONFIG', `${path}: another mokv is running on this data directory`, {
+    hint: 'stop it, or give this node a data-dir of its own',
+    cause,
+  });
 }

@@ -43,6 +43,25 @@ describe('the log file of LevelDB', () => {
     expect((await durableIn(dir)).entries.map(({ data }) => data.length)).toEqual(sizes);
   });
 
+  it.skipIf(process.platform !== 'linux')(
+    'is not kept in memory as a table after a start (needs /proc)',
+    async () => {
+      const dir = await newDataDirectory();
+      const { storage } = await openNode(dir);
+      await new Writer(storage).write(withEntry(1, 9_000_000));
+      await storage.close();
+      // This start makes a table of the file, and the next one finds it.
+      await durableIn(dir);
+      const again = await openNode(dir);
+      const mappings = (await readFile('/proc/self/smaps', 'utf8')).split(dir).slice(1);
+      await new Writer(again.storage).write(withEntry(2, 10));
+      await again.storage.close();
+      const kibibytes = mappings.map((mapping) => Number(/Rss: +(\d+)/.exec(mapping)?.[1]));
+      expect(Math.max(0, ...kibibytes)).toBeLessThan(6000);
+      expect((await durableIn(dir)).entries).toHaveLength(2);
+    },
+  );
+
   it('is refused when acknowledged records at its end are gone', async () => {
     const dir = await newDataDirectory();
     await writeUntilRoom(dir);

@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { type DurableState, inTerm } from '../raft/persistence.ts';
-import { exists, prepareDirectory } from './directory.ts';
+import { exists, prepareDirectory, syncDirectory } from './directory.ts';
 import { corrupt, diskError, FailureLatch, type StorageFailure } from './disk-error.ts';
 import {
   createLog,
@@ -11,7 +11,7 @@ import {
   removeUnfinishedLogs,
 } from './first-start.ts';
 import { HighWaterMark, type Mark } from './high-water-mark.ts';
-import { type LogDatabase, openLogDatabase } from './log-database.ts';
+import { openLogDatabase, unmapTables } from './log-database.ts';
 import { LogDirectory } from './log-files.ts';
 import type { Head } from './log-records.ts';
 import { LogStore } from './log-store.ts';
@@ -20,6 +20,11 @@ import { chooseSnapshot, SnapshotDirectory } from './snapshot-directory.ts';
 import { Storage } from './storage.ts';
 import { type FoundLog, readLog } from './stored-log.ts';
 import { verifyTables } from './verify-tables.ts';
+
+const limits = {
+  /** Tables that may stay in the memory of the process after the start has read them. */
+  mappedBytesMax: 8 * 1024 * 1024,
+} as const;
 
 export interface StorageOptions {
   readonly dir: string;
@@ -84,9 +89,13 @@ function pathsIn(dir: string): Paths {
 async function openChecked(opening: Opening): Promise<OpenedStorage> {
   const { paths, opened } = opening;
   const failure = new FailureLatch(opening.onFailure);
-  const database = await openDatabase(opening);
+  await prepareLog(opening);
+  const tableBytes = await verifyTables(paths.log);
+  // From here on LevelDB's lock keeps every other process out.
+  const database = await openLogDatabase(paths.log, { createIfMissing: false });
   opened.push(database);
   const found = await readLog(database, paths.log);
+  if (tableBytes > limits.mappedBytesMax) await unmapTables(database);
   const snapshots = await openSnapshots(opening, found.head);
   const { highWaterMark, mark } = await HighWaterMark.open(paths.highWater, failure);
   opened.push(highWaterMark);
@@ -94,7 +103,7 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   const { snapshot, damaged } = await chooseSnapshot(snapshots, found.head.base.index);
   const directory = await LogDirectory.open(paths.log);
   opened.push(directory);
-  await directory.sync();
+  await syncDirectory(paths.log);
   const log = new LogStore({ database, directory, highWaterMark, found });
   const entries = await joinLogToSnapshot(paths, { log, found, snapshot });
   for (const { name } of damaged) await snapshots.remove(name);
@@ -108,16 +117,13 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   };
 }
 
-/** From here on LevelDB's lock keeps every other process out. */
-async function openDatabase({ paths, nodeId }: Opening): Promise<LogDatabase> {
+async function prepareLog({ paths, nodeId }: Opening): Promise<void> {
   await prepareDirectory(paths.dir);
   const known = await checkNodeFile(paths.node, nodeId);
   if (!(await exists(paths.log))) {
     if (known) throw corrupt(paths.log, 'the log of this node is gone');
     await createLog(paths.log, nodeId);
   }
-  await verifyTables(paths.log);
-  return openLogDatabase(paths.log, { createIfMissing: false });
 }
 
 async function openSnapshots(opening: Opening, head: Head): Promise<SnapshotDirectory> {

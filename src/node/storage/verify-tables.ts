@@ -115,27 +115,46 @@ class VarintReader {
  * CRC-32C (Castagnoli), the checksum of LevelDB's files. Node's zlib has only the other polynomial.
  */
 export function crc32c(bytes: Uint8Array): number {
-  let crc = 0xffffffff;
-  // A loop with an index takes less than half the time of an iterator.
-  for (let at = 0; at < bytes.length; at += 1) {
-    crc = (crc >>> 8) ^ (table[(crc ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  let crc = -1;
+  let at = 0;
+  // A start checks hundreds of megabytes, so this takes eight bytes at a time ("slicing by 8").
+  for (; at + 8 <= bytes.length; at += 8) {
+    crc = ofWord(crc ^ words.getInt32(at, true), 4) ^ ofWord(words.getInt32(at + 4, true), 0);
   }
-  return (crc ^ 0xffffffff) >>> 0;
+  for (; at < bytes.length; at += 1) crc = (crc >>> 8) ^ ofByte(crc ^ words.getUint8(at), 0);
+  return ~crc >>> 0;
+}
+
+/** What four bytes add to the checksum when so many bytes follow them. */
+function ofWord(word: number, following: number): number {
+  return (
+    ofByte(word, following + 3) ^
+    ofByte(word >>> 8, following + 2) ^
+    ofByte(word >>> 16, following + 1) ^
+    ofByte(word >>> 24, following)
+  );
+}
+
+function ofByte(byte: number, following: number): number {
+  return table[(following << 8) | (byte & 0xff)] ?? 0;
 }
 
 const polynomial = 0x82f63b78;
-const table = Uint32Array.from({ length: 256 }, (_, byte) => {
-  let crc = byte;
-  for (let bit = 0; bit < 8; bit += 1) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
+const table = Int32Array.from({ length: 8 * 256 }, (_, place) => {
+  let crc = place & 0xff;
+  const bits = 8 * (1 + (place >>> 8));
+  for (let bit = 0; bit < bits; bit += 1) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1;
   return crc;
 });
 
 /**
  * Checks the table files of a LevelDB before it is opened, but only files that its manifest names
  * with their present length. A crash may leave others incomplete, and LevelDB removes those. A
- * damaged manifest makes LevelDB fail when it is opened.
+ * damaged manifest makes LevelDB fail when it is opened. Returns the bytes that were checked.
  */
-export async function verifyTables(logPath: string): Promise<void> {
+export async function verifyTables(logPath: string): Promise<number> {
+  let checkedBytes = 0;
   const manifest = await readManifest(logPath);
   for (const name of await readdir(logPath)) {
     const number = /^(\d+)\.ldb$/.exec(name)?.[1];
@@ -144,7 +163,9 @@ export async function verifyTables(logPath: string): Promise<void> {
       continue;
     const problem = findTableDamage(bytes);
     if (problem !== undefined) throw corrupt(join(logPath, name), problem);
+    checkedBytes += bytes.length;
   }
+  return checkedBytes;
 }
 
 async function readManifest(logPath: string): Promise<Buffer> {
