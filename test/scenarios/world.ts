@@ -38,6 +38,7 @@ export class World {
   #now = 0;
   #quiet = false;
   #holdsCommits = false;
+  #holdsHedges = false;
 
   /**
    * Creates a cluster of these voters. Names in parentheses are non-voters, and a leading + stands
@@ -178,6 +179,15 @@ export class World {
     this.run(id, sendCommit);
   }
 
+  /** After this call, a read round asks only a quorum until `hedgeRead`. Otherwise it asks all voters. */
+  holdHedges(): void {
+    this.#holdsHedges = true;
+  }
+
+  hedgeRead(id: string): void {
+    this.run(id, hedgeRead);
+  }
+
   slow(id: string): void {
     this.#node(id).slow = true;
   }
@@ -247,6 +257,10 @@ export class World {
       sendCommit(raft);
       this.#release(node, raft.takeOutput());
     }
+    if (!this.#holdsHedges && raft.unhedgedRead !== undefined) {
+      hedgeRead(raft, this.#now);
+      this.#release(node, raft.takeOutput());
+    }
     const write = raft.takeWrite();
     if (write === undefined) return;
     if (!this.#quiet) this.lines.push(writeLine(node.id, write));
@@ -271,6 +285,10 @@ export class World {
 
 function sendCommit(raft: Raft): void {
   if (raft.unsentCommit !== undefined) raft.sendCommit(raft.unsentCommit);
+}
+
+function hedgeRead(raft: Raft, now: number): void {
+  if (raft.unhedgedRead !== undefined) raft.hedgeRead(raft.unhedgedRead, now);
 }
 
 export function addressOf(id: string): string {

@@ -1,30 +1,23 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
+import { askQuorum, tickHeartbeats } from './heartbeat.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
-import type { Progress } from './progress.ts';
 import { beginReadRound, finishReadRound } from './read-index.ts';
 import { dropRemovedPeers, expireRequests, replicate } from './replication.ts';
 import { stepDown } from './role.ts';
-import { type Leadership, type RaftState, requestTo } from './state.ts';
+import type { Leadership, RaftState } from './state.ts';
 import { continueTransfer, tickTransfer } from './transfer.ts';
-
-const limits = {
-  /**
-   * Heartbeats to one peer without a response. Each ends when the transport or the timeout gives it
-   * up.
-   */
-  inflightMax: 32,
-} as const;
 
 /** Acts on everything that has arrived since the last call: commits, answers reads, replicates. */
 export function advanceLeader(state: RaftState, leadership: Leadership): void {
   advanceCommit(state, leadership);
   raiseClusterVersion(state, leadership);
   finishReadRound(state, leadership);
-  if (beginReadRound(state, leadership)) {
-    sendHeartbeats(state, leadership);
+  const round = beginReadRound(state, leadership);
+  if (round !== undefined) {
+    askQuorum(state, leadership, round);
     finishReadRound(state, leadership);
   }
   continueTransfer(state, leadership);
@@ -52,36 +45,6 @@ export function tickLeader(state: RaftState, leadership: Leadership): void {
 function hasLostVote({ id, membership, commitIndex }: RaftState): boolean {
   const { configuration, configurationIndex } = membership.latest;
   return configurationIndex <= commitIndex && !isVoter(configuration, id);
-}
-
-/** Sends the heartbeats that are due, however busy replication is (raft-wire §6). */
-function tickHeartbeats(state: RaftState, leadership: Leadership): void {
-  for (const peer of leadership.peers.values()) {
-    if (state.now >= peer.heartbeatAt) sendHeartbeat(state, peer);
-  }
-}
-
-function sendHeartbeats(state: RaftState, leadership: Leadership): void {
-  for (const peer of leadership.peers.values()) sendHeartbeat(state, peer);
-}
-
-/**
- * Sends a heartbeat in the form that a Go peer answers without waiting for its disk (raft-wire §1).
- */
-function sendHeartbeat(state: RaftState, peer: Progress): void {
-  peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
-  if (peer.heartbeats.size >= limits.inflightMax) return;
-  const request = requestTo(state, peer);
-  peer.heartbeats.set(request.rpcId, state.now);
-  state.outbox.send({
-    ...request,
-    type: 'appendEntries',
-    prevLogIndex: 0,
-    prevLogTerm: 0,
-    entries: [],
-    leaderCommit: 0,
-    heartbeat: true,
-  });
 }
 
 /**

@@ -145,7 +145,7 @@ export class Persistence {
     const sequence = this.#nextSequence;
     const { lastIndex } = this.log;
     const entries = this.log.slice(this.#handedOverIndex + 1, lastIndex);
-    const write = { sequence, ...this.#pending, entries };
+    const write = { ...this.#pending, sequence, entries };
     this.#pending = {};
     this.#nextSequence += 1;
     this.#underWay = { sequence, index: lastIndex, since: now };

@@ -40,6 +40,8 @@ export interface Progress {
   /** Heartbeats without a response, and when each was sent. */
   readonly heartbeats: Map<number, number>;
   heartbeatAt: number;
+  /** How long the last heartbeat took. Infinite when it was rejected or lost. */
+  heartbeatMs: number;
   /**
    * Whether the last response to a heartbeat was a success. A blank peer rejects heartbeats
    * (membership/blank.ts).
@@ -86,6 +88,7 @@ export function newProgress(id: ServerId, address: string, lastIndex: number): P
     retryAt: Number.NEGATIVE_INFINITY,
     heartbeats: new Map(),
     heartbeatAt: Number.NEGATIVE_INFINITY,
+    heartbeatMs: Number.POSITIVE_INFINITY,
     acceptsHeartbeats: false,
     contactAt: undefined,
     confirmedRpcId: 0,

@@ -5,6 +5,7 @@ import { advanceClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
 import { countVotes, leaderDisconnected, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
+import { askSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
 import { bootstrap } from './membership/bootstrap.ts';
@@ -142,6 +143,26 @@ export class Raft {
   readIndex(id: number, now: number): void {
     advanceClock(this.#state, now);
     askReadIndex(this.#state, id);
+  }
+
+  /**
+   * Identifies the read round under way, if only a quorum was asked for it; undefined otherwise.
+   * The driver calls `hedgeRead` after a moment.
+   */
+  get unhedgedRead(): number | undefined {
+    const { role } = this.#state;
+    const round = role.type === 'leader' ? role.reads.round : undefined;
+    return round !== undefined && round.spares.length > 0 ? round.afterRpcId : undefined;
+  }
+
+  /** Asks the other voters, too, in the next output. Returns false when this round has ended. */
+  hedgeRead(id: number, now: number): boolean {
+    const state = this.#state;
+    advanceClock(state, now);
+    const round = state.role.type === 'leader' ? state.role.reads.round : undefined;
+    if (round?.afterRpcId !== id) return false;
+    askSpares(state, round);
+    return true;
   }
 
   /**
@@ -289,7 +310,8 @@ export class Raft {
     if (state.role.type === 'follower') forwardReads(state, state.role);
     this.#announceLeader();
     const restore = takeRestore(state);
-    return { ...state.outbox.take(), restore, committed: takeCommitted(state) };
+    const { messages, events, reads } = state.outbox.take();
+    return { messages, events, reads, restore, committed: takeCommitted(state) };
   }
 
   /**

@@ -3,7 +3,14 @@ import { hasQuorum } from './membership/quorum.ts';
 import type { ReadIndex, ReadIndexResponse } from './messages.ts';
 import type { Leader } from './output.ts';
 import { rejectionTo, responseTo } from './responses.ts';
-import { type Follower, type Leadership, type RaftState, type Read, requestTo } from './state.ts';
+import {
+  type Follower,
+  type Leadership,
+  type RaftState,
+  type Read,
+  type ReadRound,
+  requestTo,
+} from './state.ts';
 
 const limits = {
   /** Reads that wait for a round. Further ones fail at once. */
@@ -34,22 +41,23 @@ export function onReadIndex(state: RaftState, request: ReadIndex): void {
 }
 
 /**
- * Starts a round for all reads that wait, unless one is under way. Returns whether heartbeats must
- * be sent for it. Before an entry of its term is committed, the leader does not know what is
+ * Starts a round for all reads that wait, unless one is under way. Returns it, because heartbeats
+ * must be sent for it. Before an entry of its term is committed, the leader does not know what is
  * committed, so the reads wait (Raft thesis §6.4).
  */
-export function beginReadRound(state: RaftState, leadership: Leadership): boolean {
+export function beginReadRound(state: RaftState, leadership: Leadership): ReadRound | undefined {
   const { reads, startIndex } = leadership;
-  if (reads.round !== undefined || reads.waiting.length === 0) return false;
-  if (state.commitIndex < startIndex) return false;
+  if (reads.round !== undefined || reads.waiting.length === 0) return undefined;
+  if (state.commitIndex < startIndex) return undefined;
   reads.round = {
     index: state.commitIndex,
     afterRpcId: state.nextRpcId - 1,
     startedAt: state.now,
     reads: reads.waiting,
+    spares: [],
   };
   reads.waiting = [];
-  return true;
+  return reads.round;
 }
 
 /**

@@ -107,7 +107,10 @@ export function onAppendResponse(
 ): void {
   peer.contactAt = state.now;
   if (response.success) peer.confirmedRpcId = Math.max(peer.confirmedRpcId, response.rpcId);
-  if (peer.heartbeats.delete(response.rpcId)) {
+  const sentAt = peer.heartbeats.get(response.rpcId);
+  if (sentAt !== undefined) {
+    peer.heartbeats.delete(response.rpcId);
+    peer.heartbeatMs = response.success ? state.now - sentAt : Number.POSITIVE_INFINITY;
     peer.acceptsHeartbeats = response.success;
     // The peer is blank. The commit index tells it when it is not blank any more.
     if (!response.success) peer.sentCommit = 0;
@@ -177,6 +180,7 @@ export function onSnapshotResponse(
 /** The request got no response. The peer may have restarted, so it is sent everything again. */
 export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): void {
   if (peer.heartbeats.delete(rpcId)) {
+    peer.heartbeatMs = Number.POSITIVE_INFINITY;
     peer.sentCommit = 0;
   } else if (takeInflight(peer, rpcId) !== undefined) {
     if (peer.state === 'pipeline') probeFrom(state, peer, peer.matchIndex + 1);

@@ -171,6 +171,8 @@ export interface ReadRound {
   readonly afterRpcId: number;
   readonly startedAt: number;
   readonly reads: readonly Read[];
+  /** The voters that were not sent a heartbeat for this round (`Raft.hedgeRead`). */
+  spares: readonly Progress[];
 }
 
 export interface Transfer {

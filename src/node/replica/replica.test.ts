@@ -266,6 +266,31 @@ describe('a replica among three', () => {
     expect(harness.disk.entries.slice(before).map(({ data }) => data[0])).toEqual([2]);
   });
 
+  it('asks one peer to confirm a read, and the other one when that takes long', () => {
+    harness.lead();
+    harness.tick();
+    const asked = (): string[] => {
+      harness.settle();
+      return harness.sent.map(({ to }) => to);
+    };
+    const answerAll = (): void => {
+      for (const { rpcId, to: from, term } of harness.sent.splice(0)) {
+        const ok = { rpcId, from, term, success: true, noRetryBackoff: false, lastLogIndex: 2 };
+        harness.replica.receive({ ...envelope, ...ok, type: 'appendEntriesResponse' });
+      }
+    };
+    while (asked().length > 0) answerAll();
+    const answers: unknown[] = [];
+    harness.replica.readBarrier((error) => answers.push(error ?? 'read'));
+    expect(asked()).toEqual(['n2']);
+    harness.sent.length = 0;
+    harness.tick(2);
+    expect(asked()).toEqual(['n3']);
+    answerAll();
+    harness.settle();
+    expect(answers).toEqual(['read']);
+  });
+
   it('acknowledges entries only when they are on its disk', () => {
     const entry = setEntry(2, 'a', '1');
     const log = { prevLogIndex: 1, prevLogTerm: 1, entries: [entry], leaderCommit: 1 };

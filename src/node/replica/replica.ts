@@ -26,6 +26,8 @@ const limits = {
    * answer have sent the next command by then.
    */
   commitDelayMs: 3,
+  /** A read round that takes this long, or at most twice as long, is sent to all voters. */
+  hedgeDelayMs: 2,
   /** The bytes of the entries that are applied in one turn: a few milliseconds of work. */
   applyBytesMax: 256 * 1024,
   /** The work to apply an entry beside its data, as bytes. */
@@ -70,6 +72,7 @@ export class Replica {
   #writeStarted: number | undefined;
   #turnDue = false;
   #commitSendDue = false;
+  #hedgeDue = false;
   #stopped = false;
 
   constructor({ id, raft, store, ports, stuckWriteMs, snapshotLimits }: ReplicaOptions) {
@@ -346,6 +349,18 @@ export class Replica {
     this.#release(output);
     if (this.#restoring === undefined) this.#snapshots.saveIfDue(this.#raft, this.#store);
     this.#sendCommitLater();
+    this.#hedgeReadLater();
+  }
+
+  #hedgeReadLater(): void {
+    const round = this.#raft.unhedgedRead;
+    if (round === undefined || this.#hedgeDue) return;
+    this.#hedgeDue = true;
+    this.#ports.later(limits.hedgeDelayMs, () => {
+      this.#hedgeDue = false;
+      if (this.#raft.hedgeRead(round, this.#ports.now())) this.#guard(() => this.#turn());
+      else if (!this.#stopped) this.#hedgeReadLater();
+    });
   }
 
   #sendCommitLater(): void {

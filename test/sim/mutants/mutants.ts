@@ -36,7 +36,7 @@ export const mutants: readonly Mutant[] = [
     'if (entries.length < entriesMax) {': 'if (entries.length <= entriesMax) {',
   }),
   one('a copy of a disk votes', `${raft}/membership/relocation.ts`, {
-    '.find((address) => !ownAddresses.has(address));': '.find(() => ownAddresses.size < 0);',
+    'ownAddresses.has(address) ? undefined': 'ownAddresses.size >= 0 ? undefined',
   }),
   one('a copy of a disk acknowledges entries', `${raft}/membership/blank.ts`, {
     'if (mayVote(state)) return false;': 'if (!isBlank(state)) return false;',
@@ -138,7 +138,8 @@ export const mutants: readonly Mutant[] = [
     'afterRpcId: state.nextRpcId - 1,': 'afterRpcId: 0,',
   }),
   one('reads before the first commit of the term', `${raft}/read-index.ts`, {
-    'if (state.commitIndex < startIndex) return false;': 'if (startIndex < 0) return false;',
+    'if (state.commitIndex < startIndex) return undefined;':
+      'if (startIndex < 0) return undefined;',
   }),
   one('a read does not wait until its index is applied', `${replica}/reads.ts`, {
     'if (outcome.index <= appliedIndex)': 'if (appliedIndex >= 0)',

@@ -1,5 +1,5 @@
 import type { RaftState } from '../state.ts';
-import { isOnlyVoter, serverOf } from './configuration.ts';
+import { type Configuration, isOnlyVoter, serverOf } from './configuration.ts';
 
 const limits = {
   /**
@@ -33,11 +33,14 @@ export function displacedFrom({
   ownAddresses,
 }: RaftState): string | undefined {
   const { latest, previous } = membership;
+  const otherAddressIn = (configuration: Configuration): string | undefined => {
+    const address = serverOf(configuration, id)?.address;
+    return address === undefined || ownAddresses.has(address) ? undefined : address;
+  };
   const isCommitted = latest.configurationIndex <= commitIndex;
-  const inForce = isCommitted ? [latest.configuration] : [latest.configuration, previous];
-  return inForce
-    .flatMap((configuration) => serverOf(configuration, id)?.address ?? [])
-    .find((address) => !ownAddresses.has(address));
+  return (
+    otherAddressIn(latest.configuration) ?? (isCommitted ? undefined : otherAddressIn(previous))
+  );
 }
 
 /**

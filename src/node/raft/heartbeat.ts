@@ -1,0 +1,82 @@
+import { majorityOf } from '../../shared/majority.ts';
+import { votersOf } from './membership/configuration.ts';
+import type { Progress } from './progress.ts';
+import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
+
+const limits = {
+  /**
+   * Heartbeats to one peer without a response. Each ends when the transport or the timeout gives it
+   * up.
+   */
+  inflightMax: 32,
+} as const;
+
+/** Sends the heartbeats that are due, however busy replication is (raft-wire §6). */
+export function tickHeartbeats(state: RaftState, leadership: Leadership): void {
+  for (const peer of leadership.peers.values()) {
+    if (state.now >= peer.heartbeatAt) sendHeartbeat(state, peer);
+  }
+}
+
+/**
+ * Sends the heartbeats of a read round to as many voters as a quorum needs, the fastest ones. That
+ * halves what a round costs the leader. The other voters are its spares.
+ */
+export function askQuorum(state: RaftState, leadership: Leadership, round: ReadRound): void {
+  const voters = votersOf(state.membership.configuration);
+  const peers: Progress[] = [];
+  for (const { id } of voters) {
+    const peer = leadership.peers.get(id);
+    if (peer !== undefined) peers.push(peer);
+  }
+  const ownVotes = voters.length - peers.length;
+  for (let votes = ownVotes; votes < majorityOf(voters.length); votes += 1) {
+    const peer = takeFastest(state, peers);
+    if (peer === undefined) break;
+    sendHeartbeat(state, peer);
+  }
+  round.spares = peers;
+}
+
+/** Sends the heartbeats of a read round to its spares, because it has not ended in time. */
+export function askSpares(state: RaftState, round: ReadRound): void {
+  for (const peer of round.spares) sendHeartbeat(state, peer);
+  round.spares = [];
+}
+
+function takeFastest(state: RaftState, peers: Progress[]): Progress | undefined {
+  let fastest = 0;
+  let fastestMs = Number.POSITIVE_INFINITY;
+  for (const [place, peer] of peers.entries()) {
+    const ms = expectedMs(state, peer);
+    if (ms >= fastestMs) continue;
+    fastest = place;
+    fastestMs = ms;
+  }
+  return peers.splice(fastest, 1)[0];
+}
+
+/** How long the last heartbeat took, or the oldest without a response has taken so far. */
+function expectedMs({ now }: RaftState, { heartbeats, heartbeatMs }: Progress): number {
+  const oldest = heartbeats.values().next().value ?? now;
+  return Math.max(heartbeatMs, now - oldest);
+}
+
+/**
+ * Sends a heartbeat in the form that a Go peer answers without waiting for its disk (raft-wire §1).
+ */
+function sendHeartbeat(state: RaftState, peer: Progress): void {
+  peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
+  if (peer.heartbeats.size >= limits.inflightMax) return;
+  const request = requestTo(state, peer);
+  peer.heartbeats.set(request.rpcId, state.now);
+  state.outbox.send({
+    ...request,
+    type: 'appendEntries',
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+    heartbeat: true,
+  });
+}
