@@ -10,12 +10,18 @@ import type { Done } from './ports.ts';
 const limits = {
   /** The most command bytes in one entry. A larger command has an entry of its own (raft-wire §8.19). */
   entryBytesMax: 512 * 1024,
-  /** Commands that wait to be proposed; more are refused. */
+  /** An entry is applied in one step, which takes some milliseconds with so many commands. */
+  entryCommandsMax: 1024,
+  /** What one turn encodes and one write carries, beside a last command. The rest waits for the next write. */
+  turnBytesMax: 2 * 1024 * 1024,
+  /** Commands that wait to be proposed, and their bytes; more are refused. */
   waitingMax: 65_536,
+  waitingBytesMax: 256 * 1024 * 1024,
 } as const;
 
 interface Waiting {
   readonly command: Command;
+  readonly bytes: number;
   readonly done: Done<CommandOutcome>;
 }
 
@@ -32,6 +38,7 @@ interface Pending {
  */
 export class Proposals {
   #waiting: Waiting[] = [];
+  #waitingBytes = 0;
   /**
    * By index, which can have several entries: a leader that lost leadership and has it again can propose at the index
    * of an entry whose fate is still open, because another node may have that entry and win an election with it.
@@ -48,12 +55,14 @@ export class Proposals {
   }
 
   add(command: Command, done: Done<CommandOutcome>): void {
-    if (this.#waiting.length >= limits.waitingMax) {
-      const message = `${limits.waitingMax} commands already wait on this node`;
+    if (this.#waiting.length >= limits.waitingMax || this.#waitingBytes >= limits.waitingBytesMax) {
+      const message = `${this.#waiting.length} commands already wait on this node`;
       done(overloaded(message, 'retry later'), undefined);
       return;
     }
-    this.#waiting.push({ command, done });
+    const bytes = commandBytes(command);
+    this.#waiting.push({ command, bytes, done });
+    this.#waitingBytes += bytes;
   }
 
   /** Whether a waiting command needs a later cluster version. */
@@ -65,35 +74,39 @@ export class Proposals {
     for (const waiting of this.#waiting.splice(0)) {
       const unknown = unknownIn(version, waiting.command);
       if (unknown === undefined) this.#waiting.push(waiting);
-      else waiting.done(notYet(unknown), undefined);
+      else {
+        this.#waitingBytes -= waiting.bytes;
+        waiting.done(notYet(unknown), undefined);
+      }
     }
   }
 
   /**
-   * Takes all waiting commands, in batches of one entry each. With the format `single`, commands that nodes of mökv
+   * Takes the commands of one write, in batches of one entry each. With the format `single`, commands that nodes of mökv
    * cannot read are refused.
    */
   takeBatches(format: CommandFormat): readonly (readonly Waiting[])[] {
     const entries: Waiting[][] = [];
     let current: Waiting[] = [];
     let bytes = 0;
-    for (const waiting of this.#waiting) {
+    for (const waiting of this.#takeOldest()) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
         waiting.done(notForEverybody(), undefined);
         continue;
       }
-      const size = commandBytes(waiting.command);
-      const isFull = format === 'single' || bytes + size > limits.entryBytesMax;
+      const isFull =
+        format === 'single' ||
+        current.length >= limits.entryCommandsMax ||
+        bytes + waiting.bytes > limits.entryBytesMax;
       if (current.length > 0 && isFull) {
         entries.push(current);
         current = [];
         bytes = 0;
       }
       current.push(waiting);
-      bytes += size;
+      bytes += waiting.bytes;
     }
     if (current.length > 0) entries.push(current);
-    this.#waiting = [];
     return entries;
   }
 
@@ -114,8 +127,9 @@ export class Proposals {
     });
   }
 
+  /** Refuses these commands and all that wait, so that none is applied without those before it. */
   refused(waiting: readonly Waiting[], refusal: Refusal): void {
-    rejectAll(waiting, errorOfRefusal(refusal));
+    rejectAll([...waiting, ...this.#takeAll()], errorOfRefusal(refusal));
   }
 
   /** Answers for the entry at this index, which is ours, or that of another leader in its place. */
@@ -140,9 +154,25 @@ export class Proposals {
 
   /** Answers everybody when the node stops. */
   abandon(): void {
-    rejectAll(this.#waiting, stopping());
-    this.#waiting = [];
+    rejectAll(this.#takeAll(), stopping());
     this.restored(Number.POSITIVE_INFINITY);
+  }
+
+  #takeAll(): Waiting[] {
+    this.#waitingBytes = 0;
+    return this.#waiting.splice(0);
+  }
+
+  #takeOldest(): Waiting[] {
+    let bytes = 0;
+    let count = 0;
+    for (const waiting of this.#waiting) {
+      if (bytes >= limits.turnBytesMax) break;
+      bytes += waiting.bytes;
+      count += 1;
+    }
+    this.#waitingBytes -= bytes;
+    return this.#waiting.splice(0, count);
   }
 
   #await(index: number, pending: Pending): void {

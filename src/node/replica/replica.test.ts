@@ -55,6 +55,39 @@ describe('a replica that is the only voter', () => {
     expect(harness.replica.store.keys).toBe(8);
   });
 
+  it('applies many small commands step by step', () => {
+    for (let count = 0; count < 4096; count += 1) set('a');
+    harness.turn();
+    harness.finishWrite();
+    expect(answers).toHaveLength(2048);
+    harness.settle();
+    expect(answers).toHaveLength(4096);
+  });
+
+  it('writes many large commands a few at a time', () => {
+    for (const key of ['a', 'b', 'c', 'd', 'e']) set(key, 'v'.repeat(1024 * 1024));
+    harness.turn();
+    expect(harness.write?.entries).toHaveLength(2);
+    harness.settle();
+    expect(answers.map(([name]) => name)).toEqual(['a', 'b', 'c', 'd', 'e']);
+  });
+
+  it('refuses all commands behind one that it refuses', () => {
+    harness.replica.stepDown('a test');
+    for (const key of ['a', 'b', 'c']) set(key, 'v'.repeat(1024 * 1024));
+    harness.turn();
+    expect(answers).toEqual(['a', 'b', 'c'].map((key) => [key, expect.stringContaining('leader')]));
+  });
+
+  it('refuses a command while too many bytes wait, and takes commands again afterwards', () => {
+    const command = { type: 'set', key: bytes('a'), value: Buffer.alloc(1024 * 1024) } as const;
+    for (let count = 0; count <= 256; count += 1) harness.replica.propose(command, answer('a'));
+    expect(answers).toEqual([['a', '256 commands already wait on this node']]);
+    harness.turn();
+    set('b');
+    expect(answers).toHaveLength(1);
+  });
+
   it('puts everything that arrives during a write into one entry of the next', () => {
     set('a');
     harness.turn();

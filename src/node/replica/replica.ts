@@ -30,8 +30,9 @@ const limits = {
   hedgeDelayMs: 2,
   /** The bytes of the entries that are applied in one turn: a few milliseconds of work. */
   applyBytesMax: 256 * 1024,
-  /** The work to apply an entry beside its data, as bytes. */
+  /** The work to apply an entry, and each command in it, beside their data, as bytes. */
   entryBytes: 64,
+  commandBytes: 128,
 } as const;
 
 export interface ReplicaOptions {
@@ -47,7 +48,7 @@ export interface ReplicaOptions {
 
 /**
  * Drives the Raft core in turns. Each turn passes on what arrived, sends the messages of the core, starts the next
- * disk write, applies committed entries and answers clients. All commands that arrive during a disk write share the
+ * disk write, applies committed entries and answers clients. The commands that arrive during a disk write share the
  * next entry, which is the group commit.
  */
 export class Replica {
@@ -305,15 +306,18 @@ export class Replica {
   #propose(now: number): void {
     if (this.#writeStarted !== undefined || !this.#proposals.hasWaiting) return;
     const format = this.#formats.next;
-    for (const waiting of this.#nextBatches(format)) {
+    const batches = this.#nextBatches(format);
+    for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
       const data = encodeCommands(format, commands, this.timeMs, elapsedMs);
       const answer = this.#raft.propose([data], now);
-      if (answer.type === 'proposed') {
-        this.#elapsed.logged(elapsedMs);
-        this.#proposals.proposed(answer, waiting);
-      } else this.#proposals.refused(waiting, answer);
+      if (answer.type !== 'proposed') {
+        this.#proposals.refused(batches.slice(place).flat(), answer);
+        return;
+      }
+      this.#elapsed.logged(elapsedMs);
+      this.#proposals.proposed(answer, waiting);
     }
   }
 
@@ -410,43 +414,43 @@ export class Replica {
     if (this.#restoring !== undefined || this.#toApply.length === 0) return;
     let bytes = 0;
     let count = 0;
-    for (const { data } of this.#toApply) {
+    for (const entry of this.#toApply) {
       if (bytes >= limits.applyBytesMax) break;
-      bytes += data.length + limits.entryBytes;
+      const commands = this.#apply(entry);
+      bytes += entry.data.length + limits.entryBytes + commands * limits.commandBytes;
       count += 1;
     }
-    const entries = this.#toApply.slice(0, count);
     this.#toApply = this.#toApply.slice(count);
-    this.#apply(entries);
+    this.#reads.applied(this.#store.appliedIndex);
     if (this.#toApply.length > 0) this.#wake();
   }
 
-  #apply(entries: readonly Entry[]): void {
-    if (entries.length === 0) return;
-    for (const entry of entries) {
-      invariant(entry.index === this.#store.appliedIndex + 1, 'entries are applied without a gap');
-      const beforeMs = this.#store.timeMs;
-      if (entry.type === entryTypes.command) this.#applyCommands(entry);
-      else {
-        if (entry.type === entryTypes.cluster) this.#store.applyCluster(entry);
-        else this.#store.advanceTo(entry.index);
-        this.#proposals.applied(entry.index, entry.term, []);
-        if (entry.type === entryTypes.noop) this.#dropLeftStaged();
-      }
-      const { timeMs } = this.#store;
-      this.#leaderClock.applied(entry, timeMs > beforeMs ? timeMs : undefined);
-      this.#hashes.applied(entry.index, this.#store.appliedHash);
-      this.#snapshots.applied(entry);
+  /** Returns how many commands the entry had. */
+  #apply(entry: Entry): number {
+    invariant(entry.index === this.#store.appliedIndex + 1, 'entries are applied without a gap');
+    const beforeMs = this.#store.timeMs;
+    let commands = 0;
+    if (entry.type === entryTypes.command) commands = this.#applyCommands(entry);
+    else {
+      if (entry.type === entryTypes.cluster) this.#store.applyCluster(entry);
+      else this.#store.advanceTo(entry.index);
+      this.#proposals.applied(entry.index, entry.term, []);
+      if (entry.type === entryTypes.noop) this.#dropLeftStaged();
     }
-    this.#reads.applied(this.#store.appliedIndex);
+    const { timeMs } = this.#store;
+    this.#leaderClock.applied(entry, timeMs > beforeMs ? timeMs : undefined);
+    this.#hashes.applied(entry.index, this.#store.appliedHash);
+    this.#snapshots.applied(entry);
+    return commands;
   }
 
-  #applyCommands(entry: Entry): void {
+  #applyCommands(entry: Entry): number {
     const { outcomes, changes, restored } = this.#store.apply(entry);
     this.#formats.applied(entry);
     if (restored) this.#ports.observer.storeReplaced();
     if (changes.length > 0) this.#ports.observer.changed(changes);
     this.#proposals.applied(entry.index, entry.term, outcomes);
+    return outcomes.length;
   }
 
   #restore(meta: SnapshotMeta): void {
