@@ -1,6 +1,8 @@
 import type { Writer } from 'protobufjs/minimal.js';
+import { bufferOf } from '../shared/byte-string.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
+import { encodeGetResponse, encodeSetResponse } from './key-responses.ts';
 import { encodePipelineRequest } from './pipeline-request.ts';
 import { decodePipelineResponse, encodePipelineResponse } from './pipeline-response.ts';
 import { StrictReader } from './strict-reader.ts';
@@ -26,8 +28,14 @@ export interface MessageType<Shape, Message> {
 
 /** api.KV, the client API of mökv. */
 export const kvService = {
-  get: method('/api.KV/Get', api.GetRequest, api.GetResponse),
-  set: method('/api.KV/Set', api.SetRequest, api.SetResponse),
+  get: {
+    ...method('/api.KV/Get', api.GetRequest, api.GetResponse),
+    responseSerialize: encodeGetResponse,
+  },
+  set: {
+    ...method('/api.KV/Set', api.SetRequest, api.SetResponse),
+    responseSerialize: encodeSetResponse,
+  },
   delete: method('/api.KV/Delete', api.DeleteRequest, api.DeleteResponse),
   list: serverStream('/api.KV/List', api.ListRequest, api.GetResponse),
   getServers: method('/api.KV/GetServers', google.protobuf.Empty, api.GetServersResponse),
@@ -225,6 +233,5 @@ function bidiStream<RequestShape, Request, ResponseShape, Response>(
 }
 
 function encode<Shape>(type: MessageType<Shape, unknown>, message: Shape): Buffer {
-  const bytes = type.encode(message).finish();
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return bufferOf(type.encode(message).finish());
 }

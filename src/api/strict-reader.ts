@@ -15,9 +15,12 @@ export class StrictReader extends protobuf.BufferReader {
   }
 
   override string(): string {
-    const bytes = bufferOf(this.bytes());
-    const text = bytes.toString();
-    if (text.includes('\ufffd') && !isUtf8(bytes))
+    const length = this.uint32();
+    const start = this.pos;
+    this.skip(length);
+    const bytes = bufferOf(this.buf);
+    const text = bytes.toString('utf8', start, this.pos);
+    if (text.includes('\ufffd') && !isUtf8(bytes.subarray(start, this.pos)))
       throw new RangeError('a string is not valid UTF-8');
     return text;
   }

@@ -4,6 +4,9 @@ import type { ByteString } from './byte-string.ts';
 
 /** A varint of up to this many bytes is always a safe integer. One that is a byte longer may be. */
 const exactBytesMax = 7;
+/** Up to this length a loop copies a string faster than a call of Node does. */
+const shortMax = 48;
+const int32Max = 2 ** 31 - 1;
 
 /** Writes a field with a tag of one byte, and returns where it ends. */
 export function writeByteString(
@@ -14,7 +17,13 @@ export function writeByteString(
 ): number {
   buffer[start] = tag;
   const at = writeVarint(buffer, start + 1, bytes.length);
-  return at + buffer.write(bytes, at, 'latin1');
+  return writeLatin1(buffer, at, bytes);
+}
+
+function writeLatin1(buffer: Buffer, start: number, text: string): number {
+  if (text.length > shortMax) return start + buffer.write(text, start, 'latin1');
+  for (let at = 0; at < text.length; at += 1) buffer[start + at] = text.charCodeAt(at);
+  return start + text.length;
 }
 
 /** Returns where the number ends. */
@@ -22,8 +31,8 @@ export function writeVarint(buffer: Buffer, start: number, number: number): numb
   let at = start;
   let rest = number;
   while (rest > 127) {
-    buffer[at] = (rest % 128) | 128;
-    rest = Math.floor(rest / 128);
+    buffer[at] = (rest & 127) | 128;
+    rest = rest > int32Max ? Math.floor(rest / 128) : rest >> 7;
     at += 1;
   }
   buffer[at] = rest;
@@ -32,7 +41,7 @@ export function writeVarint(buffer: Buffer, start: number, number: number): numb
 
 export function varintBytes(number: number): number {
   let bytes = 1;
-  for (let rest = number; rest > 127; rest = Math.floor(rest / 128)) bytes += 1;
+  for (let limit = 128; number >= limit; limit *= 128) bytes += 1;
   return bytes;
 }
 
@@ -44,6 +53,11 @@ export function isVarint(number: number | null | undefined): number is number {
 /** The size of a field of so many bytes, with a tag of one byte. */
 export function lengthDelimitedBytes(length: number): number {
   return 1 + varintBytes(length) + length;
+}
+
+/** The size of a field with a number; 0 without one. */
+export function numberFieldBytes(tag: number, number: number | null | undefined): number {
+  return typeof number === 'number' ? varintBytes(tag) + varintBytes(number) : 0;
 }
 
 /** Writes fields one after the other. */
@@ -58,7 +72,7 @@ export class FieldWriter {
 
   /** Returns what was written. */
   finish(): Buffer {
-    return this.#buffer.subarray(0, this.#at);
+    return this.#at === this.#buffer.length ? this.#buffer : this.#buffer.subarray(0, this.#at);
   }
 
   /** Makes room for the next fields. Only `lengthDelimited` does that itself. */
@@ -78,9 +92,17 @@ export class FieldWriter {
     this.#at = writeVarint(this.#buffer, this.#at, number);
   }
 
+  /** Writes a whole field, if there is a number. */
+  number(tag: number, number: number | null | undefined): void {
+    if (typeof number !== 'number') return;
+    this.varint(tag);
+    this.varint(number);
+  }
+
   /** `bytes` is the length of the text in UTF-8. */
   text(text: string, bytes: number): void {
-    this.#at += this.#buffer.write(text, this.#at, bytes, 'utf8');
+    if (bytes === text.length) this.#at = writeLatin1(this.#buffer, this.#at, text);
+    else this.#at += this.#buffer.write(text, this.#at, bytes, 'utf8');
   }
 
   /** Writes a whole field with a tag of one byte. */

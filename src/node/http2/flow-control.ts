@@ -91,9 +91,9 @@ export class SendFlow {
 
   /** The stream sends nothing more. */
   drop(stream: SendingStream): void {
-    this.#ready.delete(stream);
     const { waiting } = stream.send;
     if (waiting.length === 0) return;
+    this.#ready.delete(stream);
     stream.send.waiting = [];
     for (const { sent } of waiting) sent?.();
   }

@@ -6,7 +6,13 @@ import { invariant } from '../../shared/invariant.ts';
 import { lengthDelimitedBytes, varintBytes, writeVarint } from '../../shared/protobuf-fields.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { loggedCommand, messageOfCommand } from './command-message.ts';
-import { isPlainSet, PlainSetReader, plainSetBytes, writePlainSet } from './plain-set.ts';
+import {
+  isPlainSet,
+  type PlainSet,
+  PlainSetReader,
+  plainSetBytes,
+  writePlainSet,
+} from './plain-set.ts';
 import { emptyHash, extendHash } from './running-hash.ts';
 
 const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
@@ -70,22 +76,21 @@ export function encodeBatch(
   commands: readonly Command[],
   elapsedMs = 0,
 ): Uint8Array {
-  const messages = commands.map(encodedUnlessPlain);
-  const sizes = commands.map((command, position) => encodedBytes(command, messages[position]));
-  const bytes = sizes.reduce((sum, size) => sum + lengthDelimitedBytes(size), 2);
+  const parts = commands.map(encodedUnlessPlain);
+  let bytes = 2;
+  for (const part of parts) bytes += lengthDelimitedBytes(bytesOfPart(part));
   const elapsedBytes = elapsedMs > 0 ? 1 + varintBytes(elapsedMs) : 0;
   const data = memoryOfEntry(bytes + varintBytes(timeMs) + elapsedBytes);
   data[0] = formats.batch;
   data[1] = batchTags.timeMs;
   let at = writeVarint(data, 2, timeMs);
-  for (const [position, command] of commands.entries()) {
+  for (const part of parts) {
     data[at] = batchTags.command;
-    at = writeVarint(data, at + 1, sizes[position] ?? 0);
-    const message = messages[position];
-    if (message !== undefined) {
-      data.set(message, at);
-      at += message.length;
-    } else if (isPlainSet(command)) at = writePlainSet(data, at, command);
+    at = writeVarint(data, at + 1, bytesOfPart(part));
+    if (part instanceof Uint8Array) {
+      data.set(part, at);
+      at += part.length;
+    } else at = writePlainSet(data, at, part);
   }
   if (elapsedMs > 0) {
     data[at] = batchTags.elapsedMs;
@@ -117,14 +122,14 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
   }
 }
 
-function encodedUnlessPlain(command: Command): Uint8Array | undefined {
-  if (isPlainSet(command)) return undefined;
-  return CommandMessage.encode(messageWithRequest(command)).finish();
+function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
+  return isPlainSet(command)
+    ? command
+    : CommandMessage.encode(messageWithRequest(command)).finish();
 }
 
-function encodedBytes(command: Command, message: Uint8Array | undefined): number {
-  if (message !== undefined) return message.length;
-  return isPlainSet(command) ? plainSetBytes(command) : 0;
+function bytesOfPart(part: PlainSet | Uint8Array): number {
+  return part instanceof Uint8Array ? part.length : plainSetBytes(part);
 }
 
 /** The leader adds the hash of the command, so that no other node has to compute it. */

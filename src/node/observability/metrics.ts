@@ -1,15 +1,16 @@
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { nameOfStatus } from '../../api/status.ts';
-import { registerFamilies } from './metric-families.ts';
-import { durationBoundsSeconds } from './operation-statistics.ts';
+import { DurationHistogram } from './duration-histogram.ts';
+import { registerFamilies, type Sample } from './metric-families.ts';
 import { type ServingNode, servingMetrics } from './serving-metrics.ts';
 import { type ObservedNode, stateMetrics } from './state-metrics.ts';
 
 const limits = {
   syncSeconds: [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5, 1, 5],
-  /** This many observations are collected before they are counted. */
-  waitingMax: 64,
 };
+
+const callsName = 'mokv_rpc_duration_seconds';
+const syncsName = 'mokv_log_sync_duration_seconds';
 
 interface EndedCall {
   readonly method: string;
@@ -39,25 +40,22 @@ export interface Metrics {
 export function createMetrics(version: string): Metrics {
   const registry = new Registry();
   const registers = [registry];
-  const calls = new Histogram({
-    name: 'mokv_rpc_duration_seconds',
-    help: 'Time from the arrival of a gRPC call to its answer; its count is the number of calls.',
-    labelNames: ['method', 'code'],
-    buckets: [...durationBoundsSeconds],
-    registers,
-    collect: () => ended.count(),
-  });
-  const ended = new Observations<EndedCall>(({ method, code, durationMs }) =>
-    calls.observe({ method, code: nameOfStatus(code) }, durationMs / 1000),
-  );
-  const syncs = new Histogram({
-    name: 'mokv_log_sync_duration_seconds',
-    help: 'Time that a synced write to the log took.',
-    buckets: limits.syncSeconds,
-    registers,
-    collect: () => durable.count(),
-  });
-  const durable = new Observations<number>((seconds) => syncs.observe(seconds));
+  const calls = new CallDurations();
+  const syncs = new DurationHistogram(limits.syncSeconds);
+  registerFamilies(registry, [
+    {
+      name: callsName,
+      help: 'Time from the arrival of a gRPC call to its answer; its count is the number of calls.',
+      type: 'histogram',
+      read: () => calls.samples(),
+    },
+    {
+      name: syncsName,
+      help: 'Time that a synced write to the log took.',
+      type: 'histogram',
+      read: () => syncs.samples(syncsName),
+    },
+  ]);
   const elections = new Counter({
     name: 'mokv_raft_elections_won_total',
     help: 'Elections that this node won: a handover was asked for by the leader, a failover was not.',
@@ -84,8 +82,8 @@ export function createMetrics(version: string): Metrics {
   }).set({ version }, 1);
   return {
     registry,
-    callEnded: (call) => ended.add(call),
-    writeDurable: (durationMs) => durable.add(durationMs / 1000),
+    callEnded: (call) => calls.observe(call),
+    writeDurable: (durationMs) => syncs.observe(durationMs),
     electionWon: (cause) => elections.inc({ cause }),
     aclReloadFailed: () => reloadFailures.inc(),
     auditRecordLost: () => lostRecords.inc(),
@@ -108,21 +106,25 @@ export function processMetrics(): Registry {
   return ofProcess;
 }
 
-/** Counts several observations at a time. Counting a single one takes as long as all of Raft's work for a batch. */
-class Observations<Observation> {
-  readonly #observe: (observation: Observation) => void;
-  readonly #waiting: Observation[] = [];
+/** A histogram for each method and status code that has occurred. */
+class CallDurations {
+  readonly #byMethod = new Map<string, Map<number, DurationHistogram>>();
 
-  constructor(observe: (observation: Observation) => void) {
-    this.#observe = observe;
+  observe({ method, code, durationMs }: EndedCall): void {
+    (this.#byMethod.get(method)?.get(code) ?? this.#add(method, code)).observe(durationMs);
   }
 
-  add(observation: Observation): void {
-    this.#waiting.push(observation);
-    if (this.#waiting.length >= limits.waitingMax) this.count();
+  samples(): Sample[] {
+    return [...this.#byMethod].flatMap(([method, byCode]) =>
+      [...byCode].flatMap(([code, durations]) =>
+        durations.samples(callsName, { method, code: nameOfStatus(code) }),
+      ),
+    );
   }
 
-  count(): void {
-    for (const observation of this.#waiting.splice(0)) this.#observe(observation);
+  #add(method: string, code: number): DurationHistogram {
+    const durations = new DurationHistogram();
+    this.#byMethod.set(method, new Map(this.#byMethod.get(method)).set(code, durations));
+    return durations;
   }
 }

@@ -2,6 +2,7 @@ import { createHistogram, monitorEventLoopDelay, type RecordableHistogram } from
 import { keysService, kvService } from '../../api/services.ts';
 import { statusCodes } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { DurationHistogram } from './duration-histogram.ts';
 import { type Failure, type Outcome, outcomeOf } from './operation-outcome.ts';
 
 const limits = {
@@ -10,11 +11,6 @@ const limits = {
   tickMs: 1000,
   loopResolutionMs: 10,
 } as const;
-
-/** The upper bounds of the buckets in which Prometheus gets the durations of calls and operations. */
-export const durationBoundsSeconds: readonly number[] = [
-  0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
-];
 
 export const operationKinds = ['get', 'set', 'delete', 'range', 'txn', 'watch', 'other'] as const;
 export type OperationKind = (typeof operationKinds)[number];
@@ -33,9 +29,7 @@ export interface OperationBucket {
 export interface OperationTotals {
   readonly kind: OperationKind;
   readonly outcomes: Readonly<Record<Outcome, number>>;
-  /** How many fell into each bucket of `durationBoundsSeconds`, and last how many took longer. */
-  readonly byDuration: readonly number[];
-  readonly seconds: number;
+  readonly durations: DurationHistogram;
 }
 
 /** What a node did in one second. */
@@ -58,28 +52,30 @@ interface Ended {
   readonly error: unknown;
 }
 
-const kindOfMethod: Readonly<Record<string, OperationKind | undefined>> = {
-  [kvService.get.path]: 'get',
-  [kvService.set.path]: 'set',
-  [kvService.delete.path]: 'delete',
-  [kvService.list.path]: 'range',
-  [keysService.range.path]: 'range',
-  [keysService.deleteRange.path]: 'delete',
-  [keysService.touch.path]: 'set',
-  [keysService.txn.path]: 'txn',
-  [keysService.watch.path]: 'watch',
-  [keysService.grantLease.path]: 'other',
-  [keysService.keepLease.path]: 'other',
-  [keysService.revokeLease.path]: 'other',
-  '/etcdserverpb.KV/Range': 'get',
-  '/etcdserverpb.KV/RangeStream': 'range',
-  '/etcdserverpb.KV/Put': 'set',
-  '/etcdserverpb.KV/DeleteRange': 'delete',
-  '/etcdserverpb.KV/Txn': 'txn',
-  '/etcdserverpb.Watch/Watch': 'watch',
-  '/etcdserverpb.Lease/LeaseGrant': 'other',
-  '/etcdserverpb.Lease/LeaseRevoke': 'other',
-};
+const kindOfMethod = new Map(
+  Object.entries<OperationKind>({
+    [kvService.get.path]: 'get',
+    [kvService.set.path]: 'set',
+    [kvService.delete.path]: 'delete',
+    [kvService.list.path]: 'range',
+    [keysService.range.path]: 'range',
+    [keysService.deleteRange.path]: 'delete',
+    [keysService.touch.path]: 'set',
+    [keysService.txn.path]: 'txn',
+    [keysService.watch.path]: 'watch',
+    [keysService.grantLease.path]: 'other',
+    [keysService.keepLease.path]: 'other',
+    [keysService.revokeLease.path]: 'other',
+    '/etcdserverpb.KV/Range': 'get',
+    '/etcdserverpb.KV/RangeStream': 'range',
+    '/etcdserverpb.KV/Put': 'set',
+    '/etcdserverpb.KV/DeleteRange': 'delete',
+    '/etcdserverpb.KV/Txn': 'txn',
+    '/etcdserverpb.Watch/Watch': 'watch',
+    '/etcdserverpb.Lease/LeaseGrant': 'other',
+    '/etcdserverpb.Lease/LeaseRevoke': 'other',
+  }),
+);
 
 /** The values that are read once a second. */
 export interface NodeGauges {
@@ -107,7 +103,7 @@ export class Statistics {
 
   /** Counts a call that is one operation. Batches, pipelines and imports count each of their operations themselves. */
   callEnded(call: Ended): void {
-    const kind = kindOfMethod[call.method];
+    const kind = kindOfMethod.get(call.method);
     if (kind !== undefined) this.operationEnded(kind, call.durationMs, failureOf(call, kind));
   }
 
@@ -176,9 +172,8 @@ function failureOf({ code, error }: Ended, kind: OperationKind): Failure | undef
 class OperationCounter implements OperationTotals {
   readonly kind: OperationKind;
   readonly outcomes = { ok: 0, refused: 0, failed: 0 };
-  readonly byDuration = new Array<number>(durationBoundsSeconds.length + 1).fill(0);
-  seconds = 0;
-  readonly #durations: RecordableHistogram = createHistogram();
+  readonly durations = new DurationHistogram();
+  readonly #ofSecond: RecordableHistogram = createHistogram();
   #errors = 0;
 
   constructor(kind: OperationKind) {
@@ -186,29 +181,25 @@ class OperationCounter implements OperationTotals {
   }
 
   record(durationMs: number, outcome: Outcome): void {
-    this.#durations.record(Math.max(1, Math.round(durationMs * 1000)));
+    this.#ofSecond.record(Math.max(1, Math.round(durationMs * 1000)));
     if (outcome === 'failed') this.#errors += 1;
     this.outcomes[outcome] += 1;
-    const seconds = durationMs / 1000;
-    this.seconds += seconds;
-    let bucket = 0;
-    while (seconds > (durationBoundsSeconds[bucket] ?? seconds)) bucket += 1;
-    this.byDuration[bucket] = (this.byDuration[bucket] ?? 0) + 1;
+    this.durations.observe(durationMs);
   }
 
   /** Returns what was counted since the last call. */
   take(): OperationBucket[] {
-    const { count, max } = this.#durations;
+    const { count, max } = this.#ofSecond;
     if (count === 0) return [];
     const bucket = {
       kind: this.kind,
       count,
       errors: this.#errors,
-      p50Us: this.#durations.percentile(50),
-      p99Us: this.#durations.percentile(99),
+      p50Us: this.#ofSecond.percentile(50),
+      p99Us: this.#ofSecond.percentile(99),
       maxUs: max,
     };
-    this.#durations.reset();
+    this.#ofSecond.reset();
     this.#errors = 0;
     return [bucket];
   }

@@ -4,7 +4,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { RpcListener } from '../server/grpc/rpc-listener.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
-import { durationBoundsSeconds, type OperationTotals } from './operation-statistics.ts';
+import type { OperationTotals } from './operation-statistics.ts';
 
 export interface ServingNode {
   readonly config: Pick<NodeConfig, 'dataDir' | 'limits'>;
@@ -49,23 +49,10 @@ function operationMetrics({ statistics }: ServingNode): MetricFamily[] {
       read: () =>
         statistics
           .totals()
-          .flatMap((totals) => (totals.kind === 'watch' ? [] : histogramOf(duration, totals))),
+          .flatMap(({ kind, durations }) =>
+            kind === 'watch' ? [] : durations.samples(duration, { operation: kind }),
+          ),
     },
-  ];
-}
-
-function histogramOf(name: string, { kind, byDuration, seconds }: OperationTotals): Sample[] {
-  const labels = { operation: kind };
-  let count = 0;
-  const buckets = byDuration.map((inBucket, position) => {
-    count += inBucket;
-    const le = durationBoundsSeconds[position] ?? '+Inf';
-    return { metricName: `${name}_bucket`, labels: { le, ...labels }, value: count };
-  });
-  return [
-    ...buckets,
-    { metricName: `${name}_sum`, labels, value: seconds },
-    { metricName: `${name}_count`, labels, value: count },
   ];
 }
 

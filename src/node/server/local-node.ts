@@ -31,6 +31,11 @@ export interface LocalNode extends StoreClock {
    * with OUTCOME_UNKNOWN when it may still commit.
    */
   propose(command: Command): Promise<CommandOutcome>;
+  /** Like `propose`, without a promise. `done` runs in the turn of the replica: it must not throw or take long. */
+  submit(
+    command: Command,
+    done: (error: Error | undefined, outcome: CommandOutcome | undefined) => void,
+  ): void;
   /** Resolves when this node has applied everything acknowledged before the call; else NO_LEADER. */
   readBarrier(): Promise<void>;
   /** Of the store as it stands. */

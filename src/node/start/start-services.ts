@@ -99,6 +99,7 @@ export async function startServices(
     limits: config.limits,
   });
   shutdown.add(() => keys.writes.close());
+  shutdown.add(() => keys.reads.close());
   const gates = gatesOf(options);
   const served = {
     rpcs: [

@@ -158,13 +158,19 @@ export class ModelServer {
   /** The shared store as this server sees it. `serve` runs each write and each read barrier. */
   #node(serve: <Result>(run: () => Promise<Result>) => Promise<Result>): LocalNode {
     const { store } = this.#cluster;
+    const propose: LocalNode['propose'] = (command) =>
+      serve(async () => {
+        this.#mustLead();
+        return store.propose(command);
+      });
     return withOwn<LocalNode>(store, {
       id: this.id,
-      propose: (command) =>
-        serve(async () => {
-          this.#mustLead();
-          return store.propose(command);
-        }),
+      propose,
+      submit: (command, done) =>
+        void propose(command).then(
+          (outcome) => done(undefined, outcome),
+          (error: Error) => done(error, undefined),
+        ),
       readBarrier: () => serve(() => this.readBarrier()),
       status: () => ({ ...store.status(), raft: this.#raftStatus() }),
     });

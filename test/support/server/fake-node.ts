@@ -86,6 +86,13 @@ export class FakeNode implements LocalNode {
     return this.proposal(command);
   }
 
+  submit(command: Command, done: Parameters<LocalNode['submit']>[1]): void {
+    this.propose(command).then(
+      (outcome) => done(undefined, outcome),
+      (error: Error) => done(error, undefined),
+    );
+  }
+
   async readBarrier(): Promise<void> {
     this.barriers += 1;
     if (!this.hasLeader) throw new MokvError('NO_LEADER', 'no leader is known');

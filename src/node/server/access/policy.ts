@@ -134,7 +134,7 @@ function rulesDigest({ rules, roles }: PolicyFile, model: AclModel): string {
 class RuleBook {
   readonly #rulesOf: ReadonlyMap<string, readonly Rule[]>;
   readonly #roles: ReadonlyMap<string, readonly string[]>;
-  readonly #indexes = new Map<string, RuleIndex>();
+  readonly #indexes = new Map<string, Map<Action, RuleIndex>>();
 
   constructor(rules: readonly Rule[], roles: ReadonlyMap<string, readonly string[]>) {
     this.#rulesOf = Map.groupBy(rules, (rule) => rule.subject);
@@ -142,18 +142,18 @@ class RuleBook {
   }
 
   of(user: string, action: Action): RuleIndex {
-    const name = `${action} ${user}`;
-    let index = this.#indexes.get(name);
-    if (index === undefined) {
-      index = new RuleIndex(this.#rules(user).filter((rule) => rule.action === action));
-      if (this.#indexes.size >= limits.usersCachedMax) this.#indexes.clear();
-      this.#indexes.set(name, index);
-    }
-    return index;
+    return this.#indexes.get(user)?.get(action) ?? this.#index(user, action);
   }
 
   allows(user: string): boolean {
     return this.#rules(user).some((rule) => rule.effect === 'allow');
+  }
+
+  #index(user: string, action: Action): RuleIndex {
+    const index = new RuleIndex(this.#rules(user).filter((rule) => rule.action === action));
+    if (this.#indexes.size >= limits.usersCachedMax) this.#indexes.clear();
+    this.#indexes.set(user, new Map(this.#indexes.get(user)).set(action, index));
+    return index;
   }
 
   #rules(user: string): Rule[] {
@@ -204,12 +204,11 @@ class RuleIndex {
    * object itself. So no more results are remembered than there are rules, whichever objects are requested.
    */
   matching(object: string): Matching {
+    // To look a key up means to hash it, and most users have only rules for prefixes.
+    const named = this.#byKey.size === 0 ? undefined : this.#byKey.get(object);
+    if (named !== undefined) return this.#remembered(this.#keys, object, named);
     const prefix = this.#longestPrefix(object);
-    const named = this.#byKey.get(object);
-    if (named === undefined) {
-      return prefix === undefined ? nothing : this.#remembered(this.#prefixes, prefix, []);
-    }
-    return this.#remembered(this.#keys, object, named);
+    return prefix === undefined ? nothing : this.#remembered(this.#prefixes, prefix, nothing.rules);
   }
 
   #remembered(memory: Map<string, Matching>, object: string, named: readonly Rule[]): Matching {

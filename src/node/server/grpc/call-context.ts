@@ -221,7 +221,7 @@ export class CallContext {
   }
 
   #checkDeadline(): void {
-    if (this.#call.getDeadline() <= Date.now()) {
+    if (this.#isPastDeadline) {
       throw new MokvError('DEADLINE_EXCEEDED', 'the deadline had passed when the call arrived');
     }
   }
@@ -241,8 +241,12 @@ export class CallContext {
 
   /** The code of a call whose deadline passed or whose caller disconnected. */
   #endedEarly(): number {
-    const passed = this.#call.getDeadline() <= Date.now();
-    return passed ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
+    return this.#isPastDeadline ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
+  }
+
+  get #isPastDeadline(): boolean {
+    const { deadline } = this;
+    return Number.isFinite(deadline) && deadline <= Date.now();
   }
 }
 

@@ -264,7 +264,8 @@ function tooManyAbandoned(): MokvError {
 /** The HTTP status for a request that is not gRPC; undefined when it is (gRPC over HTTP2, "Requests"). */
 function httpRefusalOf({ method, contentType = '' }: RequestFields): '405' | '415' | undefined {
   if (method !== 'POST') return '405';
-  return /^application\/grpc($|[+;])/.test(contentType) ? undefined : '415';
+  const isGrpc = contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
+  return isGrpc ? undefined : '415';
 }
 
 function answerOf<Response>(

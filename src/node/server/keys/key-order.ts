@@ -32,6 +32,11 @@ export class KeyOrder {
   /** What the last waiting write waits for. No later write may overtake it. */
   #waiting: Promise<void> | undefined;
 
+  /** Whether every operation is answered, and none waits. */
+  get isEmpty(): boolean {
+    return this.#keys.size === 0 && this.#ranges.size === 0 && this.#waiting === undefined;
+  }
+
   /** Resolves when a read of the key sees all earlier writes; undefined when it need not wait. */
   beforeRead(key: ByteString): Promise<void> | undefined {
     let before = this.#keys.get(key)?.writes?.whenComplete;

@@ -59,9 +59,11 @@ export function kvRpcs(context: KeyContext): Rpc[] {
       onLeader: true,
       requires: mayWrite,
       audit: { type: 'operation', operationOf: (set) => ({ set }), resultOf: (set) => ({ set }) },
-      handle: async (request, user) => {
+      handle: (request, user) => {
         const command = commandFor(user, request.requestId, setWriteOf(request));
-        return setResponseOf(request.key, await writes.propose(user, command), node);
+        return writes
+          .propose(user, command)
+          .then((outcome) => setResponseOf(request.key, outcome, node));
       },
     }),
     unary({

@@ -1,19 +1,18 @@
-import { api, type mokv } from '../../../api/gen/messages.js';
+import type { api, mokv } from '../../../api/gen/messages.js';
 import type { ByteString } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Command, CommandOutcome, Transaction } from '../../kv/command.ts';
+import type { Command } from '../../kv/command.ts';
 import type { OperationKind } from '../../observability/operation-statistics.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
 import { withClientAddress } from '../grpc/call-context.ts';
-import type { StoreClock } from '../local-node.ts';
 import { checkOperation } from './check-rights.ts';
 import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from './command-of-request.ts';
 import { Completion } from './completion.ts';
 import { actsOf, type KeyCaller } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
-import { KeyOrder, type WriteScope } from './key-order.ts';
-import { failureOf, resultOfOutcome } from './response-of-outcome.ts';
-import type { WriteListener } from './store-writes.ts';
+import { KeyOrder } from './key-order.ts';
+import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
+import { failureOf } from './response-of-outcome.ts';
+import { isPlainRead } from './store-reads.ts';
 
 type Result = mokv.v1.IOperationResult;
 /**
@@ -55,6 +54,7 @@ export class OperationExecutor {
   readonly #user: string;
   readonly #audit: KeyCaller['audit'];
   readonly #order = new KeyOrder();
+  readonly #writeOrder = new WriteOrder(this.#order);
   readonly #failed: Failed;
   readonly #requests: RequestKeys;
 
@@ -86,15 +86,22 @@ export class OperationExecutor {
       answer,
     });
     const rights = { user: this.#user, policy: this.#context.authorization.policy };
-    for (const [position, operation] of operations.entries()) {
+    const submission: Submission = {
+      operations,
+      answer,
+      failed: this.#failed,
+      clock: this.#context.node,
+      order: this.#writeOrder,
+    };
+    operations.forEach((operation, position) => {
       try {
         checkOperation(rights, operation);
         if (operation.get) this.#get(operation.get, { position, answer, reads });
-        else this.#write(operation, position, answer);
+        else this.#write(commandOf(this.#requests, operation), position, submission);
       } catch (error) {
         answer(position, this.#failed(error));
       }
-    }
+    });
   }
 
   #get(
@@ -102,8 +109,9 @@ export class OperationExecutor {
     { position, answer, reads }: { position: number; answer: Answer; reads: SharedReads },
   ): void {
     const key = keyOf(request.key);
+    this.#writeOrder.indexAll();
     const before = this.#order.beforeRead(key);
-    const isPlain = !request.revision && request.consistency !== api.Consistency.CONSISTENCY_STALE;
+    const isPlain = isPlainRead(request);
     if (isPlain && before === undefined) {
       reads.add({ position, key, text: request.key ?? '' });
       return;
@@ -129,68 +137,12 @@ export class OperationExecutor {
     void read();
   }
 
-  #write(operation: mokv.v1.IOperation, position: number, answer: Answer): void {
-    const command = commandOf(this.#requests, operation);
-    const scope = scopeOf(command);
-    const before = this.#order.beforeWrite(scope);
-    const earlier = this.#order.writesOf(scope);
-    const { node, writes } = this.#context;
-    const options = { operation, keys: scope.keys, position, answer, earlier, clock: node };
-    const write = new PendingWrite(options, this.#order, this.#failed);
-    this.#order.addWrite(scope, write.answered);
+  #write(command: Command, position: number, submission: Submission): void {
+    const { writes } = this.#context;
+    const write = new PendingWrite(command, position, submission);
+    const before = this.#writeOrder.add(write);
     if (before === undefined) writes.begin(this.#user, command, write);
     else void before.then(() => writes.begin(this.#user, command, write));
-  }
-}
-
-interface PendingWriteOptions {
-  readonly operation: mokv.v1.IOperation;
-  readonly keys: WriteScope['keys'];
-  readonly position: number;
-  readonly answer: Answer;
-  /** Resolves when the earlier writes of its keys are answered. */
-  readonly earlier: Promise<void> | undefined;
-  readonly clock: StoreClock;
-}
-
-/** A write that is not answered yet. */
-class PendingWrite implements WriteListener {
-  readonly answered = new Completion();
-  readonly #options: PendingWriteOptions;
-  readonly #order: KeyOrder;
-  readonly #failed: Failed;
-
-  constructor(options: PendingWriteOptions, order: KeyOrder, failed: Failed) {
-    this.#options = options;
-    this.#order = order;
-    this.#failed = failed;
-  }
-
-  applied(outcome: CommandOutcome): void {
-    let result: Result;
-    try {
-      result = resultOfOutcome(this.#options.operation, outcome, this.#options.clock);
-    } catch (error) {
-      result = this.#failed(error);
-    }
-    this.#settleInOrder(result);
-  }
-
-  failed(error: unknown): void {
-    this.#settleInOrder(this.#failed(error));
-  }
-
-  #settleInOrder(result: Result): void {
-    const { earlier } = this.#options;
-    if (earlier === undefined) this.#settle(result);
-    else void earlier.then(() => this.#settle(result));
-  }
-
-  #settle(result: Result): void {
-    const { answer, position, keys } = this.#options;
-    answer(position, result);
-    for (const key of keys) this.#order.ended(key, this.answered);
-    this.answered.complete();
   }
 }
 
@@ -269,35 +221,6 @@ function commandOf(requests: RequestKeys, operation: mokv.v1.IOperation): Comman
   if (!change) throw new MokvError('INVALID_ARGUMENT', 'an operation of no known kind');
   const requestId = (set ?? deletion ?? touch ?? deleteRange ?? txn)?.requestId;
   return commandFor(requests, requestId, change);
-}
-
-const noKeys: WriteScope['keys'] = [];
-const noRanges: WriteScope['ranges'] = [];
-
-function scopeOf(command: Command): WriteScope {
-  switch (command.type) {
-    case 'set':
-    case 'delete':
-    case 'touch':
-      return { keys: [command.key], ranges: noRanges };
-    case 'deleteRange':
-      return { keys: noKeys, ranges: [{ lo: command.start, hi: command.end }] };
-    case 'txn':
-      return scopeOfTransaction(command);
-    default:
-      return { keys: noKeys, ranges: noRanges };
-  }
-}
-
-/** Includes the keys that it only reads, so that later operations on them wait for it. */
-function scopeOfTransaction({ compares, success, failure }: Transaction): WriteScope {
-  const keys = new Set(compares.map(({ key }) => key));
-  const ranges: KeyBounds[] = [];
-  for (const operation of [...success, ...failure]) {
-    if ('key' in operation) keys.add(operation.key);
-    else if ('start' in operation) ranges.push({ lo: operation.start, hi: operation.end });
-  }
-  return { keys: [...keys], ranges };
 }
 
 function internal(): MokvError {

@@ -1,13 +1,15 @@
 import { api } from '../../../api/gen/messages.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { overloaded } from '../../../shared/leader-errors.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { LocalNode } from '../local-node.ts';
 import { itemMessage, keyNotFound } from './response-of-outcome.ts';
+import { Waits } from './waits.ts';
 
 const limits = {
-  /** How long a read waits for the cluster when its deadline is later. */
-  waitMs: 30_000,
+  /** Reads that wait for a barrier; more are refused. */
+  waitingMax: 65_536,
 } as const;
 
 /** The consistency and the revision that a read requests. A field that the caller left out is undefined or 0. */
@@ -27,11 +29,20 @@ interface ReadView {
   readonly age: Age;
 }
 
+interface SharedBarrier {
+  readonly passed: PromiseWithResolvers<void>;
+  reads: number;
+}
+
 /** Reads the store of this node when it satisfies the consistency of the request. */
 export class StoreReads {
   readonly #node: LocalNode;
   readonly #hasCaughtUp: () => boolean;
   readonly #startedAt = performance.now();
+  readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(late()));
+  /** The barrier that the node was not asked for yet. */
+  #next: SharedBarrier | undefined;
+  #waiting = 0;
 
   /** `hasCaughtUp`: whether the node has applied everything that was acknowledged before it started. */
   constructor(node: LocalNode, hasCaughtUp: () => boolean) {
@@ -40,11 +51,17 @@ export class StoreReads {
   }
 
   /** Reads a key with the consistency and at the revision of the request. Rejects with NOT_FOUND, and like `view`. */
-  async get(request: api.IGetRequest): Promise<api.IGetResponse> {
+  get(request: api.IGetRequest): Promise<api.IGetResponse> {
     const key = request.key ?? '';
+    if (!isPlainRead(request)) return this.#getEarlier(key, request);
+    return this.barrier().then(() => this.getPresent(key));
+  }
+
+  /** A stale read, or one at a revision. */
+  async #getEarlier(key: string, request: ReadRequest): Promise<api.IGetResponse> {
     if (!request.revision) {
-      const age = await this.readable(request);
-      return { ...this.getPresent(key), ...age };
+      const age = this.#staleAge(request.maxLagMs ?? 0);
+      return Object.assign(this.getPresent(key), age);
     }
     const { view, age } = await this.view(request);
     const item = view.get(byteStringOfText(key));
@@ -74,11 +91,19 @@ export class StoreReads {
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
   barrier(): Promise<void> {
-    return within(
-      this.#node.readBarrier(),
-      limits.waitMs,
-      () => new MokvError('DEADLINE_EXCEEDED', 'the node did not catch up with the leader in time'),
-    );
+    if (this.#waiting >= limits.waitingMax) {
+      const message = `${limits.waitingMax} reads already wait on this node`;
+      return Promise.reject(overloaded(message, 'retry later'));
+    }
+    this.#next ??= this.#sharedBarrier();
+    this.#next.reads += 1;
+    this.#waiting += 1;
+    return this.#next.passed.promise;
+  }
+
+  /** To be called when the node has answered every read. */
+  close(): void {
+    this.#waits.close();
   }
 
   /** The store at the revision of the request, or the present one. Rejects like `readable`, and with COMPACTED. */
@@ -94,6 +119,21 @@ export class StoreReads {
     if (known !== undefined) return { view: known, age: {} };
     const age = await this.readable(request);
     return { view: await this.#viewAt(request.revision, isStale), age };
+  }
+
+  /** Reads that arrive together share a barrier. The node is asked after the last of them, so none sees too little. */
+  #sharedBarrier(): SharedBarrier {
+    const barrier: SharedBarrier = { passed: Promise.withResolvers(), reads: 0 };
+    const { resolve, reject } = barrier.passed;
+    const ask = async (): Promise<void> => {
+      this.#next = undefined;
+      const wait = this.#waits.begin(reject);
+      await this.#node.readBarrier().then(resolve, reject);
+      this.#waits.end(wait);
+      this.#waiting -= barrier.reads;
+    };
+    void Promise.resolve().then(ask);
+    return barrier;
   }
 
   /**
@@ -142,6 +182,11 @@ export class StoreReads {
   }
 }
 
+/** Whether the request reads the present store linearizably. */
+export function isPlainRead({ revision, consistency }: ReadRequest): boolean {
+  return !revision && consistency !== api.Consistency.CONSISTENCY_STALE;
+}
+
 /** The data of a removed node is out of date. */
 export function removedNode(id: string): MokvError {
   return new MokvError('UNAVAILABLE', `${id} was removed from the cluster`, {
@@ -163,14 +208,6 @@ export function compacted(node: LocalNode, revision: number): MokvError {
   );
 }
 
-/** The outcome of the promise, or after `ms` milliseconds an error. The promise itself goes on. */
-function within<Result>(
-  promise: Promise<Result>,
-  ms: number,
-  late: () => MokvError,
-): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(late()), ms);
-    void promise.then(resolve, reject).then(() => clearTimeout(timer));
-  });
+function late(): MokvError {
+  return new MokvError('DEADLINE_EXCEEDED', 'the node did not catch up with the leader in time');
 }

@@ -5,14 +5,11 @@ import { operationsOf } from '../../kv/transaction.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaseRights } from './lease-rights.ts';
+import { type Wait, Waits } from './waits.ts';
 
 const limits = {
   /** Unanswered writes of all callers together. */
   writesInFlightMax: 8192,
-  /** How long a write waits for the cluster. */
-  waitMs: 30_000,
-  /** How many answered writes may stay in the queue before it is cleaned up. */
-  answeredMax: 1024,
 } as const;
 
 /** Receives the fate of a write: exactly one call. */
@@ -21,11 +18,12 @@ export interface WriteListener {
   failed(error: unknown): void;
 }
 
-/** A write that the node has not answered. */
-interface WaitingWrite {
-  readonly dueMs: number;
-  /** Undefined after the listener was called. */
-  listener: WriteListener | undefined;
+/** A write that the node has decided. */
+interface Decision {
+  readonly user: string;
+  readonly wait: Wait<WriteListener>;
+  readonly error: Error | undefined;
+  readonly outcome: CommandOutcome | undefined;
 }
 
 /**
@@ -38,11 +36,9 @@ export class StoreWrites {
   readonly #leases: Pick<LeaseRights, 'refusalOf'>;
   readonly #inFlightOf = new Map<string, number>();
   #inFlight = 0;
-  /**
-   * The oldest write is first. One timer is enough, because all wait for the same time. Some may be answered already.
-   */
-  #waiting: WaitingWrite[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  /** Late writes count against the limits until the node answers. */
+  readonly #waits = new Waits<WriteListener>((listener) => listener.failed(late()));
+  #decisions: Decision[] = [];
 
   constructor(
     node: LocalNode,
@@ -71,16 +67,16 @@ export class StoreWrites {
     }
     this.#inFlightOf.set(user, (this.#inFlightOf.get(user) ?? 0) + 1);
     this.#inFlight += 1;
-    const write = this.#await(listener);
-    this.#node.propose(command).then(
-      (outcome) => this.#decided(user, write)?.applied(outcome),
-      (error: unknown) => this.#decided(user, write)?.failed(error),
-    );
+    const wait = this.#waits.begin(listener);
+    this.#node.submit(command, (error, outcome) => {
+      if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
+      this.#decisions.push({ user, wait, error, outcome });
+    });
   }
 
-  /** To be called when the node has answered every write: the timer would keep objects of the node in memory. */
+  /** To be called when the node has answered every write. */
   close(): void {
-    clearTimeout(this.#timer);
+    this.#waits.close();
   }
 
   #refusal(user: string, command: Command): MokvError | undefined {
@@ -110,43 +106,23 @@ export class StoreWrites {
     );
   }
 
-  #await(listener: WriteListener): WaitingWrite {
-    if (this.#waiting.length > 2 * this.#inFlight + limits.answeredMax) this.#dropAnswered();
-    const write = { dueMs: performance.now() + limits.waitMs, listener };
-    this.#waiting.push(write);
-    this.#timer ??= setTimeout(() => this.#failLate(), limits.waitMs).unref();
-    return write;
-  }
-
-  /** Late writes count against the limits until the node answers. */
-  #failLate(): void {
-    this.#timer = undefined;
-    const nowMs = performance.now();
-    for (const write of this.#waiting) {
-      if (write.dueMs > nowMs) break;
-      const { listener } = write;
-      write.listener = undefined;
-      listener?.failed(late());
+  /** Runs after the turn of the replica, which has started its next disk write by then. */
+  #tellDecisions(): void {
+    const decisions = this.#decisions;
+    this.#decisions = [];
+    for (const { user, wait, error, outcome } of decisions) {
+      this.#release(user);
+      const listener = this.#waits.end(wait);
+      if (outcome === undefined) listener?.failed(error);
+      else listener?.applied(outcome);
     }
-    this.#dropAnswered();
-    const [first] = this.#waiting;
-    if (first === undefined) return;
-    this.#timer = setTimeout(() => this.#failLate(), first.dueMs - nowMs).unref();
   }
 
-  #dropAnswered(): void {
-    this.#waiting = this.#waiting.filter(({ listener }) => listener !== undefined);
-  }
-
-  /** Returns the listener unless it was called already. */
-  #decided(user: string, write: WaitingWrite): WriteListener | undefined {
+  #release(user: string): void {
     this.#inFlight -= 1;
     const left = (this.#inFlightOf.get(user) ?? 1) - 1;
     if (left > 0) this.#inFlightOf.set(user, left);
     else this.#inFlightOf.delete(user);
-    const { listener } = write;
-    write.listener = undefined;
-    return listener;
   }
 }
 
