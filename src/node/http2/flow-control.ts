@@ -11,6 +11,8 @@ import {
 const limits = {
   /** Data that may be written before the socket has taken what it got before. */
   unsentBytesMax: 64 * 1024,
+  /** More is written in parts even if the windows have room, because TLS encrypts a write in one go. */
+  atOnceBytesMax: 4 * 1024 * 1024,
   /**
    * How much a client may send on one stream, and on the whole connection, before the server
    * extends the window. With the default of 64 KiB for the connection, a pipeline that waits for
@@ -153,16 +155,17 @@ export class SendFlow {
   }
 
   #fits({ windowBytes }: SendState, bytes: number): boolean {
-    return bytes <= windowBytes && bytes <= this.#windowBytes && this.#mayWrite;
+    const room = Math.min(windowBytes, this.#windowBytes, limits.atOnceBytesMax);
+    return bytes <= room && this.#mayWrite();
   }
 
-  get #mayWrite(): boolean {
+  #mayWrite(): boolean {
     return !this.#isHeldBack && this.#writer.sizeBytes < limits.unsentBytesMax;
   }
 
   #pump(): void {
     for (const stream of this.#ready) {
-      if (this.#windowBytes <= 0 || !this.#mayWrite) return;
+      if (this.#windowBytes <= 0 || !this.#mayWrite()) return;
       this.#ready.delete(stream);
       this.#turn(stream);
       // The stream goes to the end of the queue, and this loop reaches it again.

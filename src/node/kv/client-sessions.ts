@@ -291,7 +291,8 @@ function requestBytes({ outcome }: AnsweredRequest): number {
   return overheadBytes + resultBytes(outcome);
 }
 
-function resultBytes(result: CommandOutcome | TransactionResult): number {
+/** The size of the values that an outcome holds, about. */
+export function resultBytes(result: CommandOutcome | TransactionResult): number {
   switch (result.type) {
     case 'set':
     case 'delete':

@@ -116,9 +116,14 @@ export class CallContext {
     return this.#user ?? '';
   }
 
+  /** The address of the caller, also of one whose call another node has passed on. */
+  get peer(): string {
+    return this.#call.getPeer();
+  }
+
   get caller(): AuditedCaller {
     const auth = this.#call.getAuthContext();
-    return auth.forwarded ?? { user: this.#user, peer: this.#call.getPeer(), auth };
+    return auth.forwarded ?? { user: this.#user, peer: this.peer, auth };
   }
 
   /**
@@ -221,7 +226,7 @@ export class CallContext {
   }
 
   #checkDeadline(): void {
-    if (this.#isPastDeadline) {
+    if (this.#isPastDeadline()) {
       throw new MokvError('DEADLINE_EXCEEDED', 'the deadline had passed when the call arrived');
     }
   }
@@ -230,7 +235,7 @@ export class CallContext {
     this.#gate.record({
       method: this.method,
       user: this.#user,
-      peer: this.#call.getPeer(),
+      peer: this.peer,
       code: this.#call.cancelled ? this.#endedEarly() : code,
       durationMs: performance.now() - this.#startedMs,
       error,
@@ -241,10 +246,10 @@ export class CallContext {
 
   /** The code of a call whose deadline passed or whose caller disconnected. */
   #endedEarly(): number {
-    return this.#isPastDeadline ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
+    return this.#isPastDeadline() ? statusCodes.DEADLINE_EXCEEDED : statusCodes.CANCELLED;
   }
 
-  get #isPastDeadline(): boolean {
+  #isPastDeadline(): boolean {
     const { deadline } = this;
     return Number.isFinite(deadline) && deadline <= Date.now();
   }

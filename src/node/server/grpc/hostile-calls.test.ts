@@ -2,10 +2,11 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { keysService, kvService } from '../../../api/services.ts';
+import { StoreReads } from '../keys/store-reads.ts';
 
 const getA = kvService.get.requestSerialize({ key: 'a' });
 const mebibyte = 1024 * 1024;
@@ -106,6 +107,7 @@ describe('a hostile client', () => {
 
   it('is refused further calls while the server works on a thousand that it has cancelled', async () => {
     const waiting: (() => void)[] = [];
+    using reads = vi.spyOn(StoreReads.prototype, 'barrier');
     const barrier = server.node.readBarrier;
     server.node.readBarrier = () => new Promise((resolve) => waiting.push(resolve));
     const root = connect(`https://127.0.0.1:${server.port}`, await server.authority.client('root'));
@@ -117,7 +119,7 @@ describe('a hostile client', () => {
     for (let round = 1; round <= 10; round += 1) {
       const streams = Array.from({ length: 100 }, () => root.request(headers({})));
       for (const stream of streams) stream.end(frame(getA));
-      await until('the calls', () => waiting.length === 100 * round || undefined);
+      await until('the calls', () => reads.mock.calls.length === 100 * round || undefined);
       for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
       await Promise.all(streams.map((stream) => once(stream, 'close')));
     }

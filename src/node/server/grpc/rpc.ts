@@ -3,6 +3,7 @@ import { statusCodes } from '../../../api/status.ts';
 import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
+import { heavyStep } from '../heavy-steps.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
@@ -15,7 +16,6 @@ import type { Answer, CallServer, Refuse } from './call-server.ts';
 import { isLeader, isRefusal } from './leader-calls.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
-import type { Dialect } from './transport-call.ts';
 
 /** A method with everything that is needed to serve it. */
 export interface Rpc extends RpcRules {
@@ -37,15 +37,15 @@ interface RpcRules {
 type ServedMethod<Request, Response> = Pick<
   Method<never, Request, Response, unknown>,
   'path' | 'requestDeserialize' | 'responseSerialize'
-> & {
-  readonly dialect?: Dialect;
-};
+> &
+  Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy'>;
 
 /** The parts of a call that a method may use. */
 export type ServedCall = Pick<
   CallContext,
   | 'method'
   | 'user'
+  | 'peer'
   | 'caller'
   | 'auditDetail'
   | 'cancelled'
@@ -76,10 +76,10 @@ export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc 
   return {
     ...{ path: method.path, requires, audit: rule },
     register: (server, gate) => {
-      const audit = callAudit(gate.audit, method.path, rule);
-      server.register(method.path, codecOf(method), {
+      const served = servedUnary(gate, rpc);
+      server.register(method.path, served.codec, {
         type: 'unary',
-        handle: (call, message) => serveUnary(gate, rpc, { call, message, audit }),
+        handle: (call, message) => serveUnary(served, call, message),
       });
     },
   };
@@ -193,45 +193,61 @@ function codecOf<Request, Response>(
     serialize: method.responseSerialize,
     deserialize: method.requestDeserialize,
     dialect: method.dialect,
+    isHeavy: method.isHeavy,
   };
 }
 
-interface UnaryExchange<Request, Response> {
-  readonly call: UnaryCall;
-  readonly message: Buffer | MokvError;
-  readonly audit: CallAudit<Request, Response> | undefined;
+type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Response>>;
+
+/** What each call needs, in an object of the same shape for all methods: V8 reads that faster. */
+function servedUnary<Request, Response>(gate: Gate, rpc: UnaryRpc<Request, Response>) {
+  const { method, requires, onLeader, relay, handle } = rpc;
+  const audit = callAudit(gate.audit, method.path, rpc.audit);
+  return {
+    gate,
+    path: method.path,
+    codec: codecOf(method),
+    requires,
+    onLeader,
+    relay,
+    handle,
+    audit,
+  };
 }
 
 async function serveUnary<Request, Response>(
-  gate: Gate,
-  rpc: UnaryRpc<Request, Response>,
-  { call, message, audit }: UnaryExchange<Request, Response>,
+  rpc: ServedUnary<Request, Response>,
+  call: UnaryCall,
+  message: Buffer | MokvError,
 ): Promise<void> {
-  const { method } = rpc;
-  const context = new CallContext(gate, method.path, call);
-  const exchange = { context, call, message, relay: rpc.relay };
-  if (!isLeader(gate.node) && needsLeader(rpc, message) && (await isForwarded(exchange))) return;
-  const received = Buffer.isBuffer(message) ? method.requestDeserialize(message) : message;
+  const { gate, codec, relay, audit } = rpc;
+  const context = new CallContext(gate, rpc.path, call);
+  const isRead = message instanceof Uint8Array;
+  if (isRead && codec.isHeavy?.(message)) await heavyStep(context.peer);
+  const isElsewhere = !isLeader(gate.node) && needsLeader(rpc, message);
+  if (isElsewhere && (await isForwarded({ context, call, message, relay }))) return;
+  const received = isRead ? codec.deserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received);
     const response = await rpc.handle(request, context.user, context);
-    call.sendOnly(method.responseSerialize(response));
+    call.sendOnly(codec.serialize(response));
     context.succeeded();
     audit?.(context, received, { response });
   } catch (error) {
     // Leadership has moved since the call arrived.
-    if (rpc.onLeader && isForLeader(error) && (await isForwarded(exchange))) return;
+    const hasMoved = rpc.onLeader && isForLeader(error);
+    if (hasMoved && (await isForwarded({ context, call, message, relay }))) return;
     call.sendStatus(context.failed(error));
     audit?.(context, received, { error });
   }
 }
 
 function needsLeader<Request, Response>(
-  { onLeader, method }: UnaryRpc<Request, Response>,
+  { onLeader, codec }: ServedUnary<Request, Response>,
   message: Buffer | MokvError,
 ): boolean {
   if (typeof onLeader !== 'function') return onLeader === true;
-  const request = Buffer.isBuffer(message) ? method.requestDeserialize(message) : message;
+  const request = Buffer.isBuffer(message) ? codec.deserialize(message) : message;
   return !(request instanceof MokvError) && onLeader(request);
 }
 

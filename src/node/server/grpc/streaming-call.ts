@@ -1,6 +1,7 @@
 import { Duplex } from 'node:stream';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
+import { heavyStep } from '../heavy-steps.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
@@ -9,12 +10,16 @@ import type { Dialect, TransportCall } from './transport-call.ts';
 const limits = {
   /** This many requests are read before the handler takes them. */
   requestsAheadMax: 2,
+  /** When so much of the waiting responses is encoded, the others wait until that is sent. */
+  sendBytesMin: 256 * 1024,
 } as const;
 
 export interface MessageCodec<Request, Response> {
   serialize(response: Response): Buffer;
   deserialize(bytes: Buffer): Request | MokvError;
   readonly dialect?: Dialect | undefined;
+  /** Whether the request may have so many parts that it waits for a `heavyStep`. */
+  readonly isHeavy?: ((bytes: Buffer) => boolean) | undefined;
 }
 
 /**
@@ -121,6 +126,7 @@ export class StreamingCall<Request, Response> extends Duplex {
   async #readAll(): Promise<void> {
     try {
       for await (const bytes of this.#transport.messages()) {
+        if (this.#codec.isHeavy?.(bytes)) await heavyStep(this.getPeer());
         this.#isAsked = false;
         if (this.push(this.#codec.deserialize(bytes)) || this.#isAsked) continue;
         if (this.destroyed) return;
@@ -139,17 +145,25 @@ export class StreamingCall<Request, Response> extends Duplex {
    * Messages that were written in the meantime are sent together, because a separate write costs as much as a message.
    */
   #send(messages: readonly Response[], done: (error?: Error) => void): void {
-    let frames: Buffer[];
+    const frames: Buffer[] = [];
+    let bytes = 0;
     try {
-      frames = messages.map((message) =>
-        answerFrameOf(this.#codec.serialize(message), this.#codec.dialect?.responseBytesMax),
-      );
+      for (const message of messages) {
+        const encoded = this.#codec.serialize(message);
+        frames.push(answerFrameOf(encoded, this.#codec.dialect?.responseBytesMax));
+        bytes += encoded.length;
+        if (bytes >= limits.sendBytesMin) break;
+      }
     } catch (error) {
       done(errorOf(error));
       return;
     }
     const [first] = frames;
     const only = frames.length === 1 && first !== undefined;
-    this.#transport.sendFrames(only ? first : Buffer.concat(frames), () => done());
+    this.#transport.sendFrames(only ? first : Buffer.concat(frames), () => {
+      if (frames.length === messages.length || this.cancelled) done();
+      else
+        void heavyStep(this.getPeer()).then(() => this.#send(messages.slice(frames.length), done));
+    });
   }
 }

@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ExecutorOf, executeAll } from './operation-executor.ts';
-import { failureOf, resultBytesOf } from './response-of-outcome.ts';
+import { failureOf, resultBytesOf, txnTooLarge } from './response-of-outcome.ts';
 
 const limits = {
   /** Operations of one message, in a batch and in a pipeline. */
@@ -34,14 +34,7 @@ export function checkOperationCount(count: number): void {
 export function fittingTxn(response: mokv.v1.ITxnResponse): mokv.v1.ITxnResponse {
   const bytes = resultBytesOf({ txn: response });
   if (bytes <= limits.answerBytesMax) return response;
-  throw new MokvError(
-    'OUTCOME_UNKNOWN',
-    `the transaction was done, but its answer of ${bytes} bytes is too large to send`,
-    {
-      hint: 'read fewer keys in one transaction',
-      metadata: { revision: String(response.revision) },
-    },
-  );
+  throw txnTooLarge(bytes, response.revision ?? 0);
 }
 
 /** Replaces each result that does not fit into the answer with a failure that says so. */

@@ -6,6 +6,8 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 const limits = {
   /** Tags and lengths of one request. A thousand operations with all their fields have a third of it. */
   readsMax: 100_000,
+  /** A smaller request has a few dozen parts at most. */
+  heavyBytesMin: 256,
 } as const;
 
 type Decode<Request> = (bytes: Buffer, budgetOf: () => ReadBudget) => Request;
@@ -17,9 +19,10 @@ type Decode<Request> = (bytes: Buffer, budgetOf: () => ReadBudget) => Request;
 export function withBoundedRequest<Shape, Request, ResponseShape, Response>(
   method: Method<Shape, Request, ResponseShape, Response>,
   decode: Decode<Request>,
-): Method<Shape, Request, ResponseShape, Response> {
+): Method<Shape, Request, ResponseShape, Response> & { readonly isHeavy: typeof isHeavy } {
   return {
     ...method,
+    isHeavy,
     requestDeserialize: (bytes) => {
       try {
         return decode(bytes, boundedReads);
@@ -33,6 +36,10 @@ export function withBoundedRequest<Shape, Request, ResponseShape, Response>(
 /** Decodes with the generated code of a message type. */
 export function ofType<Request>(type: { decode(reader: StrictReader): Request }): Decode<Request> {
   return (bytes, budgetOf) => type.decode(budgetOf().readerOf(bytes));
+}
+
+function isHeavy(request: Buffer): boolean {
+  return request.length >= limits.heavyBytesMin;
 }
 
 function boundedReads(): ReadBudget {

@@ -83,6 +83,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const executor = executorFor(contextOf(follower), {
     method: keysService.pipeline.path,
     user: 'anonymous',
+    peer: '127.0.0.1:1',
     leaderCalls,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,

@@ -34,7 +34,7 @@ const limits = {
 
 type Call = Pick<
   ServedCall,
-  'method' | 'user' | 'caller' | 'leaderCalls' | 'deadline' | 'cancelled'
+  'method' | 'user' | 'peer' | 'caller' | 'leaderCalls' | 'deadline' | 'cancelled'
 >;
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
@@ -44,7 +44,7 @@ export function executorFor(context: KeyContext, call: Call): ExecutorOf {
   const { leaderCalls, caller } = call;
   const audit = keyAuditor(context.audit, call.method, caller);
   const local: ExecutorOf = (broken) =>
-    new OperationExecutor(context, { user: call.user, audit }, broken);
+    new OperationExecutor(context, { user: call.user, peer: call.peer, audit }, broken);
   if (leaderCalls === undefined) return local;
   const route = { node: context.node, call, leaderCalls, local };
   return (broken) => new ForwardingExecutor(route, broken);

@@ -52,7 +52,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
       onLeader: 'ifNeeded',
       requires: { type: 'key', action: 'consume', keyOf: (request) => request.key },
       audit: { type: 'operation', operationOf: (get) => ({ get }), resultOf: (get) => ({ get }) },
-      handle: (request) => reads.get(request),
+      handle: (request, _user, call) => reads.get(request, call.peer),
     }),
     unary({
       method: kvService.set,

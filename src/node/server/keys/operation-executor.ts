@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { Command } from '../../kv/command.ts';
 import type { OperationKind } from '../../observability/operation-statistics.ts';
 import { withClientAddress } from '../grpc/call-context.ts';
+import { heavyStep } from '../heavy-steps.ts';
 import { checkOperation } from './check-rights.ts';
 import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from './command-of-request.ts';
 import { Completion } from './completion.ts';
@@ -13,6 +14,11 @@ import { KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 import { failureOf } from './response-of-outcome.ts';
 import { isPlainRead } from './store-reads.ts';
+
+const limits = {
+  /** To answer so many gets is a heavy step. */
+  heavyGetsMin: 16,
+} as const;
 
 type Result = mokv.v1.IOperationResult;
 /**
@@ -52,15 +58,21 @@ type Failed = (error: unknown) => Result;
 export class OperationExecutor {
   readonly #context: KeyContext;
   readonly #user: string;
+  readonly #peer: string;
   readonly #audit: KeyCaller['audit'];
   readonly #order = new KeyOrder();
   readonly #writeOrder = new WriteOrder(this.#order);
   readonly #failed: Failed;
   readonly #requests: RequestKeys;
 
-  constructor(context: KeyContext, { user, audit }: KeyCaller, broken: (error: unknown) => void) {
+  constructor(
+    context: KeyContext,
+    { user, peer, audit }: KeyCaller & { readonly peer: string },
+    broken: (error: unknown) => void,
+  ) {
     this.#context = context;
     this.#user = user;
+    this.#peer = peer;
     this.#audit = audit;
     this.#requests = new RequestKeys(user);
     this.#failed = (error) => {
@@ -81,6 +93,7 @@ export class OperationExecutor {
     };
     const reads = new SharedReads({
       context: this.#context,
+      peer: this.#peer,
       order: this.#order,
       failed: this.#failed,
       answer,
@@ -123,8 +136,8 @@ export class OperationExecutor {
         await Promise.all([before, isPlain ? reads.barrier() : undefined]);
         result = {
           get: isPlain
-            ? this.#context.reads.getPresent(request.key ?? '')
-            : await this.#context.reads.get(request),
+            ? await this.#context.reads.getPresent(request.key ?? '', this.#peer)
+            : await this.#context.reads.get(request, this.#peer),
         };
       } catch (error) {
         result = this.#failed(error);
@@ -161,6 +174,7 @@ interface PlainGet {
 
 interface SharedReadsOptions {
   readonly context: KeyContext;
+  readonly peer: string;
   readonly order: KeyOrder;
   readonly failed: Failed;
   readonly answer: Answer;
@@ -195,16 +209,20 @@ class SharedReads {
     } catch (error) {
       failure = this.#options.failed(error);
     }
+    const { peer, order, answer } = this.#options;
+    if (this.#gets.length >= limits.heavyGetsMin) await heavyStep(peer);
     for (const { position, key, text } of this.#gets) {
-      this.#options.answer(position, failure ?? this.#read(text));
-      this.#options.order.ended(key, this.#answered);
+      const result = failure ?? this.#read(text);
+      answer(position, result instanceof Promise ? await result : result);
+      order.ended(key, this.#answered);
     }
     this.#answered.complete();
   }
 
-  #read(key: string): Result {
+  #read(key: string): Result | Promise<Result> {
     try {
-      return { get: this.#options.context.reads.getPresent(key) };
+      const get = this.#options.context.reads.getPresent(key, this.#options.peer);
+      return get instanceof Promise ? get.then((large) => ({ get: large })) : { get };
     } catch (error) {
       return this.#options.failed(error);
     }

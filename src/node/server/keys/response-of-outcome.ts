@@ -3,9 +3,15 @@ import { type ByteString, bytesOf, isText, textOf } from '../../../shared/byte-s
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome, Refused, TransactionResult } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreClock } from '../local-node.ts';
+
+const limits = {
+  /** No message has room for the answer to a transaction that has read more, so its values are not copied. */
+  txnReadBytesMax: 5 * 1024 * 1024,
+} as const;
 
 type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
 
@@ -54,13 +60,15 @@ export function deleteRangeResponseOf(outcome: CommandOutcome): mokv.v1.IDeleteR
   return { revision, deleted };
 }
 
-/** @throws as expectOutcome */
+/** @throws as expectOutcome, and OUTCOME_UNKNOWN when the answer is far too large to send */
 export function txnResponseOf(
   { success, failure }: mokv.v1.ITxnRequest,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): mokv.v1.ITxnResponse {
   const { revision, succeeded, results } = expectOutcome(outcome, 'txn');
+  const bytes = resultBytes(outcome);
+  if (bytes > limits.txnReadBytesMax) throw txnTooLarge(bytes, revision);
   const operations = (succeeded ? success : failure) ?? [];
   return {
     succeeded,
@@ -121,6 +129,14 @@ export function failureOf(error: MokvError): mokv.v1.IFailure {
 
 export function keyNotFound(key: string): MokvError {
   return new MokvError('NOT_FOUND', `key ${quoted(key)} not found`);
+}
+
+export function txnTooLarge(bytes: number, revision: number): MokvError {
+  return new MokvError(
+    'OUTCOME_UNKNOWN',
+    `the transaction was done, but its answer of ${bytes} bytes is too large to send`,
+    { hint: 'read fewer keys in one transaction', metadata: { revision: String(revision) } },
+  );
 }
 
 export function leaseNotFound(): MokvError {
@@ -267,7 +283,7 @@ export function keyMessage(key: ByteString, item: Item, clock: StoreClock): api.
 }
 
 /** What a result takes beside keys and values, about. */
-const resultBytes = 64;
+const overheadBytes = 64;
 
 /** The size of a result in a message, about. */
 export function resultBytesOf(result: mokv.v1.IOperationResult): number {
@@ -276,9 +292,9 @@ export function resultBytesOf(result: mokv.v1.IOperationResult): number {
   if (set?.previous) return itemBytesOf(set.previous);
   if (deletion?.previous) return itemBytesOf(deletion.previous);
   if (txn) {
-    return (txn.results ?? []).reduce((sum, one) => sum + resultBytesOf(one), resultBytes);
+    return (txn.results ?? []).reduce((sum, one) => sum + resultBytesOf(one), overheadBytes);
   }
-  return resultBytes;
+  return overheadBytes;
 }
 
 interface MessageItem {
@@ -288,5 +304,5 @@ interface MessageItem {
 
 /** The size of an item in a message, about. */
 export function itemBytesOf({ key, value }: MessageItem): number {
-  return resultBytes + (key?.length ?? 0) + (value?.length ?? 0);
+  return overheadBytes + (key?.length ?? 0) + (value?.length ?? 0);
 }

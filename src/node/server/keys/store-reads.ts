@@ -2,7 +2,9 @@ import { api } from '../../../api/gen/messages.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
+import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
 import { itemMessage, keyNotFound } from './response-of-outcome.ts';
 import { Waits } from './waits.ts';
@@ -51,30 +53,42 @@ export class StoreReads {
   }
 
   /** Reads a key with the consistency and at the revision of the request. Rejects with NOT_FOUND, and like `view`. */
-  get(request: api.IGetRequest): Promise<api.IGetResponse> {
+  get(request: api.IGetRequest, peer: string): Promise<api.IGetResponse> {
     const key = request.key ?? '';
-    if (!isPlainRead(request)) return this.#getEarlier(key, request);
-    return this.barrier().then(() => this.getPresent(key));
+    if (!isPlainRead(request)) return this.#getEarlier(key, request, peer);
+    return this.barrier().then(() => this.getPresent(key, peer));
   }
 
   /** A stale read, or one at a revision. */
-  async #getEarlier(key: string, request: ReadRequest): Promise<api.IGetResponse> {
+  async #getEarlier(key: string, request: ReadRequest, peer: string): Promise<api.IGetResponse> {
     if (!request.revision) {
       const age = this.#staleAge(request.maxLagMs ?? 0);
-      return Object.assign(this.getPresent(key), age);
+      return Object.assign(await this.getPresent(key, peer), age);
     }
     const { view, age } = await this.view(request);
-    const item = view.get(byteStringOfText(key));
-    if (item === undefined) throw keyNotFound(key);
-    return { ...itemMessage(key, item, this.#node), revision: view.revision, ...age };
+    return Object.assign(await this.#read(view, key, peer), age);
   }
 
-  /** Reads a key of the present store without waiting. @throws NOT_FOUND */
-  getPresent(key: string): api.IGetResponse {
-    const item = this.#node.get(byteStringOfText(key));
+  /** Reads a key of the present store at once. Only a large value waits to be copied. @throws NOT_FOUND */
+  getPresent(key: string, peer: string): api.IGetResponse | Promise<api.IGetResponse> {
+    return this.#read(this.#node, key, peer);
+  }
+
+  #read(
+    store: Pick<StoreView, 'get' | 'revision'>,
+    key: string,
+    peer: string,
+  ): api.IGetResponse | Promise<api.IGetResponse> {
+    const item = store.get(byteStringOfText(key));
     if (item === undefined) throw keyNotFound(key);
+    const { revision } = store;
+    if (item.value.length < heavyBytesMin) return this.#responseOf(key, item, revision);
+    return heavyStep(peer).then(() => this.#responseOf(key, item, revision));
+  }
+
+  #responseOf(key: string, item: Item, revision: number): api.IGetResponse {
     const response: api.IGetResponse = itemMessage(key, item, this.#node);
-    response.revision = this.#node.revision;
+    response.revision = revision;
     return response;
   }
 

@@ -1,8 +1,10 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
+import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
+import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import { type Wait, Waits } from './waits.ts';
@@ -114,7 +116,8 @@ export class StoreWrites {
       this.#release(user);
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
-      else listener?.applied(outcome);
+      else if (resultBytes(outcome) < heavyBytesMin) listener?.applied(outcome);
+      else void heavyStep(user).then(() => listener?.applied(outcome));
     }
   }
 

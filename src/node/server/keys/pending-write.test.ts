@@ -1,0 +1,49 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { KeyOrder } from './key-order.ts';
+import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
+
+/** A key begins a write, and a number decides the open write at that place. */
+async function answersTo(all: readonly (string | number)[]): Promise<number[]> {
+  const keys = new KeyOrder();
+  const order = new WriteOrder(keys);
+  const answered: number[] = [];
+  const submission: Submission = {
+    ...{ operations: [], clock: { timeMs: 0 }, order, failed: () => ({}) },
+    answer: (position) => answered.push(position),
+  };
+  const open: PendingWrite[] = [];
+  for (const [position, step] of all.entries()) {
+    if (step === 'pause') await nextTurn();
+    else if (typeof step === 'number') open.splice(step, 1)[0]?.failed(undefined);
+    else {
+      const command = { type: 'delete', key: byteStringOfText(step) } as const;
+      const write = new PendingWrite(command, position, submission);
+      expect(order.add(write)).toBeUndefined();
+      open.push(write);
+    }
+  }
+  for (const write of open) write.failed(undefined);
+  await nextTurn();
+  expect(keys.isEmpty).toBe(true);
+  return answered;
+}
+
+describe('the order of writes', () => {
+  it('answers those of a key in their order, in whichever they are decided', async () => {
+    const steps = fc.array(fc.oneof(fc.constantFrom('a', 'b', 'pause'), fc.nat(2)), {
+      maxLength: 30,
+    });
+    await fc.assert(
+      fc.asyncProperty(steps, async (all) => {
+        const answered = await answersTo(all);
+        for (const key of ['a', 'b']) {
+          const isOfKey = (position: number) => all[position] === key;
+          expect(answered.filter(isOfKey)).toEqual([...all.keys()].filter(isOfKey));
+        }
+      }),
+    );
+  });
+});
