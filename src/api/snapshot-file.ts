@@ -16,6 +16,8 @@ const limits = {
   digestBytes: 32,
   /** The size of the first two lines together. */
   headBytesMax: 64 * 1024,
+  /** A backup may share its disk with the log, whose syncs wait for all that the disk was given. */
+  unsyncedBytesMax: 1024 * 1024,
 } as const;
 
 /** What a file holds, once all of it was read and checked. */
@@ -99,10 +101,14 @@ export async function writeSnapshotFile(
 
 async function writeAll(file: FileHandle, pieces: AsyncIterable<Uint8Array>): Promise<number> {
   let bytes = 0;
+  let syncedBytes = 0;
   try {
     for await (const piece of pieces) {
       await file.writeFile(piece);
       bytes += piece.length;
+      if (bytes - syncedBytes < limits.unsyncedBytesMax) continue;
+      await file.datasync();
+      syncedBytes = bytes;
     }
     await file.sync();
     return bytes;
