@@ -15,7 +15,7 @@ const allNames = Object.keys(titles) as OperationName[];
 
 const usage = `Measures how long a client waits during large operations of another, on mokv and then on etcd.
   --keys N        in the store (1000000)
-  --many N        keys that expire, hang on one lease, or change before the compaction (a fifth of --keys)
+  --many N        keys that expire, hang on one lease, or change before the compaction (a tenth of --keys)
   --nodes N       of the cluster (3)
   --only NAMES    with commas between them: ${allNames.join(', ')}
   --alone         without etcd
@@ -39,7 +39,7 @@ const settings = orUsageError(() => {
     },
   });
   const keys = countOf('--keys', values.keys ?? '1000000');
-  const many = countOf('--many', values.many ?? `${Math.ceil(keys / 5)}`);
+  const many = countOf('--many', values.many ?? `${Math.ceil(keys / 10)}`);
   const names = chosen('--only', values.only && `idle,${values.only}`, allNames);
   return { ...values, keys, many, names, nodes: countOf('--nodes', values.nodes ?? '3') };
 });
@@ -67,7 +67,6 @@ async function measure(): Promise<string> {
     machine: describeMachine(),
     systems,
     keys,
-    many,
     nodes,
     rows,
     remarks,

@@ -8,8 +8,9 @@ import type { LoadPlan, Measured } from './plan.ts';
 const limits = {
   /** For the reply to an order. No server lets a call wait longer. */
   replyMs: 35_000,
-  /** Of the sets before a load. */
-  fillMs: 10_000,
+  /** Of the sets before a load. Without batches a system may take minutes for all keys. */
+  fillMs: 30_000,
+  fillWithoutBatchesMs: 5000,
   /** Larger values would not fit into what a server takes of a request at once. */
   batchedValueBytes: 512,
 } as const;
@@ -53,13 +54,15 @@ export class LoadGenerator implements Disposable {
 
   /** Sets the keys in their order. @returns how many there are: fewer when the system is too slow for all. */
   async fill(keys: number, valueBytes: number): Promise<number> {
-    const isBatched =
-      valueBytes <= limits.batchedValueBytes && this.system.name in scenarioOf('pipeline').loads;
+    const hasBatches = this.system.name in scenarioOf('pipeline').loads;
+    const isBatched = hasBatches && valueBytes <= limits.batchedValueBytes;
     const load = isBatched
       ? { scenario: 'pipeline', inFlight: 16 }
       : { scenario: 'set', inFlight: 128 };
     await this.#begin({ ...load, keys, valueBytes, isEveryKeyOnce: true });
-    const { operations, failures } = await this.#end(limits.fillMs);
+    const { operations, failures } = await this.#end(
+      hasBatches ? limits.fillMs : limits.fillWithoutBatchesMs,
+    );
     if (failures > 0 || operations === 0) throw new Error('not all keys could be set');
     return Math.min(keys, operations);
   }

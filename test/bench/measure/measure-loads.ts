@@ -12,7 +12,7 @@ const limits = {
   /** A system may finish what it does in the background, such as a snapshot, before another has its turn. */
   settleMs: 1500,
   lookMs: 70,
-  /** The first turn of a system in a scenario warms up so many times as long, until its code is compiled. */
+  /** The first turn of a system on a path through its code warms up so many times as long, until that is compiled. */
   firstWarmUps: 4,
 } as const;
 
@@ -45,14 +45,18 @@ function inOrder(cells: readonly CellResult[]): CellResult[] {
 function takesPart(name: SystemName, cell: Cell): boolean {
   if (!(name in scenarioOf(cell.scenario).loads)) return false;
   if (name === 'floor') return cell.nodes === 1 && cell.inFlight === 1;
-  return name === 'mokv' || name === 'etcd' || cell.security === 'plain';
+  if (name === 'mokv' || name === 'etcd') return true;
+  // The others run fewer loads, to keep the run short.
+  const loads = cell.valueBytes < 1024 ? [1, 16, 128] : [128];
+  return cell.security === 'plain' && loads.includes(cell.inFlight);
 }
 
 interface Player {
   readonly generator: LoadGenerator;
   /** How many it has of the current size. */
   keys: number;
-  readonly warmScenarios: Set<string>;
+  /** The paths through its code that it has run. */
+  readonly warm: Set<string>;
 }
 
 /** The systems take turns, so that what the machine does meanwhile hits all of them. One that fails drops out. */
@@ -65,7 +69,7 @@ class Turns implements Disposable {
     this.#players = new Map(
       systems.map((system) => [
         system,
-        { generator: new LoadGenerator(system), keys: 1, warmScenarios: new Set() },
+        { generator: new LoadGenerator(system), keys: 1, warm: new Set() },
       ]),
     );
   }
@@ -85,8 +89,7 @@ class Turns implements Disposable {
         );
       });
       if (system.name !== 'mokv' || settings.profileDirectory === undefined) continue;
-      if (player.warmScenarios.size === 0)
-        for (const pid of pidsOf(system)) process.kill(pid, 'SIGUSR2');
+      if (player.warm.size === 0) for (const pid of pidsOf(system)) process.kill(pid, 'SIGUSR2');
     }
   }
 
@@ -95,13 +98,13 @@ class Turns implements Disposable {
     const { settings, progress } = this.#run;
     const { scenario, inFlight, valueBytes } = cell;
     const title = `${titleOf(cell)}, ${inFlight} in flight`;
+    const path = `${scenario} ${inFlight === 1 ? 'alone' : 'in groups'}`;
     const rounds = new Map<SystemName, Measured[]>();
     for (let round = 1; round <= settings.rounds; round += 1) {
-      for (const [system, { generator, keys, warmScenarios }] of this.#players) {
+      for (const [system, { generator, keys, warm }] of this.#players) {
         if (!takesPart(system.name, cell)) continue;
-        const warmUpMs =
-          settings.warmUpMs * (warmScenarios.has(scenario) ? 1 : limits.firstWarmUps);
-        warmScenarios.add(scenario);
+        const warmUpMs = settings.warmUpMs * (warm.has(path) ? 1 : limits.firstWarmUps);
+        warm.add(path);
         await this.#turn(system, title, async () => {
           const load = { scenario, inFlight, valueBytes, keys };
           const measured = await generator.measure(load, warmUpMs, settings.measuredMs);

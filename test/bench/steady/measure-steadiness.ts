@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
@@ -9,7 +10,13 @@ import { withEtcdApi } from '../systems/etcd-api.ts';
 import { pidsOf, type System, stopSystem, untilFound } from '../systems/system.ts';
 import { etcdOperations } from './etcd-operations.ts';
 import { mokvOperations } from './mokv-operations.ts';
-import { type Operation, type OperationName, type Store, valueBytes } from './operation.ts';
+import {
+  type Expiry,
+  type Operation,
+  type OperationName,
+  type Store,
+  valueBytes,
+} from './operation.ts';
 
 const limits = {
   idleMs: 3000,
@@ -35,6 +42,7 @@ const otherLoad = {
 export interface Row {
   readonly operation: OperationName;
   readonly system: System['name'];
+  many: number;
   /** Until the operation was answered. */
   seconds?: number;
   /** Of one node, the mean. */
@@ -61,16 +69,16 @@ export async function* measureSteadiness(
   for (const name of names) {
     const operation = operations[name];
     if (operation === undefined && name !== 'restart') continue;
-    const row: Row = { operation: name, system: system.name, remarks: [] };
+    const row: Row = { operation: name, system: system.name, many: size.many, remarks: [] };
     try {
       const store = { ...size, leader: await system.leader() };
-      if (!hasKeys && name !== 'import') {
+      if (!hasKeys && needsKeys(name, size)) {
         await operations.import(store, async (work) => void (await work()));
         await untilQuiet(pidsOf(system), limits.aftermathMs);
       }
       hasKeys = !name.endsWith('delete');
       if (operation === undefined) await restart(system, store, row);
-      else await operation(store, (work, beginMs) => beside(other, row, work, beginMs));
+      else await operation(store, (work, expiry) => beside(other, row, work, expiry));
       row.residentBytes = Math.max(...pidsOf(system).map((pid) => residentBytesOf([pid])));
     } catch (error) {
       row.remarks.push(`failed: ${messageOf(error).split('\n')[0]}`);
@@ -79,16 +87,22 @@ export async function* measureSteadiness(
   }
 }
 
+/** A restore brings back the keys that the delete before it has removed, which saves an import. */
+function needsKeys(name: OperationName, { backupFile }: Size): boolean {
+  return name === 'restore' ? !existsSync(backupFile) : name !== 'import';
+}
+
 /** Does the work while the other client calls the leader. */
 async function beside(
   other: LoadGenerator,
   row: Row,
   work: () => Promise<unknown>,
-  beginMs = 0,
+  expiry?: Expiry,
 ): Promise<void> {
   const { system } = other;
+  row.many = expiry?.many ?? row.many;
   const { port } = await system.leader();
-  const warmUpMs = Math.max(limits.warmUpMs, beginMs - Date.now() - limits.earlyMs);
+  const warmUpMs = Math.max(limits.warmUpMs, (expiry?.atMs ?? 0) - Date.now() - limits.earlyMs);
   const { latencyMs, failures, serverCpuSeconds } = await other.measure(
     otherLoad,
     warmUpMs,

@@ -7,7 +7,7 @@ import { compaction } from './etcd-operations.ts';
 import {
   expectCount,
   inParallel,
-  leasesOf,
+  type Measure,
   type Operation,
   type Operations,
   type Store,
@@ -17,10 +17,11 @@ import {
 
 const call = { timeoutMs: 600_000 } as const;
 const callers = 512;
+/** The time that is allowed for writing what is to expire, and what is left free behind it. */
+const writingMsPerKey = 0.1;
+const marginMs = 1500;
 const value = Buffer.alloc(valueBytes, 'v');
 const all = { prefix: keyPrefix } as const;
-
-type Measured = Parameters<Operation>[1];
 
 /** Through the client library, as the commands do them. */
 export const mokvOperations: Operations = {
@@ -47,26 +48,18 @@ export const mokvOperations: Operations = {
 
   compaction,
 
-  leases: withClient(async (client, store, measured) => {
-    const count = leasesOf(store);
-    const end = endAfter(count * 0.25);
-    await inParallel(scattered(count, endingKey), callers, async (key) => {
-      const { id: leaseId } = await client.grantLease(end.remainingMs(), call);
-      await client.set(key, value, { ...call, leaseId });
-    });
-    await expiry(client, end, measured);
-  }),
+  leases: withClient((client, { many }, measured) =>
+    expiry(client, many, measured, (items) =>
+      inParallel(items, callers, async ({ key, ttlMs }) => {
+        const { id: leaseId } = await client.grantLease(ttlMs, call);
+        await client.set(key, value, { ...call, leaseId });
+      }),
+    ),
+  ),
 
-  ttl: withClient(async (client, { many }, measured) => {
-    const end = endAfter(many * 0.05);
-    const itemAt = (at: number) => ({
-      key: endingKey(at),
-      value,
-      ttlMs: end.remainingMs(),
-    });
-    await client.import(scattered(many, itemAt), call);
-    await expiry(client, end, measured);
-  }),
+  ttl: withClient((client, { many }, measured) =>
+    expiry(client, many, measured, (items) => client.import(items, call)),
+  ),
 
   revoke: withClient(async (client, { many }, measured) => {
     const { id: leaseId } = await client.grantLease(call.timeoutMs, call);
@@ -105,17 +98,13 @@ export const mokvOperations: Operations = {
 };
 
 function withClient(
-  use: (client: KvClient, store: Store, measured: Measured) => Promise<void>,
+  use: (client: KvClient, store: Store, measured: Measure) => Promise<void>,
 ): Operation {
   return async (store, measured) => {
     const { host, port, tls } = store.leader;
     await using client = await connect(`${host}:${port}`, tls ?? { tls: false });
     await use(client, store, measured);
   };
-}
-
-function endingKey(position: number): string {
-  return keyAt(position, 'ends/');
 }
 
 async function deleteAll(client: KvClient, { keys }: Store): Promise<void> {
@@ -128,30 +117,27 @@ async function saveBackup(client: KvClient, { backupFile }: Store): Promise<void
   }, createWriteStream(backupFile));
 }
 
-interface End {
-  /** @throws when the end is too near for anything to be given it. */
-  remainingMs(): number;
-}
-
-/** One moment at which everything expires, far enough for all of it to be written before. */
-function endAfter(writingMs: number): End {
-  const endMs = Date.now() + Math.ceil(writingMs) + 4000;
-  return {
-    remainingMs: () => {
-      const remainingMs = endMs - Date.now();
-      if (remainingMs < 2000)
-        throw new Error('the machine was too busy to write what expires in time');
-      return remainingMs;
-    },
-  };
-}
-
-async function expiry(client: KvClient, end: End, measured: Measured): Promise<void> {
+/** Has `write` store up to `wanted` keys that all end at one moment, and measures until they are gone. */
+async function expiry(
+  client: KvClient,
+  wanted: number,
+  measured: Measure,
+  write: (items: Generator<{ key: string; value: Buffer; ttlMs: number }>) => Promise<unknown>,
+): Promise<void> {
+  const prefix = 'ends/';
+  const atMs = Date.now() + Math.ceil(wanted * writingMsPerKey) + 2 * marginMs;
+  let many = 0;
+  function* items() {
+    for (const key of scattered(wanted, (at) => keyAt(at, prefix))) {
+      const ttlMs = atMs - Date.now();
+      if (ttlMs < marginMs) return;
+      many += 1;
+      yield { key, value, ttlMs };
+    }
+  }
+  await write(items());
+  if (Date.now() > atMs) throw new Error('keys expired while others were still being written');
   const isGone = async () =>
-    (await client.range({ prefix: 'ends/' }, { ...call, limit: 1 })).entries.length === 0 ||
-    undefined;
-  await measured(
-    () => until('the keys to expire', isGone, call.timeoutMs),
-    Date.now() + end.remainingMs(),
-  );
+    (await client.range({ prefix }, { ...call, limit: 1 })).entries.length === 0 || undefined;
+  await measured(() => until('the keys to expire', isGone, call.timeoutMs), { atMs, many });
 }

@@ -14,11 +14,18 @@ export interface Store {
   readonly backupFile: string;
 }
 
-/** Prepares, and gives `measured` the part during which the other client's waits count, and when it begins in Unix milliseconds. */
-export type Operation = (
-  store: Store,
-  measured: (work: () => Promise<unknown>, beginMs?: number) => Promise<void>,
-) => Promise<void>;
+/** Prepares, and gives `measured` the part during which the other client's waits count. */
+export type Operation = (store: Store, measured: Measure) => Promise<void>;
+
+export type Measure = (work: () => Promise<unknown>, expiry?: Expiry) => Promise<void>;
+
+/** An operation that begins by itself. */
+export interface Expiry {
+  /** In Unix milliseconds. */
+  readonly atMs: number;
+  /** As many as `Store.many`, unless there was no time to write them all before they expire. */
+  readonly many: number;
+}
 
 /** In the order in which they are measured. A restart is the same for all systems, and no `Operation`. */
 export const titles = {
@@ -29,23 +36,18 @@ export const titles = {
   snapshot: () => 'snapshot of the leader',
   backup: () => 'backup',
   compaction: ({ many }) => `compaction after ${countText(many)} changes`,
-  leases: (size) => `expiry of ${countText(leasesOf(size))} leases with a key each`,
+  leases: ({ many }) => `expiry of ${countText(many)} leases with a key each`,
   ttl: ({ many }) => `expiry of ${countText(many)} keys`,
   revoke: ({ many }) => `revoke of a lease with ${countText(many)} keys`,
-  restore: () => 'restore over all keys',
   delete: () => 'delete of all keys by prefix',
-  'watched-delete': () => 'the same with a watcher',
+  restore: () => 'restore',
+  'watched-delete': () => 'delete of all keys by prefix, watched',
 } as const satisfies Record<string, (size: Pick<Store, 'keys' | 'many'>) => string>;
 
 export type OperationName = keyof typeof titles;
 
 /** Every system can import. What else it lacks, or takes too long for, is left out. */
 export type Operations = Partial<Record<OperationName, Operation>> & { readonly import: Operation };
-
-/** A lease takes a call of its own, so there are fewer. */
-export function leasesOf({ many }: Pick<Store, 'many'>): number {
-  return Math.ceil(many / 4);
-}
 
 /** An item for every position below `count`. Neighbours in time are far apart in the order of the keys. */
 export function* scattered<Item>(

@@ -6,7 +6,7 @@ import { type Store, titles, valueBytes } from './operation.ts';
 /** Of mokv. Those of memory and of the restart are for a million keys. */
 const aims = { longestMs: 50, bytesPerKey: 450, restartSeconds: 5, keys: 1_000_000 } as const;
 
-export interface Steadiness extends Pick<Store, 'keys' | 'many'> {
+export interface Steadiness extends Pick<Store, 'keys'> {
   readonly machine: string;
   readonly systems: Results['systems'];
   readonly remarks: readonly string[];
@@ -18,8 +18,8 @@ export function markdownOf(results: Steadiness): string {
   const { machine, systems, nodes, keys, rows } = results;
   const byOperation = [...Map.groupBy(rows, ({ operation }) => operation).values()].flat();
   const waits = byOperation.filter(({ operation }) => operation !== 'restart');
-  const remarks = rows.flatMap(({ system, operation, remarks: said }) =>
-    said.map((remark) => `${system}, ${titles[operation](results)}: ${remark}`),
+  const remarks = rows.flatMap(({ system, operation, many, remarks: said }) =>
+    said.map((remark) => `${system}, ${titles[operation]({ keys, many })}: ${remark}`),
   );
   const sections = [
     `# ${nodes === 1 ? 'One node' : `${nodes} nodes`} with ${countText(keys)} keys`,
@@ -43,11 +43,11 @@ export function markdownOf(results: Steadiness): string {
   return `${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
-export function waitCells(row: Row, size: Pick<Store, 'keys' | 'many'>): string[] {
+export function waitCells(row: Row, { keys }: Pick<Store, 'keys'>): string[] {
   const { operation, system, waits, seconds, cpuSeconds, residentBytes } = row;
   const isReached = (waits?.longest ?? 0) <= aims.longestMs && row.remarks.length === 0;
   return [
-    ...[titles[operation](size), system, waits?.p99.toFixed(1) ?? ''],
+    ...[titles[operation]({ ...row, keys }), system, waits?.p99.toFixed(1) ?? ''],
     waits === undefined ? '' : verdict(countText(waits.longest), system !== 'mokv' || isReached),
     ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
     residentBytes === undefined ? '' : countText(residentBytes / 1e6),
