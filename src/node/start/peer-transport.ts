@@ -3,6 +3,7 @@ import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
+import type { Store } from '../kv/store.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { RaftSettings } from '../raft/settings.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -15,6 +16,7 @@ import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
 import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
+import type { ReceivedStores } from './replica-disk.ts';
 import type { Shutdown } from './shutdown.ts';
 
 export interface PeerTransportOptions {
@@ -23,6 +25,7 @@ export interface PeerTransportOptions {
   readonly settings: RaftSettings;
   readonly authorization: Authorization;
   readonly storage: Storage;
+  readonly received: ReceivedStores;
   readonly revocations: Revocations | undefined;
   /** Undefined for a node without TLS, where everybody who reaches the port may speak Raft. */
   readonly certificates: Certificates | undefined;
@@ -57,11 +60,13 @@ export function startPeerTransport(
       sizeBytes: await storage.snapshotSize(meta),
       chunks: storage.readSnapshot(meta),
     }),
-    receiveSnapshot: (meta, _sizeBytes, chunks) =>
-      receiveSnapshot(storage, meta, chunks, (reason) => {
+    receiveSnapshot: async (meta, _sizeBytes, chunks) => {
+      const store = await receiveSnapshot(storage, meta, chunks, (reason) => {
         // A member that lags can still get a snapshot from a later mokv leader.
         if (replica().status().lastIndex === 0) onCannotJoin(reason);
-      }),
+      });
+      options.received.set(meta, store);
+    },
     willRefuse: (request) => replica().willRefuse(request),
     onMessage: (message) => {
       const isOfGo = message.type === 'appendEntries' && isGoMember(message.from);
@@ -84,7 +89,7 @@ async function receiveSnapshot(
   meta: SnapshotMeta,
   chunks: AsyncIterable<Uint8Array>,
   onWithoutKeys: (reason: MokvError) => void,
-): Promise<void> {
+): Promise<Store> {
   const reader = new SnapshotReader(meta.index);
   const sink = await storage.createSnapshot(meta);
   try {
@@ -92,10 +97,11 @@ async function receiveSnapshot(
       reader.push(chunk);
       await sink.write(chunk);
     }
-    reader.finish();
+    const store = reader.finish();
     // Values that are empty or all zeros look like a snapshot of nothing.
     if (!reader.hasHeader && reader.keys === 0) throw new MokvError('CORRUPT', 'it has no keys');
     await sink.commit();
+    return store;
   } catch (error) {
     await sink.abort();
     const isUnreadable = error instanceof MokvError && error.code === 'CORRUPT';

@@ -54,12 +54,26 @@ export interface LoadProgress {
 
 type NoteProgress = (progress: LoadProgress) => void;
 
+/**
+ * The stores that were built while their snapshots arrived, so that the files need not be read again. The store of a
+ * snapshot that the core does not use is collected together with its metadata.
+ */
+export type ReceivedStores = WeakMap<SnapshotMeta, Store>;
+
 /** The storage with callbacks instead of promises, as the replica needs it. */
-export function replicaDisk(storage: Storage, note: NoteProgress = ignored): ReplicaDisk {
+export function replicaDisk(
+  storage: Storage,
+  note: NoteProgress = ignored,
+  received?: ReceivedStores,
+): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done) => settle(saveSnapshot(storage, meta, chunks), done),
-    loadSnapshot: (meta, done) => settle(loadStore(storage, meta, note), done),
+    loadSnapshot: (meta, done) => {
+      const store = received?.get(meta);
+      received?.delete(meta);
+      settle(store === undefined ? loadStore(storage, meta, note) : Promise.resolve(store), done);
+    },
   };
 }
 

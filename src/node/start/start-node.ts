@@ -36,7 +36,13 @@ import { Administration } from './administration.ts';
 import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import { startPeerTransport } from './peer-transport.ts';
-import { loadingLog, loadStore, openData, replicaDisk } from './replica-disk.ts';
+import {
+  loadingLog,
+  loadStore,
+  openData,
+  type ReceivedStores,
+  replicaDisk,
+} from './replica-disk.ts';
 import { Shutdown } from './shutdown.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
@@ -105,10 +111,11 @@ async function startParts(
   };
   const access = new GossipAccess(config.nodeName, options.onLeft);
   const tls = await followTlsFiles(shutdown, { config, log, journal, audit, reloads });
+  const received: ReceivedStores = new WeakMap();
   const transport = startPeerTransport(shutdown, {
     onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
     lastSeen: (id: string) => access.rpcAddressOf(id),
-    ...{ config, log, settings, authorization, storage, ...tls },
+    ...{ config, log, settings, authorization, storage, received, ...tls },
     ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
   });
   const changes = new ChangeFeed();
@@ -123,7 +130,7 @@ async function startParts(
       wallClock: Date.now,
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
-      disk: replicaDisk(storage, loadingLog(log, monotonicMs)),
+      disk: replicaDisk(storage, loadingLog(log, monotonicMs), received),
       send: (message) => transport.send(message),
       readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer: replicaObserver({
