@@ -121,8 +121,9 @@ async function startParts(
   const changes = new ChangeFeed();
   const replica = new Replica({
     id: config.nodeName,
-    raft: raftOf(config, durable),
     store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
+    // The clock of the core starts after the load, or its first write would seem to have hung for that long.
+    raft: raftOf(config, durable),
     stuckWriteMs: settings.electionTimeoutMs,
     snapshotLimits: defaultSnapshotLimits,
     ports: {
