@@ -69,6 +69,11 @@ export class Route {
     return { type: 'wait', ms: backoffMs(this.#passes, this.#options.random) };
   }
 
+  /** Whether every server has failed already. */
+  get isRepeating(): boolean {
+    return this.#passes > 0;
+  }
+
   /** The error that the call ends with when its time is over. An answer says more than a server that gave none. */
   summary(): MokvError {
     const failures = [...this.#failures.values()];

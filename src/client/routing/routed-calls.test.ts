@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
@@ -72,6 +73,16 @@ describe('a client that was given one address', () => {
     const client = context.client([0, 1], { failFast: true });
     const refused = client.get('k', { timeoutMs: 60_000 });
     await expect(refused).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
+  it('names the refusals before it when the deadline cuts off the last attempt to connect', async () => {
+    context.server(0).stop();
+    const port = Number(context.server(0).endpoint.split(':')[1]);
+    const silent = createServer((socket) => socket.resume());
+    onTestFinished(() => void silent.close());
+    const trace = () => void (silent.listening || silent.listen(port, '127.0.0.1'));
+    const refused = context.client([0], { trace }).get('k', { timeoutMs: 900 });
+    await expect(refused).rejects.toThrow('connection refused');
   });
 
   it('reports the state of the cluster', async () => {

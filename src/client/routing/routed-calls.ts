@@ -211,9 +211,10 @@ export class RoutedCalls {
         return await this.#attempt(address, routed, call);
       } catch (error) {
         const failure = errorOfCall(error, kind.errorOf);
-        if (this.#isOver(call, kind, failure)) throw failure;
+        const tookMs = performance.now() - begun;
+        if (this.#isOver(call, kind, failure)) throw lastError(failure, tookMs, route, options);
         // A server that served for a while and then failed made progress: the route begins anew.
-        if (performance.now() - begun > limits.attemptMs) {
+        if (tookMs > limits.attemptMs) {
           route = this.#route(kind);
           givesUpAt = Date.now() + patienceMs;
         }
@@ -317,6 +318,18 @@ export class RoutedCalls {
     if (endpoint !== undefined) return endpoint;
     throw new MokvError('UNAVAILABLE', `a server names "${address}" as the leader's address`);
   }
+}
+
+/** When the deadline has cut off one more attempt to connect, those before it say why they failed. */
+function lastError(
+  failure: MokvError,
+  tookMs: number,
+  route: Route,
+  options: CallOptions,
+): MokvError {
+  const isCutOff =
+    failure.code === 'UNAVAILABLE' && route.isRepeating && tookMs <= limits.attemptMs;
+  return isCutOff ? afterPatience(route.summary(), options) : failure;
 }
 
 /**
