@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -47,6 +47,17 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     await terminal.ends('n1*> ');
     return terminal;
   }
+
+  it('leaves a Ctrl-C to the editor of mokv edit', async () => {
+    const editor = join(home, 'editor');
+    await writeFile(editor, '#!/bin/sh\ntrap : INT; kill -INT 0; echo 2 > "$1"\n', { mode: 0o700 });
+    terminal = await Terminal.start(`${process.execPath} ${binary} edit zz`, {
+      columns: 80,
+      rows: 24,
+      env: { HOME: home, MOKV_ENDPOINTS: node.endpoint, EDITOR: editor },
+    });
+    expect(await terminal.shows('OK rev')).not.toContain('interrupted');
+  });
 
   it('runs commands, also over several lines, and leaves on Ctrl-D', async () => {
     const at = await shell();

@@ -16,7 +16,7 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { runChild } from './run-child.ts';
+import { runEditor } from './run-editor.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('edit').argument('<key>', 'key to edit; it may be new');
@@ -55,7 +55,7 @@ async function editKey(
   let isKept = false;
   try {
     await writeFile(path, before.value, { mode: 0o600 });
-    await runEditor(context, path);
+    await editFile(context, path);
     const saved = await readFile(path);
     // Without a terminal the editor is a script, whose bytes are meant as they are.
     const value = context.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
@@ -72,7 +72,6 @@ async function editKey(
     await printResult(context, options, { text: doneText(revision), record });
     if (created) await printNote(context, options, `${quoted(key)} is new`);
   } catch (error) {
-    // Ctrl-C reaches mokv, too, when it is meant for a program that the editor runs.
     if (context.signal.aborted && (await isChanged(path, before.value))) {
       isKept = true;
       await printNote(context, {}, 'interrupted', `what you wrote is in ${path}`);
@@ -116,11 +115,9 @@ function readBefore(
   });
 }
 
-/** Runs the editor in a shell, because EDITOR and VISUAL may contain flags. */
-async function runEditor({ environment, signal }: CommandContext, path: string): Promise<void> {
+async function editFile({ environment, signal }: CommandContext, path: string): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
-  const words = ['sh', '-c', `${editor} "$1"`, 'sh', path];
-  const code = await runChild({ words, variables: {}, interruption: signal });
+  const code = await runEditor(editor, path, signal);
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
   throw new MokvError('CANCELLED', `the editor ended with ${code}; nothing was changed`, {

@@ -1,8 +1,7 @@
 import { isUtf8 } from 'node:buffer';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { withoutAddedLineEnd } from '../../cli/keys/edit.ts';
+import { runEditor } from '../../cli/keys/run-editor.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { noticed } from '../state/actions.ts';
@@ -74,9 +73,9 @@ export class UserChanges {
     if (mustBeNew && revision !== undefined)
       throw new MokvError('ALREADY_EXISTS', `${quoted(key)} exists; e edits it`);
     const draft = await drafts.open(key, before, 'store');
-    let code: unknown;
+    let code: number | undefined;
     await this.#control.lend(async () => {
-      code = await runEditor(editor, draft.path);
+      code = await runEditor(editor, draft.path, signal);
     });
     if (signal.aborted) return;
     const value = withoutAddedLineEnd(before, await readFile(draft.path));
@@ -130,27 +129,6 @@ export class UserChanges {
       );
     }
     return promise.finally(unsubscribe);
-  }
-}
-
-/**
- * Ctrl-C reaches every process of the terminal. While the editor has it, it is meant for the editor or for what that
- * runs, so neither mokv nor the shell may end. A shell runs it because EDITOR may contain flags.
- */
-async function runEditor(editor: string, path: string): Promise<unknown> {
-  const listeners = process.listeners('SIGINT');
-  const ignore = (): void => undefined;
-  process.on('SIGINT', ignore);
-  for (const listener of listeners) process.off('SIGINT', listener);
-  try {
-    const child = spawn('/bin/sh', ['-c', `trap : INT; ${editor} "$1"`, 'sh', path], {
-      stdio: 'inherit',
-    });
-    const [code, signal] = await once(child, 'exit');
-    return code ?? signal;
-  } finally {
-    for (const listener of listeners) process.on('SIGINT', listener);
-    process.off('SIGINT', ignore);
   }
 }
 
