@@ -86,17 +86,19 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
   writeFileSync('dist/sbom.cdx.json', `${JSON.stringify(bill, undefined, 2)}\n`);
 }
 
-/** dist/SHA256SUMS: of every file of the package, for `sha256sum -c dist/SHA256SUMS` where it is installed. */
+const checksumsFile = 'dist/SHA256SUMS';
+
+/** Of every other file of the package, for `sha256sum -c dist/SHA256SUMS` where it is installed. */
 export function writeChecksums(): void {
   const paths = manifest()
     .files.flatMap((directory) => globSync(`${directory}/**/*`))
     .concat('LICENSE', 'README.md', 'package.json')
-    .filter((path) => statSync(path).isFile())
+    .filter((path) => path !== checksumsFile && statSync(path).isFile())
     .sort();
   const lines = paths.map(
     (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${path}\n`,
   );
-  writeFileSync('dist/SHA256SUMS', lines.join(''));
+  writeFileSync(checksumsFile, lines.join(''));
 }
 
 function componentOf(name: string, { version, license, integrity }: LockedPackage) {

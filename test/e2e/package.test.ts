@@ -31,6 +31,8 @@ let directory: string;
 
 beforeAll(async () => {
   await declareTypes();
+  // The second time finds the sums of the first, which are none of the files to list.
+  writeChecksums();
   writeChecksums();
   directory = mkdtempSync(join(tmpdir(), 'mokv-package-'));
   const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', directory];
