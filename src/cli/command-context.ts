@@ -1,6 +1,8 @@
 import type { Readable, Writable } from 'node:stream';
 import type { Command } from 'commander';
 import type { ZodType } from 'zod';
+import { splitCommandLine } from './arguments/argv.ts';
+import { sortArguments } from './arguments/sort-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind } from './exit-codes.ts';
@@ -98,4 +100,20 @@ export function isReadOnly(
   if (readOnly === true) return true;
   const subcommand = `${rest.join(' ')} `;
   return readOnly.some((path) => subcommand.startsWith(`${path} `));
+}
+
+/** Whether a line only asks for help. `-h` may also be a value, or stand behind `--`. */
+export function asksForHelp(words: readonly string[]): boolean {
+  const { flags, others } = sortArguments(splitCommandLine(words).rest, ['-h', '--help']);
+  return flags.size > 0 && others.length === 0;
+}
+
+/** Whether a line may change something. An unknown command does not: it fails. */
+export function mayChange(context: CommandContext, words: readonly string[]): boolean {
+  const { name = '', rest } = splitCommandLine(words);
+  const entry = findCommand(context, name);
+  if (entry === undefined || asksForHelp(words)) return false;
+  if (entry.name === 'ttl') return rest.some((word) => /^--(set|clear)/.test(word));
+  const names = sortArguments(rest, []).operands.filter((word) => !word.startsWith('-'));
+  return !isReadOnly(context, [name, ...names]);
 }

@@ -16,7 +16,7 @@ import {
   withFlags,
 } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
-import { type CommandContext, findCommand } from '../command-context.ts';
+import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
@@ -28,7 +28,6 @@ import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
 import { HeldOutput, type OutputFile, openOutputFile, SeparatedOutput } from './command-output.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
-import { asksForHelp, mayChange } from './read-only.ts';
 import { runScript, type ScriptText } from './run-script.ts';
 import type { Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';

@@ -1,5 +1,5 @@
 import type { KeyRange, RangeEntry, RangeResult, WatchEvent } from '../../client/kv-api.ts';
-import { compilePattern } from '../../shared/key-pattern.ts';
+import { compilePattern, escapePattern } from '../../shared/key-pattern.ts';
 import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/keys.ts';
 import { delimiter } from '../state/subscriptions.ts';
 import { previewOf } from '../value-preview.ts';
@@ -214,11 +214,11 @@ export class KeysPane {
   }
 }
 
-/** A search finds its text anywhere in a key. Brackets are common in keys, so they are no pattern here. */
+/** A search finds its text anywhere in a key. Only `*` and `?` are special: brackets are common in keys. */
 function searchOf({ search }: KeysQuery): { readonly match?: string; readonly ignoreCase?: true } {
   return search === ''
     ? {}
-    : { match: `*${search.replace(/[[\]\\]/g, '\\$&')}*`, ignoreCase: true };
+    : { match: `*${search.replace(/[^*?]+/g, escapePattern)}*`, ignoreCase: true };
 }
 
 function matcherOf(query: KeysQuery): (key: string) => boolean {
