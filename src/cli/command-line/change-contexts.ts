@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { type Document, parseDocument } from 'yaml';
 import { contextFilePath, readContextText } from '../../client/contexts/context-file.ts';
 import {
-  contextName,
+  isContextName,
   parseContexts,
   type SavedContexts,
 } from '../../client/contexts/parse-contexts.ts';
@@ -96,12 +96,9 @@ export async function renameContext(
 }
 
 function checkName(name: string): void {
-  const parsed = contextName.safeParse(name);
-  if (parsed.success) return;
-  throw new MokvError(
-    'USAGE',
-    `the name ${quoted(name)} of a context ${parsed.error.issues[0]?.message}`,
-  );
+  const expected = isContextName(name);
+  if (expected === undefined) return;
+  throw new MokvError('USAGE', `the name ${quoted(name)} of a context must be ${expected}`);
 }
 
 function refuseIdentity({ cacert, cert, key, serverName }: AddContextOptions): void {

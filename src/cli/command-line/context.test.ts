@@ -108,12 +108,16 @@ describe('a file of contexts', () => {
       'contexts: [',
       'Flow sequence in block collection must be sufficiently indented and end with a ]',
     ],
-    ['contexts: 1', 'contexts: Invalid input: expected record, received number'],
-    ['contexts: {a: {endpoint: x}}', 'contexts.a: Unrecognized key: "endpoint"'],
-    [
-      'contexts: {a: {endpoints: [x]}}',
-      'contexts.a.endpoints.0: must be an address of the form host:port',
-    ],
+    ['contexts: 1', 'contexts must be a mapping of names to contexts, and is 1'],
+    ['contexts: {a: {endpoint: x}}', 'contexts.a: there is no "endpoint" in a context'],
+    ['[]', 'the file must be an object, and is an array'],
+    ['contexts: {a: }', 'contexts.a: a context must be an object, and is null'],
+    ['contexts: {__proto__: {}}', 'contexts.__proto__: the name must be 1 to 63 letters'],
+    ['contexts: {a: {endpoints: []}}', 'contexts.a: endpoints must be a list of at least one'],
+    ['contexts: {a: {cert: ""}}', 'contexts.a: cert must be a string that is not empty'],
+    ['contexts: {a: {insecure: no}}', 'contexts.a: insecure must be true or false'],
+    ['contexts: {a: {cluster: x}}', 'contexts.a: cluster must be the id of a cluster'],
+    ['contexts: {a: {endpoints: [x]}}', 'contexts.a: "x" is not an address of the form host:port'],
     ['current: a', 'current names "a", and there is no such context'],
   ])('that is wrong is named: %s', async (text, what) => {
     await save(text);

@@ -1,8 +1,15 @@
 import { dirname, join, resolve } from 'node:path';
-import * as z from 'zod';
+import {
+  type Check,
+  type Checks,
+  checkFields,
+  isBoolean,
+  isPlainObject,
+} from '../../shared/check-fields.ts';
 import { isClusterId } from '../../shared/cluster-identity.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { parseYamlDocument } from '../../shared/yaml.ts';
 
 /**
@@ -29,40 +36,37 @@ export interface SavedContexts {
   readonly contexts: Readonly<Record<string, SavedContext>>;
 }
 
-export const contextName = z
-  .string()
-  .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, 'must be 1 to 63 letters, digits, dots, - or _');
+/** What the name of a context must be; undefined if it is that. */
+export const isContextName: Check = (name) =>
+  typeof name === 'string' && /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(name)
+    ? undefined
+    : '1 to 63 letters, digits, dots, - or _';
 
-const path = z.string().min(1, 'must not be empty');
+const isFilled: Check = (value) =>
+  typeof value === 'string' && value !== '' ? undefined : 'a string that is not empty';
 
-const endpoint = z
-  .string()
-  .refine((text) => parseHostPort(text) !== undefined, 'must be an address of the form host:port');
+// Every command reads the file, and zod would add a tenth to its time.
+const contextChecks: Record<keyof SavedContext, Check> = {
+  endpoints: (value) =>
+    Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'string')
+      ? undefined
+      : 'a list of at least one host:port',
+  cacert: isFilled,
+  cert: isFilled,
+  key: isFilled,
+  serverName: isFilled,
+  insecure: isBoolean,
+  cluster: (value) =>
+    typeof value === 'string' && isClusterId(value)
+      ? undefined
+      : 'the id of a cluster, 16 hexadecimal digits',
+  production: isBoolean,
+};
 
-const savedContext = z
-  .strictObject({
-    endpoints: z.array(endpoint).min(1, 'must not be empty').optional(),
-    cacert: path.optional(),
-    cert: path.optional(),
-    key: path.optional(),
-    serverName: z.string().min(1, 'must not be empty').optional(),
-    insecure: z.boolean().optional(),
-    cluster: z
-      .string()
-      .refine(isClusterId, 'must be the id of a cluster, 16 hexadecimal digits')
-      .optional(),
-    production: z.boolean().optional(),
-  })
-  .refine(
-    ({ insecure, cacert, cert, key, serverName }) =>
-      !insecure || [cacert, cert, key, serverName].every((given) => given === undefined),
-    'insecure contradicts cacert, cert, key and serverName',
-  );
-
-const savedContexts = z.strictObject({
-  current: contextName.optional(),
-  contexts: z.record(contextName, savedContext).default({}),
-});
+const fileChecks: Record<keyof SavedContexts, Check> = {
+  current: isContextName,
+  contexts: (value) => (isPlainObject(value) ? undefined : 'a mapping of names to contexts'),
+};
 
 interface Place {
   readonly path: string;
@@ -74,13 +78,18 @@ export function parseContexts(text: string, place: Place): SavedContexts {
   const { document } = parseYamlDocument(text, {}, ({ line, col }, what) =>
     wrong(place, `${what} at line ${line}, column ${col}`),
   );
-  const parsed = savedContexts.safeParse(document.toJS() ?? {});
-  if (!parsed.success) throw wrong(place, firstIssue(parsed.error));
-  const { current, contexts } = parsed.data;
+  const file: Partial<SavedContexts> = document.toJS() ?? {};
+  const mistake = mistakeInFields('the file', file, fileChecks);
+  if (mistake !== undefined) throw wrong(place, mistake);
+  const { current, contexts = {} } = file;
+  const entries = Object.entries(contexts);
+  for (const [name, context] of entries) {
+    const inContext = mistakeInContext(name, context);
+    if (inContext !== undefined) throw wrong(place, `contexts.${name}: ${inContext}`);
+  }
   if (current !== undefined && !Object.hasOwn(contexts, current)) {
     throw wrong(place, `current names "${current}", and there is no such context`);
   }
-  const entries = Object.entries(contexts);
   return {
     current,
     contexts: Object.fromEntries(entries.map(([name, one]) => [name, withPaths(one, place)])),
@@ -93,11 +102,27 @@ function wrong({ path: file }: Place, what: string): MokvError {
   });
 }
 
-function firstIssue({ issues }: z.ZodError): string {
-  const [issue] = issues;
-  if (issue === undefined) return 'it is wrong';
-  const where = issue.path.join('.');
-  return where === '' ? issue.message : `${where}: ${issue.message}`;
+function mistakeInContext(name: string, context: SavedContext): string | undefined {
+  const expected = isContextName(name);
+  if (expected !== undefined) return `the name must be ${expected}`;
+  const mistake = mistakeInFields('a context', context, contextChecks);
+  if (mistake !== undefined) return mistake;
+  const { endpoints, insecure, cacert, cert, key, serverName } = context;
+  const odd = endpoints?.find((text) => parseHostPort(text) === undefined);
+  if (odd !== undefined) return `${quoted(odd)} is not an address of the form host:port`;
+  const hasIdentity = [cacert, cert, key, serverName].some((given) => given !== undefined);
+  return insecure && hasIdentity
+    ? 'insecure contradicts cacert, cert, key and serverName'
+    : undefined;
+}
+
+function mistakeInFields(what: string, fields: unknown, checks: Checks): string | undefined {
+  try {
+    checkFields(what, fields, checks);
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 function withPaths(context: SavedContext, place: Place): SavedContext {
