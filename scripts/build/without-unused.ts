@@ -2,8 +2,6 @@ import type { Plugin } from 'rolldown';
 
 /** Parts of dependencies that nothing here uses, and what stands in their place. */
 const unused = [
-  // Ink loads the developer tools of React where the environment has DEV=true.
-  { import: './devtools.js', by: /\/ink\//, contents: '' },
   // Commander runs subcommands that are programs of their own with it; ours are functions.
   { import: 'node:child_process', by: /\/commander\//, contents: 'module.exports = {};' },
   // Without the package `long`, protobufjs makes a number of a 64-bit field, which is what all of ours are

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type OutputChunk, type Plugin, rolldown } from 'rolldown';
+import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
+import { entryWith } from '../build/bundle-program.ts';
 import { joinLicenses, licensesOf } from '../build/package-contents.ts';
 
 /** The processors, by the names that Debian and container images have for them, with their prebuilt parts. */
@@ -29,13 +30,15 @@ export async function writeExecutable(
   scratch: string,
 ): Promise<string> {
   const inScratch = (name: string): string => join(scratch, name);
-  await bundle('src/cli/executable.ts', inScratch('main.cjs'));
-  const levelDb = await bundle('classic-level', inScratch('classic-level.cjs'));
-  writeFileSync(inScratch('import-mokv.cjs'), "import('./mokv.js');\n");
+  await writeScript(entryWith('src/cli/bundle/executable.ts'), inScratch('main.cjs'));
+  const levelDb = await writeScript(
+    rolldown({ input: 'classic-level', platform: 'node', plugins: [addonOfExecutable] }),
+    inScratch('classic-level.cjs'),
+  );
   const assets = {
-    ...assetsIn('dist', ['mokv.js', 'chunks/*.js']),
+    ...assetsIn('dist/chunks', ['*.cjs']),
     ...assetsIn('proto', ['**/*.proto']),
-    ...assetsIn(scratch, ['classic-level.cjs', 'import-mokv.cjs']),
+    ...assetsIn(scratch, ['classic-level.cjs']),
     'classic-level.node': resolve(addonOf(architecture)),
   };
   const config = { main: 'main.cjs', output: 'blob', disableExperimentalSEAWarning: true, assets };
@@ -66,9 +69,9 @@ function assetsIn(directory: string, patterns: string[]): Record<string, string>
   return Object.fromEntries(names.map((name) => [name, resolve(directory, name)]));
 }
 
-async function bundle(input: string, file: string): Promise<OutputChunk> {
-  const built = await rolldown({ input, platform: 'node', plugins: [addonOfExecutable] });
-  const { output } = await built.write({ file, format: 'cjs', comments: false });
+async function writeScript(bundle: Promise<RolldownBuild>, file: string): Promise<OutputChunk> {
+  const options = { file, format: 'cjs', comments: false, codeSplitting: false } as const;
+  const { output } = await (await bundle).write(options);
   return output[0];
 }
 

@@ -1,8 +1,5 @@
 #!/usr/bin/env node
 // This file uses only syntax that old versions of Node.js know, so that they reach the check of the version.
-import module from 'node:module';
-import { join } from 'node:path';
-
 ignoreStraySignals();
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 if (major < 22 || (major === 22 && minor < 12)) {
@@ -12,9 +9,10 @@ if (major < 22 || (major === 22 && minor < 12)) {
   // Deprecation warnings concern the developers of mokv, who see them in the tests. TLS causes DEP0123 for
   // every endpoint that is an IP address.
   process.noDeprecation = true;
-  enableCompileCache();
-  const { start } = await import('./start.ts');
-  await start();
+  // A command ends with process.exit. This is Node's code for one that waits for something which can never come.
+  process.exitCode = 13;
+  // The build puts a file of bundle/ in its place.
+  void import('./start.ts').then(({ start }) => start());
 }
 
 /**
@@ -26,15 +24,4 @@ function ignoreStraySignals(): void {
   for (const signal of ['SIGUSR1', 'SIGUSR2', ...(isNode ? ['SIGHUP'] : [])]) {
     process.on(signal, () => undefined);
   }
-}
-
-/**
- * Shortens the start by a third. The cache is not in the shared temporary directory, where other users could plant
- * code.
- */
-function enableCompileCache(): void {
-  const { NODE_COMPILE_CACHE, XDG_CACHE_HOME, HOME } = process.env;
-  const cacheHome = XDG_CACHE_HOME || (HOME && join(HOME, '.cache'));
-  if (NODE_COMPILE_CACHE) module.enableCompileCache();
-  else if (cacheHome) module.enableCompileCache(join(cacheHome, 'mokv'));
 }

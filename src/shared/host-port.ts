@@ -29,7 +29,8 @@ export function parseEndpoint(text: string): HostPort {
 }
 
 export function formatHostPort({ host, port }: HostPort): string {
-  return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
+  // The first call of isIPv6 compiles a pattern for 5 ms, which most commands can do without.
+  return host.includes(':') && isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /** A name or an address, IPv6 without brackets. */
@@ -62,5 +63,5 @@ export function parsePort(text: string): number | undefined {
 }
 
 function isHostName(text: string): boolean {
-  return hostNamePattern.test(text) && (isIP(text) !== 0 || !/^[\d.]+$/.test(text));
+  return hostNamePattern.test(text) && (!/^[\d.]+$/.test(text) || isIPv4(text));
 }

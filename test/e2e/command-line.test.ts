@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { globSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { FakeServer, makeIdentities } from '../support/cli/fake-server.ts';
@@ -37,6 +39,18 @@ it('carries bytes through stdin and stdout unchanged', async () => {
     stdout: value.toString('latin1'),
     stderr: '',
   });
+});
+
+it('finds all its code in the cache at the second run', async () => {
+  const cache = join(home, 'cache');
+  const filesAfterRun = async () => {
+    const { code } = await mokv(['get', 'key-1'], { env: { ...env, NODE_COMPILE_CACHE: cache } });
+    expect(code).toBe(0);
+    return globSync(join(cache, 'mokv/*/*')).map((file) => `${file} ${statSync(file).mtimeMs}`);
+  };
+  const saved = await filesAfterRun();
+  expect(saved).not.toEqual([]);
+  expect(await filesAfterRun()).toEqual(saved);
 });
 
 it('ends quietly when nobody reads its output any more', async () => {

@@ -23,7 +23,8 @@ import {
   type SelectionOptions,
   selectionOf,
 } from './key-selection.ts';
-import { namesNoKeys, readKeyNames, readNamedKeys } from './named-keys.ts';
+import { namesNoKeys } from './list-entries.ts';
+import { readKeyNames, readNamedKeys } from './named-keys.ts';
 
 interface ExportOptions extends ClientCommandOptions, SelectionOptions {
   readonly keysFrom?: string;

@@ -5,7 +5,6 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { ItemMeta } from '../output/value-output.ts';
 import type { Selection } from './key-selection.ts';
-import { namesNoKeys } from './named-keys.ts';
 
 export type ListedEntry =
   | {
@@ -134,4 +133,11 @@ async function* filterAllKeys(
     remaining -= 1;
     if (remaining === 0) return;
   }
+}
+
+export function namesNoKeys(cause?: unknown): MokvError {
+  return new MokvError('UNIMPLEMENTED', 'a server of mökv lists values without their keys', {
+    hint: "'mokv export --keys-from DIR' finds the keys in its data directory",
+    cause,
+  });
 }

@@ -67,13 +67,6 @@ export async function* readNamedKeys(
   }
 }
 
-export function namesNoKeys(cause?: unknown): MokvError {
-  return new MokvError('UNIMPLEMENTED', 'a server of mökv lists values without their keys', {
-    hint: "'mokv export --keys-from DIR' finds the keys in its data directory",
-    cause,
-  });
-}
-
 /** The same for the same values in any order. */
 class Tally {
   count = 0;

@@ -1,39 +1,25 @@
-// The entry of the single executable, which Node runs as CommonJS. The program itself is the files of dist/, which the
-// executable carries as assets (scripts/package/executable.ts). They are loaded from there and never unpacked, so the
-// program runs on a read-only file system, and a node goes on when an upgrade replaces its file.
+// Takes the place of ../start.ts in the single executable, which carries the chunks of dist/ as assets
+// (scripts/package/executable.ts). They are loaded from there and never unpacked, so the program runs on a read-only
+// file system, and a node goes on when an upgrade replaces its file.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire, registerHooks } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { getAsset } from 'node:sea';
-import { pathToFileURL } from 'node:url';
-import { MokvError, messageOf } from '../shared/errors.ts';
-
-/** The assets have URLs as if the executable were their directory, which no real file can have. */
-const root = `${pathToFileURL(process.execPath)}/`;
+import { getAsset, getRawAsset } from 'node:sea';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { startChunks } from './load-chunks.ts';
 
 const addon = 'classic-level.node';
 
-registerHooks({
-  resolve(specifier, context, next) {
-    if (specifier === 'classic-level')
-      return { url: `${root}classic-level.cjs`, shortCircuit: true };
-    if (!specifier.startsWith('.')) return next(specifier, context);
-    return { url: new URL(specifier, context.parentURL).href, shortCircuit: true };
-  },
-  load(url, context, next) {
-    if (!url.startsWith(root)) return next(url, context);
-    const name = url.slice(root.length);
-    const format = name.endsWith('.js') ? 'module' : 'commonjs';
-    return { format, source: getAsset(name, 'utf8'), shortCircuit: true };
-  },
-});
-
-nameProcess();
-// classic-level.cjs calls this in place of searching node_modules.
-Object.assign(globalThis, { loadLevelDbAddon });
-// This script may import only Node's own modules, and `require` refuses mokv.js for its top-level await.
-createRequire(root)('./import-mokv.cjs');
+export function start(): Promise<never> {
+  nameProcess();
+  // classic-level.cjs calls this in place of searching node_modules.
+  Object.assign(globalThis, { loadLevelDbAddon });
+  return startChunks({
+    // As if the executable were their directory, which no real file can have.
+    directory: process.execPath,
+    read: (name) => new Uint8Array(getRawAsset(name) as ArrayBuffer),
+  });
+}
 
 /** Node calls its process MainThread, which `top` would show and `pgrep mokv` would not find. */
 function nameProcess(): void {
