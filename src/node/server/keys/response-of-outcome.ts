@@ -7,6 +7,7 @@ import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome, Refused, TransactionResult } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreClock } from '../local-node.ts';
+import { withoutStack } from '../without-stack.ts';
 
 const limits = {
   /** No message has room for the answer to a transaction that has read more, so its values are not copied. */
@@ -128,7 +129,7 @@ export function failureOf(error: MokvError): mokv.v1.IFailure {
 }
 
 export function keyNotFound(key: string): MokvError {
-  return new MokvError('NOT_FOUND', `key ${quoted(key)} not found`);
+  return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`);
 }
 
 export function txnTooLarge(bytes: number, revision: number): MokvError {
@@ -166,7 +167,7 @@ function errorOfRefusal(
     case 'rejected':
       return new MokvError('INVALID_ARGUMENT', refused.reason);
     case 'conditionFailed':
-      return new MokvError('CONDITION_FAILED', whyConditionFailed(refused.current), {
+      return withoutStack('CONDITION_FAILED', whyConditionFailed(refused.current), {
         hint: 'nothing was written; read the key, decide again',
         metadata: {
           revision: String(refused.revision),

@@ -6,6 +6,7 @@ import { operationsOf } from '../../kv/transaction.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
+import { withoutStack } from '../without-stack.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import { type Wait, Waits } from './waits.ts';
 
@@ -88,7 +89,7 @@ export class StoreWrites {
     const ofUser = this.#inFlightOf.get(user) ?? 0;
     if (ofUser >= this.#limits.writesPerUserMax) {
       const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
-      return new MokvError('RESOURCE_EXHAUSTED', message, { hint: tryLater });
+      return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
     return this.#refusalToGrow(command) ?? this.#leases.refusalOf(user, command);
   }
@@ -98,7 +99,7 @@ export class StoreWrites {
     if (storeBytesMax === 0 || !grows(command)) return undefined;
     const { storeBytes } = this.#node;
     if (storeBytes < storeBytesMax) return undefined;
-    return new MokvError(
+    return withoutStack(
       'RESOURCE_EXHAUSTED',
       `the store holds ${storeBytes} bytes, at most ${storeBytesMax} are allowed`,
       {
