@@ -6,11 +6,12 @@ const limits = {
    * being faster.
    */
   newSpaceBytesMax: 16 * 1024 * 1024,
-  /**
-   * A small heap costs time in proportion to how fast its old space fills. Above this rate V8
-   * decides how often it collects garbage, which makes writes a fifth cheaper.
-   */
-  oldBytesPerSecondMax: 3 * 1024 * 1024,
+  /** How much garbage may wait in the old space, as a share of what it holds. */
+  garbagePercent: 15,
+  /** Collections cost time in proportion to how fast the old space fills. Above this rate ... */
+  busyBytesPerSecond: 3 * 1024 * 1024,
+  /** ... so much garbage may wait in a small heap, too. */
+  busyGarbageBytes: 32 * 1024 * 1024,
   pollMs: 250,
   /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
@@ -30,13 +31,18 @@ export function keepHeapSteady(): void {
   };
   let before = spaceBytes();
   let rate = 0;
+  /** What the old space held after its last collection. */
+  let heldBytes = before.old;
   const timer = setInterval(() => {
     const now = spaceBytes();
     const latest = ((now.old - before.old) * 1000) / limits.pollMs;
     before = now;
     // A collection hides what was added meanwhile.
     if (latest >= 0) rate += (latest - rate) / limits.averagedPolls;
-    set('heap-growing-percent', rate > limits.oldBytesPerSecondMax ? 0 : 50);
+    else heldBytes = now.old;
+    const garbageBytes = rate > limits.busyBytesPerSecond ? limits.busyGarbageBytes : 0;
+    const percent = Math.round((100 * garbageBytes) / heldBytes);
+    set('heap-growing-percent', Math.max(percent, limits.garbagePercent));
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
   }, limits.pollMs);
   timer.unref();

@@ -31,6 +31,13 @@ const costs = {
   logPerStore: 16,
   /** ... but not larger than this, unless the store is. */
   smallLogBytesMax: 64 * 1024 * 1024,
+  /**
+   * A start applies a write several times as slowly as it loads a key. So a snapshot is also due after so many
+   * revisions, ...
+   */
+  revisionsMin: 200_000,
+  /** ... or so many for each key of a large store. */
+  revisionsPerKey: 0.2,
 } as const;
 
 /** Takes a snapshot when the log is long enough, one at a time. */
@@ -41,6 +48,8 @@ export class Snapshots {
   #appliedTerm = 0;
   #bytesSince = 0;
   #entriesSince = 0;
+  /** That of the store when the count began. */
+  #revisionBefore: number | undefined;
   #saving = false;
 
   constructor(ports: ReplicaPorts, limits: SnapshotLimits, taken: (meta: SnapshotMeta) => void) {
@@ -59,6 +68,7 @@ export class Snapshots {
     this.#appliedTerm = meta.term;
     this.#bytesSince = 0;
     this.#entriesSince = 0;
+    this.#revisionBefore = undefined;
   }
 
   saveIfDue(raft: Raft, store: Store): void {
@@ -92,6 +102,7 @@ export class Snapshots {
     this.#saving = true;
     this.#bytesSince = 0;
     this.#entriesSince = 0;
+    this.#revisionBefore = state.revision;
     this.#ports.disk.saveSnapshot(meta, encodeSnapshot(state), (error) => {
       this.#saving = false;
       if (error !== undefined) {
@@ -107,6 +118,9 @@ export class Snapshots {
   #due(store: Store): boolean {
     const { logBytesMin, logBytesMax, logEntriesMax } = this.#limits;
     if (this.#entriesSince >= logEntriesMax) return true;
+    this.#revisionBefore ??= store.revision;
+    const revisionsMax = Math.max(costs.revisionsMin, costs.revisionsPerKey * store.keys);
+    if (store.revision - this.#revisionBefore >= revisionsMax) return true;
     // Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory.
     const small = Math.min(costs.logPerStore * store.bytes, costs.smallLogBytesMax);
     const enough = Math.max(store.bytes + store.historyBytes, small, logBytesMin);

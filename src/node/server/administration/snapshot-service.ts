@@ -15,9 +15,9 @@ import type { LocalNode } from '../local-node.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
-  /** The size of the keys and values in one command. */
+  /** The size of the keys and values in one command, which others wait for. */
   batchBytes: 256 * 1024,
-  batchKeys: 2048,
+  batchKeys: 256,
 } as const;
 
 export interface SnapshotServiceOptions {

@@ -38,7 +38,7 @@ describe('Import', () => {
     expect(expiring?.expiresAtMs).toBe(server.node.timeMs + 1000);
   });
 
-  it('takes far more than a batch, in batches of at most 1,024 keys', async () => {
+  it('takes far more than a batch, in batches of at most 256 keys', async () => {
     let underWay = 0;
     let most = 0;
     server.node.proposal = async (command) => {
@@ -53,7 +53,7 @@ describe('Import', () => {
     }));
     const { response } = await importAll(requests);
     expect(response).toMatchObject({ written: 3500 });
-    expect(most).toBe(1024);
+    expect(most).toBe(256);
   });
 
   it('leaves keys as they are when it may only add', async () => {

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../api/status.ts';
-import { textOf } from '../../../shared/byte-string.ts';
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { afterWrites } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
@@ -14,8 +14,8 @@ import { executeAll } from './operation-executor.ts';
 import { expectOutcome, outcomeResultOf } from './response-of-outcome.ts';
 
 const limits = {
-  /** Keys that are proposed together. The next ones follow when these are applied. */
-  batchKeysMax: 1024,
+  /** Keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
+  batchKeysMax: 256,
   batchBytesMax: 1024 * 1024,
   /** The memory of the new keys that a dry run has seen. */
   newKeysBytesMax: 64 * 1024 * 1024,
@@ -108,11 +108,28 @@ class KeyImport {
   }
 
   async #write(batch: readonly SetWrite[]): Promise<void> {
-    const outcomes = await Promise.allSettled(batch.map((write) => this.#propose(write)));
-    for (const outcome of outcomes) {
-      if (outcome.status === 'fulfilled') this.#count(outcome.value);
-      else this.#failure ??= outcome.reason;
+    const outcomes: CommandOutcome[] = [];
+    const { promise, resolve } = Promise.withResolvers<void>();
+    let open = batch.length;
+    const ended = (key: ByteString, result: () => mokv.v1.IOperationResult): void => {
+      if (this.#caller.audit !== undefined) this.#audit(textOf(key), result());
+      open -= 1;
+      if (open === 0) resolve();
+    };
+    for (const write of batch) {
+      this.#context.writes.begin(this.#caller.user, write, {
+        applied: (outcome) => {
+          outcomes.push(outcome);
+          ended(write.key, () => outcomeResultOf(outcome, this.#context.node) ?? {});
+        },
+        failed: (error) => {
+          this.#failure ??= error;
+          ended(write.key, () => ({ failure: { code: outcomeOf(error) } }));
+        },
+      });
     }
+    if (open > 0) await promise;
+    for (const outcome of outcomes) this.#count(outcome);
   }
 
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
@@ -126,21 +143,6 @@ class KeyImport {
       else if (failure.code === 'CONDITION_FAILED') this.#skipped += 1;
       else this.#failure ??= errorOfFailure(failure);
       this.#revision = set?.revision ?? Number(failure?.metadata?.revision);
-    }
-  }
-
-  async #propose(write: SetWrite): Promise<CommandOutcome> {
-    const { user, audit } = this.#caller;
-    const proposed = this.#context.writes.propose(user, write);
-    if (audit === undefined) return proposed;
-    const key = textOf(write.key);
-    try {
-      const outcome = await proposed;
-      this.#audit(key, outcomeResultOf(outcome, this.#context.node) ?? {});
-      return outcome;
-    } catch (error) {
-      this.#audit(key, { failure: { code: outcomeOf(error) } });
-      throw error;
     }
   }
 
