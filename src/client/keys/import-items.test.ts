@@ -43,7 +43,7 @@ describe('import', () => {
   it('ends with the error of its source, and keeps the keys that were set', async () => {
     const broken = async function* (): AsyncGenerator<ImportedItem, void, void> {
       yield* numbered(1100);
-      // A server writes 1024 keys at a time.
+      // The client sends 1024 keys at a time.
       await expect.poll(() => context.cluster.store.items.size).toBe(1024);
       throw new Error('the file ends in the middle of a line');
     };

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listed } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
@@ -8,6 +9,53 @@ import { type AppliedEntry, Store } from './store.ts';
 const [a, b, c] = [byteStringOfText('a'), byteStringOfText('b'), byteStringOfText('c')];
 const value = Buffer.from('v');
 const grant: Command = { type: 'grantLease', ttlMs: 1000, owner: byteStringOfText('root') };
+
+describe('leases with hundreds of keys', () => {
+  const keyAt = (at: number) => byteStringOfText(`k${1000 + at}`);
+  const span = fc.tuple(fc.nat(900), fc.oneof(fc.nat(3), fc.integer({ min: 200, max: 900 })));
+  const sets = (from: number, count: number, leaseIds: number[]) =>
+    Array.from({ length: count }, (_, at): Command => {
+      return {
+        type: 'set',
+        key: keyAt(from + at),
+        value,
+        leaseId: leaseIds[at % leaseIds.length] ?? 1,
+      };
+    });
+  const leaseId = fc.integer({ min: 1, max: 3 });
+  const batch: fc.Arbitrary<Command[]> = fc.oneof(
+    fc
+      .tuple(span, fc.array(leaseId, { maxLength: 2 }))
+      .map(([[from, count], ids]) => sets(from, count, ids)),
+    span.map(([from, count]): Command[] => [
+      { type: 'deleteRange', start: keyAt(from), end: keyAt(from + count) },
+    ]),
+    leaseId.map((id): Command[] => [{ type: 'revokeLease', leaseId: id }]),
+  );
+
+  it('have just the keys that name them, and end with these, whatever ranges were deleted', () => {
+    fc.assert(
+      fc.property(fc.array(batch, { minLength: 3, maxLength: 6 }), (batches) => {
+        const store = new Store();
+        const apply = (commands: Command[]) =>
+          store.apply({ index: store.appliedIndex + 1, data: encodeBatch(0, commands) });
+        const keysOf = (id: number) =>
+          [...store.view().entries()].flatMap(([key, item]) => (item.leaseId === id ? [key] : []));
+        apply([grant, grant, grant, ...sets(0, 300, [1]), ...sets(300, 600, [2, 3])]);
+        for (const commands of batches) apply(commands);
+        for (const id of [1, 2, 3]) {
+          const expected = keysOf(id);
+          expect([...(store.lease(id)?.keys ?? [])].sort().join()).toBe(expected.join());
+          const { changes } = apply([{ type: 'revokeLease', leaseId: id }]);
+          const ended = changes.flatMap(({ events }) => [...events].map(({ key }) => key));
+          expect(ended.join()).toBe(expected.join());
+        }
+        expect(store.keys).toBe(0);
+      }),
+      { numRuns: 30 },
+    );
+  });
+});
 
 describe('when a key ends', () => {
   it('is told by its last set: a plain one leaves expiry and lease behind', () => {

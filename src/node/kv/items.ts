@@ -60,6 +60,11 @@ export class Items implements ItemsView {
     return this.#root.bytes;
   }
 
+  /** How many keys have a lease. */
+  get leasedKeys(): number {
+    return this.#root.leased;
+  }
+
   /** When the first key expires by a time of its own; infinite when none does. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;

@@ -7,6 +7,11 @@ import { type Item, Items, type Stored } from './items.ts';
 import { type Lease, Leases } from './leases.ts';
 import type { StateView, StoreState } from './store-state.ts';
 
+const limits = {
+  /** The keys with a lease of a deleted range. Every lease has to look at a range with more. */
+  detachedAtOnceMax: 256,
+} as const;
+
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
 type NotFound = Extract<Refused, { type: 'notFound' }>;
@@ -216,7 +221,8 @@ export class Keyspace {
 
   #deleteRange({ start, end, returnPrevious }: LoggedOf<'deleteRange'>): WriteOutcome {
     const removed = this.#items.removeRange(start, end);
-    for (const [key, leaseId] of removed.leased()) this.leases.detach(leaseId, key);
+    if (removed.leasedKeys > limits.detachedAtOnceMax) this.leases.detachRange(start, end);
+    else for (const [key, leaseId] of removed.leased()) this.leases.detach(leaseId, key);
     const previous = returnPrevious && { previous: removed.clone().entries() };
     if (removed.size > 0) this.#addRemoval(removed, false);
     return { type: 'deleteRange', revision: this.revision, deleted: removed.size, ...previous };

@@ -43,12 +43,26 @@ export function noLeases(): LeaseTerms {
 /** What a lease takes beside its owner's name and its keys, measured. */
 const leaseBytes = 200;
 
+/** Keys that were deleted together, and that leases may still list. */
+interface DeletedRange {
+  readonly start: ByteString;
+  readonly end: ByteString | undefined;
+  next?: DeletedRange;
+}
+
+interface Attached {
+  readonly keys: KeysOfLease;
+  /** The last range whose keys are gone from them. */
+  seen: Pick<DeletedRange, 'next'>;
+}
+
 /** The leases that were granted and have neither expired nor been revoked. */
 export class Leases {
   readonly #terms: LeaseTerms;
-  readonly #keys = new Map<number, KeysOfLease>();
+  readonly #keys = new Map<number, Attached>();
   readonly #expiries = new TimeOrder<number>();
   readonly #idOfAlias = new Map<string, number>();
+  #lastDeleted: Attached['seen'] = {};
   #lastId: number;
   #bytes = 0;
 
@@ -86,13 +100,13 @@ export class Leases {
   /** By id or alias. */
   get(name: number | string): Lease | undefined {
     const term = this.term(name);
-    return term && { ...term, keys: this.#keys.get(term.id) ?? noKeys };
+    return term && { ...term, keys: this.#keysOf(term.id) ?? noKeys };
   }
 
   /** By id, as they are when the first one is taken. */
   *all(): Generator<Lease, void, undefined> {
     for (const term of this.view().values()) {
-      yield { ...term, keys: this.#keys.get(term.id) ?? noKeys };
+      yield { ...term, keys: this.#keysOf(term.id) ?? noKeys };
     }
   }
 
@@ -131,18 +145,37 @@ export class Leases {
   }
 
   attach(id: number, key: ByteString): void {
-    let keys = this.#keys.get(id);
+    let keys = this.#keysOf(id);
     if (keys === undefined) {
       keys = new KeysOfLease();
-      this.#keys.set(id, keys);
+      this.#keys.set(id, { keys, seen: this.#lastDeleted });
     }
     keys.add(key);
   }
 
   detach(id: number, key: ByteString): void {
-    const keys = this.#keys.get(id);
+    const keys = this.#keysOf(id);
     keys?.delete(key);
     if (keys?.size === 0) this.#keys.delete(id);
+  }
+
+  /** Detaches all keys of a range in O(1): each lease drops its own when it is next used. */
+  detachRange(start: ByteString, end: ByteString | undefined): void {
+    const range: DeletedRange = { start, end };
+    this.#lastDeleted.next = range;
+    this.#lastDeleted = range;
+  }
+
+  /** Undefined when the lease has none. */
+  #keysOf(id: number): KeysOfLease | undefined {
+    const attached = this.#keys.get(id);
+    if (attached === undefined) return undefined;
+    const { keys, seen } = attached;
+    for (let range = seen.next; range; range = range.next) keys.deleteRange(range.start, range.end);
+    attached.seen = this.#lastDeleted;
+    if (keys.size > 0) return keys;
+    this.#keys.delete(id);
+    return undefined;
   }
 
   #index({ id, alias, expiresAtMs, owner }: LeaseTerm): void {
@@ -176,6 +209,14 @@ export class KeysOfLease extends Set<ByteString> {
     if (this.#first === undefined || key < this.#first) this.#first = key;
     if (this.#last === undefined || key > this.#last) this.#last = key;
     return super.add(key);
+  }
+
+  deleteRange(start: ByteString, end: ByteString | undefined): void {
+    const isIn = (key: ByteString): boolean => start <= key && (end === undefined || key < end);
+    const [first, last] = [this.#first, this.#last];
+    if (!first || !last || last < start || (end !== undefined && end <= first)) return;
+    if (isIn(first) && isIn(last)) this.clear();
+    for (const key of this) if (isIn(key)) this.delete(key);
   }
 }
 

@@ -17,9 +17,11 @@ const limits = {
   revisionsMax: 1000,
   /** A response is complete with the revision at which it reaches this size. */
   responseBytesMin: 512 * 1024,
+  /** Small events are joined to pieces of about this size as they come: joining a million at once would stall the node. */
+  pieceBytes: 16 * 1024,
 } as const;
 
-/** The events of whole revisions, each encoded as a WatchResponse of its own. */
+/** The events of whole revisions, in pieces that are each encoded as a WatchResponse of its own. */
 export interface Delivery {
   readonly events: readonly Uint8Array[];
   /** The watch is complete up to this revision. */
@@ -80,7 +82,7 @@ export class Watch implements Subscriber {
   async next(history: History, room: ResponseRoom): Promise<Delivery | undefined> {
     if (this.#queue.length === 0 && !this.#refill(history)) return undefined;
     const slices = new TimeSlices();
-    const events: Uint8Array[] = [];
+    const events = new Pieces();
     let bytes = 0;
     let taken = 0;
     for (const change of this.#queue) {
@@ -88,7 +90,7 @@ export class Watch implements Subscriber {
         if (slices.isOver()) await slices.next();
         if (!this.#wants(event)) continue;
         const encoded = this.#encode(event, change.revision);
-        events.push(encoded);
+        events.add(encoded);
         bytes += encoded.length;
         await room.expect(bytes);
       }
@@ -97,7 +99,7 @@ export class Watch implements Subscriber {
     }
     const revision = this.#queue.splice(0, taken).at(-1)?.revision ?? 0;
     if (this.#queue.length === 0) this.#queuedBytes = 0;
-    return { events, revision };
+    return { events: events.finish(), revision };
   }
 
   /** Returns false when the changes are compacted. */
@@ -124,5 +126,26 @@ export class Watch implements Subscriber {
       ? { type: null, kv: keyValueOf(key, item), prevKv }
       : { type: mvccpb.Event.EventType.DELETE, kv: { key, modRevision }, prevKv };
     return pb.WatchResponse.encode({ events: [event] }).finish();
+  }
+}
+
+/** Encoded events, of which the small ones are joined. */
+class Pieces {
+  readonly #pieces: Uint8Array[] = [];
+  #open: Uint8Array[] = [];
+  #openBytes = 0;
+
+  add(event: Uint8Array): void {
+    if (this.#openBytes + event.length > limits.pieceBytes) this.finish();
+    this.#open.push(event);
+    this.#openBytes += event.length;
+  }
+
+  finish(): readonly Uint8Array[] {
+    if (this.#open.length > 1) this.#pieces.push(Buffer.concat(this.#open));
+    else this.#pieces.push(...this.#open);
+    this.#open = [];
+    this.#openBytes = 0;
+    return this.#pieces;
   }
 }
