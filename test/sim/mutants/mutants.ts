@@ -273,9 +273,9 @@ export const mutants: readonly Mutant[] = [
     patches: [
       {
         file: `${kv}/keyspace.ts`,
-        find: 'const { key, condition } = write;\n    const cell = this.#items.cell(key);\n    const previous = cell?.item;',
+        find: 'NotFound | ConditionFailed {\n    const { key, condition } = write;',
         replace:
-          'const { key } = write;\n    const condition = undefined;\n    const cell = this.#items.cell(key);\n    const previous = cell?.item;',
+          'NotFound | ConditionFailed {\n    const { key } = write;\n    const condition = undefined;',
       },
       {
         file: `${replica}/replica.ts`,
