@@ -1,7 +1,7 @@
 import { BTreeEx as BTree } from 'sorted-btree/extended/index.js';
 import type { ByteString } from '../../shared/byte-string.ts';
 
-/** A map in the order of its keys, with an O(1) copy-on-write clone (docs/decisions.md). */
+/** A map in the order of its keys, with an O(1) copy-on-write clone. */
 export type OrderedMap<Key, Value> = BTree<Key, Value>;
 
 /** The fastest of 16 to 128, measured. */
