@@ -10,8 +10,8 @@ const limits = {
   garbagePercent: 15,
   /** Collections cost time in proportion to how fast the old space fills. Above this rate ... */
   busyBytesPerSecond: 3 * 1024 * 1024,
-  /** ... so much garbage may wait in a small heap, too. */
-  busyGarbageBytes: 32 * 1024 * 1024,
+  /** ... a small old space may grow to this size between two of them. */
+  busyBytes: 192 * 1024 * 1024,
   pollMs: 250,
   /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
@@ -40,7 +40,7 @@ export function keepHeapSteady(): void {
     // A collection hides what was added meanwhile.
     if (latest >= 0) rate += (latest - rate) / limits.averagedPolls;
     else heldBytes = now.old;
-    const garbageBytes = rate > limits.busyBytesPerSecond ? limits.busyGarbageBytes : 0;
+    const garbageBytes = rate > limits.busyBytesPerSecond ? limits.busyBytes - heldBytes : 0;
     const percent = Math.round((100 * garbageBytes) / heldBytes);
     set('heap-growing-percent', Math.max(percent, limits.garbagePercent));
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);

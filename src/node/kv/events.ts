@@ -75,9 +75,14 @@ export class Events implements Iterable<KeyEvent> {
     }
   }
 
-  /** Whether there is one of a key from `start` to before `end`. */
-  meet(start: ByteString, end: ByteString | undefined): boolean {
-    return this.between(start, end).next().done !== true;
+  /** How many `between` has, without a look at each key of a removal. */
+  count(start: ByteString, end: ByteString | undefined): number {
+    let count = 0;
+    for (const part of this.parts) {
+      if ('removed' in part) count += part.removed.count(start, end);
+      else if (isBetween(eitherItem(part), start, end)) count += 1;
+    }
+    return count;
   }
 
   /** From the last to the first. */

@@ -154,7 +154,7 @@ export type KeptEvents = PackedEvent | Events;
 /** Takes the place of events that are forgotten. */
 const forgotten = new Events([]);
 
-function eventsOf(events: KeptEvents): Events {
+export function eventsOf(events: KeptEvents): Events {
   return events instanceof Events ? events : new Events([events]);
 }
 

@@ -1,6 +1,7 @@
 import { keyOfEvent } from './events.ts';
-import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
-import type { Items } from './items.ts';
+import { eventsOf, type RecentChanges, type Undo, undoLogOf } from './history.ts';
+import type { Items, ItemsView } from './items.ts';
+import { pack } from './packed-item.ts';
 
 const limits = {
   /** How many revisions can be read in pages at the same time without undoing their changes for each page. */
@@ -12,6 +13,7 @@ interface PastView {
   /** Those of the revision once nothing is left to undo. */
   readonly items: Items;
   readonly toUndo: Iterator<Undo>;
+  isComplete: boolean;
 }
 
 /** The items at earlier revisions: clones of the present ones, in which the changes since are undone. */
@@ -28,6 +30,7 @@ export class PastViews {
       revision,
       items: present.clone(),
       toUndo: undoLogOf(history.state(revision)),
+      isComplete: false,
     };
     this.#keep(view);
     for (let next = view.toUndo.next(); !next.done; next = view.toUndo.next()) {
@@ -35,9 +38,31 @@ export class PastViews {
       view.items.write(keyOfEvent(event), event.previous);
       yield;
     }
+    view.isComplete = true;
     // Views of other revisions may have taken its place meanwhile.
     this.#keep(view);
     return view.items;
+  }
+
+  /**
+   * For a transaction, which cannot pause. Unless `at` has made the view, nothing is undone until a range is read,
+   * which only the node that answers does, and then only in that range.
+   */
+  rangesAt(revision: number, present: Items, history: RecentChanges): Pick<ItemsView, 'entries'> {
+    const known = this.#views.find((view) => view.revision === revision && view.isComplete);
+    if (known !== undefined) return known.items;
+    const newestFirst = history.state(revision).changes.toReversed();
+    return {
+      *entries(start, end) {
+        const items = present.clone();
+        for (const events of newestFirst) {
+          for (const { key, previous } of eventsOf(events).between(start, end)) {
+            items.write(key, previous && pack(key, previous));
+          }
+        }
+        yield* items.entries(start, end);
+      },
+    };
   }
 
   /** Drops the views of revisions that the history does not reach. */

@@ -344,6 +344,15 @@ function hashOf(log: readonly (Uint8Array | undefined)[]): bigint {
 function expectThePast(store: Store, model: StoreModel, bound: ByteString): void {
   for (const [revision, items] of model.past) {
     const entries = model.entries(items);
+    const range = { type: 'range', start: bound, end: undefined, revision } as const;
+    const outcome = store.query({ type: 'txn', compares: [], success: [range], failure: [] });
+    const [read] = outcome.type === 'txn' ? outcome.results : [];
+    // Revision 0 stands for the present one.
+    if (revision > 0) {
+      expect(read?.type === 'range' && [...read.entries]).toEqual(
+        entries.filter(([key]) => key >= bound),
+      );
+    }
     const view = store.viewAt(revision);
     expect(view?.revision).toBe(revision);
     expect(view?.keys).toBe(entries.length);

@@ -270,7 +270,8 @@ export class Store {
       const { sharedRevision, compaction } = this.#history;
       if (revision < Math.max(sharedRevision, compaction))
         return { type: 'noRevision', why: 'compacted' };
-      return this.viewAt(revision) ?? { type: 'noRevision', why: 'future' };
+      if (revision > this.revision) return { type: 'noRevision', why: 'future' };
+      return this.#past.rangesAt(revision, this.#keys.items(), this.#history);
     },
   };
 

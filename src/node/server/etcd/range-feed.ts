@@ -71,7 +71,7 @@ export class RangeFeed {
     const { events } = change;
     if (isLarge(events)) {
       for (const each of this.#subscribers) {
-        if (events.meet(each.bounds.lo, each.bounds.hi)) each.changed(change, events.bytes);
+        if (events.count(each.bounds.lo, each.bounds.hi) > 0) each.changed(change, events.bytes);
       }
       return;
     }

@@ -11,6 +11,7 @@ import {
   changeMessages,
   type EventFields,
   eventBytesOf,
+  eventsAtOnceMax,
   isLarge,
   type WatchedChange,
 } from './watch-messages.ts';
@@ -105,17 +106,16 @@ export class WatchHub {
     // These groups are ended after the loop, because a single revision may overrun a group many times.
     const overrun = new Set<WatchGroup>();
     for (const change of changes) {
-      const { revision, events } = change;
-      if (isLarge(events)) {
-        this.#handOver(change);
-        continue;
-      }
-      for (const event of events) {
-        this.#index.eachContaining(event.key, (group) => {
-          group.add(revision, event);
-          this.#due.add(group);
-          if (group.waitingBytes > limits.waitingBytesMax) overrun.add(group);
-        });
+      const add = (group: WatchGroup, event: KeyEvent): void => {
+        group.add(change.revision, event);
+        this.#due.add(group);
+        if (group.waitingBytes > limits.waitingBytesMax) overrun.add(group);
+      };
+      if (isLarge(change.events)) this.#shareLarge(change, add);
+      else {
+        for (const event of change.events) {
+          this.#index.eachContaining(event.key, (group) => add(group, event));
+        }
       }
     }
     for (const { members } of overrun) {
@@ -124,13 +124,23 @@ export class WatchHub {
     if (this.#delivering === undefined && this.#due.size > 0) void this.#deliver();
   }
 
-  /** The groups that a large revision concerns end with it. Their members join again when they have caught up. */
-  #handOver(change: RevisionChange): void {
+  /**
+   * A group gets its part of a large revision like any other if that is small. Otherwise the group ends with the
+   * revision, and its members join again when they have caught up.
+   */
+  #shareLarge(change: RevisionChange, add: (group: WatchGroup, event: KeyEvent) => void): void {
+    let eventsLeft: number = eventsAtOnceMax;
     for (const [name, group] of this.#groups) {
-      if (!change.events.meet(group.bounds.lo, group.bounds.hi)) continue;
-      this.#close(name, group);
-      group.last = change;
-      this.#due.add(group);
+      const { lo, hi } = group.bounds;
+      const count = change.events.count(lo, hi);
+      if (count > Math.max(eventsLeft, 1)) {
+        this.#close(name, group);
+        group.last = change;
+        this.#due.add(group);
+      } else if (count > 0) {
+        eventsLeft -= count;
+        for (const event of change.events.between(lo, hi)) add(group, event);
+      }
     }
   }
 

@@ -25,6 +25,8 @@ export interface WatchedChange {
   readonly isPartial?: boolean;
 }
 
+export const { eventsAtOnceMax } = limits;
+
 /** Each watcher goes through the events of a large revision at its own pace. */
 export function isLarge(events: Events): boolean {
   return events.length > limits.eventsAtOnceMax;

@@ -332,6 +332,20 @@ describe('Watch', () => {
     await until('nobody to follow', () => server.node.listeners.size === 0 || undefined);
   });
 
+  it('of one key goes on through revisions that the history cannot hold', async () => {
+    const large = (prefix: string) =>
+      Array.from({ length: 2100 }, (_, at) => [`${prefix}/${at}`, 'x'.repeat(32_000)] as const);
+    server.node.putAll([...large('a'), ...large('b')]);
+    const stream = await liveWatch({ range: { start: 'a/7', end: 'a/70' } });
+    for (const start of ['a/', 'b/']) {
+      const end = byteStringOfText(`${start}~`);
+      server.node.apply({ type: 'deleteRange', start: byteStringOfText(start), end });
+    }
+    server.node.put('a/7', '1');
+    expect(server.node.history.compactedRevision).toBe(4202);
+    expect(await changesOf(stream, 2)).toEqual(['4201 -a/7', '4203 a/7=1']);
+  });
+
   it('follows the store only while somebody watches', async () => {
     expect(server.node.listeners.size).toBe(0);
     const streams = await Promise.all([

@@ -64,7 +64,7 @@ export class Watcher implements GroupMember {
   #isEnded = false;
   #progress: NodeJS.Timeout | undefined;
   /** Ends the wait of a live watch. */
-  #wake: (large: RevisionChange | undefined) => void = () => {};
+  #wake: ((large: RevisionChange | undefined) => void) | undefined;
 
   constructor(options: WatcherOptions) {
     this.#options = options;
@@ -87,18 +87,21 @@ export class Watcher implements GroupMember {
     this.#checkRight();
     if (request.initial) await this.#sendInitial();
     else this.#start(request.fromRevision || context.node.revision + 1);
-    const wake = (): void => this.#wake(undefined);
+    const wake = (): void => this.#wake?.(undefined);
     const over = Promise.race([this.#ended.promise, stream.whenCancelled()]);
     over.then(wake, wake);
-    while (!stream.cancelled && !this.#isEnded) {
-      this.#checkRight();
-      const slices = new TimeSlices();
-      // No change is missed: nothing runs between the last look at the history and `join`.
-      const isBehind = this.#revision < context.node.revision;
-      const large = isBehind ? await this.#sendPast(slices) : await this.#live();
-      if (large !== undefined) await this.#sendLarge(large, slices);
-    }
+    while (!stream.cancelled && !this.#isEnded) await this.#goOn();
     await over;
+  }
+
+  /** A function of its own, so that no variable keeps a large revision in memory after it is sent. */
+  async #goOn(): Promise<void> {
+    this.#checkRight();
+    const slices = new TimeSlices();
+    // No change is missed: nothing runs between the last look at the history and `join`.
+    const isBehind = this.#revision < this.#options.context.node.revision;
+    const large = isBehind ? await this.#sendPast(slices) : await this.#live();
+    if (large !== undefined) await this.#sendLarge(large, slices);
   }
 
   /** Has the hub deliver the changes, until the watch is over or a large revision comes. */
@@ -111,11 +114,12 @@ export class Watcher implements GroupMember {
     });
     clearTimeout(this.#progress);
     this.#progress = undefined;
+    this.#wake = undefined;
     return large;
   }
 
   goOnWith(change: RevisionChange): void {
-    this.#wake(change);
+    this.#wake?.(change);
   }
 
   deliver(batch: ChangeBatch): void {
