@@ -1,4 +1,12 @@
-import { globSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  globSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -49,6 +57,12 @@ it.each([
   writeFileSync(savedFile(), damage(readFileSync(savedFile())));
   expect(run('3 + 3')).toEqual({ result: 6, isHit: false });
   expect(run('3 + 3').isHit).toBe(true);
+});
+
+it('does not run a file that others may change', () => {
+  run('5 + 5');
+  chmodSync(savedFile(), 0o666);
+  expect(run('5 + 5')).toEqual({ result: 10, isHit: false });
 });
 
 it('does without a directory that cannot be made', () => {

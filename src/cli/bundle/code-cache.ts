@@ -1,5 +1,15 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import {
+  closeSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
@@ -29,7 +39,6 @@ export class CodeCache {
   #hasMissed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** Whoever can write to the directory can run code as this user. */
   constructor(directory: string) {
     const owner = [process.version, process.arch, this.#engine, process.getuid?.() ?? 0];
     this.#directory = join(directory, owner.join('-'));
@@ -56,12 +65,13 @@ export class CodeCache {
     if (!this.#hasMissed || engineId() !== this.#engine) return;
     const unfinished = join(this.#directory, `${process.pid}.tmp`);
     try {
+      if (isInForeignHome(this.#directory)) return;
       mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
       for (const { script, file, sourceChecksum } of this.#compiled) {
         const bytecode = script.createCachedData();
         const checksum = Buffer.alloc(limits.checksumBytes);
         checksum.writeUInt32BE(crc32(bytecode, sourceChecksum));
-        writeFileSync(unfinished, Buffer.concat([bytecode, checksum]), { mode: 0o600 });
+        writeFileSync(unfinished, Buffer.concat([bytecode, checksum]), { mode: 0o600, flag: 'wx' });
         renameSync(unfinished, file);
       }
     } catch {
@@ -75,15 +85,35 @@ export class CodeCache {
   }
 }
 
+/** Under `sudo -E`, root would make directories in a home whose user could then not write them. */
+function isInForeignHome(directory: string): boolean {
+  if (process.getuid?.() !== 0) return false;
+  const found = statSync(directory, { throwIfNoEntry: false });
+  return found === undefined ? isInForeignHome(dirname(directory)) : found.uid !== 0;
+}
+
 /** V8 itself compares only the length of the source, and would run damaged bytecode. */
 function readIntact(file: string, sourceChecksum: number): Buffer | undefined {
   try {
-    const content = readFileSync(file);
+    const content = readOwn(file);
     const bytecode = content.subarray(0, -limits.checksumBytes);
     const isIntact = content.readUInt32BE(bytecode.length) === crc32(bytecode, sourceChecksum);
     return isIntact ? bytecode : undefined;
   } catch {
-    return undefined; // absent, unreadable or too short
+    return undefined; // absent, unreadable, foreign or too short
+  }
+}
+
+/** Whoever else could have written the file could run code as this user. */
+function readOwn(file: string): Buffer {
+  const descriptor = openSync(file, 'r');
+  try {
+    const { uid, mode } = fstatSync(descriptor);
+    const isOwn =
+      process.getuid === undefined || (uid === process.getuid() && (mode & 0o022) === 0);
+    return isOwn ? readFileSync(descriptor) : Buffer.alloc(0);
+  } finally {
+    closeSync(descriptor);
   }
 }
 

@@ -75,8 +75,8 @@ describe('a store', () => {
         }
         expectThePast(store, model, bound);
         expect(store.history.compactedRevision).toBe(Math.min(...model.past.keys()));
-        expect(store.viewAt(store.revision + 1)).toBeUndefined();
-        expect(store.viewAt(store.history.compactedRevision - 1)).toBeUndefined();
+        expect(viewAt(store, store.revision + 1)).toBeUndefined();
+        expect(viewAt(store, store.history.compactedRevision - 1)).toBeUndefined();
       }),
       { numRuns: 200 },
     );
@@ -97,7 +97,7 @@ describe('a store', () => {
           applyBatches(store, [commands]);
         }
         // A second reader finishes the work of the first.
-        expect([...(store.viewAt(revision)?.entries() ?? [])]).toEqual(expected);
+        expect([...(viewAt(store, revision)?.entries() ?? [])]).toEqual(expected);
         expect(steps.next().done).toBe(true);
       }),
     );
@@ -109,7 +109,7 @@ describe('a store', () => {
         const store = new Store();
         applyTimed(store, batches);
         const from = Math.max(store.revision - back, store.history.compactedRevision);
-        const items = new Map(store.viewAt(from)?.entries());
+        const items = new Map(viewAt(store, from)?.entries());
         for (const event of [...store.history.since(from + 1)].flatMap(({ events }) => [
           ...events,
         ])) {
@@ -353,7 +353,7 @@ function expectThePast(store: Store, model: StoreModel, bound: ByteString): void
         entries.filter(([key]) => key >= bound),
       );
     }
-    const view = store.viewAt(revision);
+    const view = viewAt(store, revision);
     expect(view?.revision).toBe(revision);
     expect(view?.keys).toBe(entries.length);
     expect([...(view?.entries() ?? [])]).toEqual(entries);
@@ -379,4 +379,11 @@ function applyTimed(store: Store, batches: readonly TimedBatch[]) {
 
 function byKey([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number {
   return one < other ? -1 : 1;
+}
+
+function viewAt(store: Store, revision: number): StoreView | undefined {
+  const steps = store.stepsToViewAt(revision);
+  let step = steps.next();
+  while (!step.done) step = steps.next();
+  return step.value;
 }

@@ -239,19 +239,9 @@ export class Store {
   }
 
   /**
-   * The store as it was at a revision; undefined when that is below `history.compactedRevision` or in the future.
-   * The applied index, the hash and the leases are the present ones.
-   */
-  viewAt(revision: number): StoreView | undefined {
-    const steps = this.stepsToViewAt(revision);
-    let step = steps.next();
-    while (!step.done) step = steps.next();
-    return step.value;
-  }
-
-  /**
-   * Does the work of `viewAt` in short steps, between which the store may change: one for each event since the
-   * revision. Afterwards `viewAt` and `query` have the revision at once.
+   * Returns the store as it was at a revision; undefined when that is below `history.compactedRevision` or in the
+   * future. The applied index, the hash and the leases are the present ones. It takes a short step for each event since
+   * the revision, between which the store may change. Afterwards `query` has the revision at once.
    */
   *stepsToViewAt(revision: number): Generator<void, StoreView | undefined> {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;

@@ -10,6 +10,7 @@ import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
+import { inSlices } from '../../../src/node/server/time-slices.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
@@ -134,8 +135,8 @@ export class FakeNode implements LocalNode {
     return this.#store.view();
   }
 
-  async viewAt(revision: number): Promise<StoreView | undefined> {
-    return this.#store.viewAt(revision);
+  viewAt(revision: number): Promise<StoreView | undefined> {
+    return inSlices(this.#store.stepsToViewAt(revision));
   }
 
   followChanges(listener: ChangeListener): () => void {

@@ -7,7 +7,7 @@ const limits = {
   /** Tags and lengths of one request. A thousand operations with all their fields have a third of it. */
   readsMax: 100_000,
   /** A smaller request has a few dozen parts at most. */
-  heavyBytesMin: 256,
+  heavyRequestBytesMin: 256,
 } as const;
 
 type Decode<Request> = (bytes: Buffer, budgetOf: () => ReadBudget) => Request;
@@ -39,7 +39,7 @@ export function ofType<Request>(type: { decode(reader: StrictReader): Request })
 }
 
 function isHeavy(request: Buffer): boolean {
-  return request.length >= limits.heavyBytesMin;
+  return request.length >= limits.heavyRequestBytesMin;
 }
 
 function boundedReads(): ReadBudget {

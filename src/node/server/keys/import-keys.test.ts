@@ -65,6 +65,14 @@ describe('Import', () => {
     expect(stored('app/0')).toBe('old');
   });
 
+  it('names the revision of its last write when it has skipped a large value before', async () => {
+    server.node.put('app/large', 'x'.repeat(64 * 1024));
+    const { response } = await importAll([
+      { items: [item('app/large'), item('app/1')], ifAbsent: true },
+    ]);
+    expect({ ...response }).toEqual({ written: 1, skipped: 1, revision: 3 });
+  });
+
   it('says what it would do, and writes nothing', async () => {
     const { response } = await importAll([
       { items: [item('app/0'), item('app/1'), item('app/1')], ifAbsent: true, dryRun: true },

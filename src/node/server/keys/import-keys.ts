@@ -151,13 +151,12 @@ class KeyImport {
   }
 
   #count(outcome: CommandOutcome): void {
-    if (outcome.type === 'conditionFailed') {
-      this.#skipped += 1;
-      this.#revision = outcome.revision;
-    } else {
-      this.#revision = expectOutcome(outcome, 'set').revision;
-      this.#written += 1;
-    }
+    const isSkipped = outcome.type === 'conditionFailed';
+    const { revision } = isSkipped ? outcome : expectOutcome(outcome, 'set');
+    // An outcome with a large value comes after later ones.
+    this.#revision = Math.max(this.#revision, revision);
+    if (isSkipped) this.#skipped += 1;
+    else this.#written += 1;
   }
 
   async #look(batch: readonly SetWrite[]): Promise<void> {

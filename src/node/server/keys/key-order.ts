@@ -23,7 +23,7 @@ interface RangeState {
 }
 
 /**
- * Orders the operations of one caller. A read waits for the earlier writes of its key, and a write for the earlier
+ * Orders the operations of one caller. A read waits for the earlier writes and reads of its key, and a write for the earlier
  * reads. Writes need not wait for each other, because the log keeps their order.
  */
 export class KeyOrder {
@@ -37,9 +37,14 @@ export class KeyOrder {
     return this.#keys.size === 0 && this.#ranges.size === 0 && this.#waiting === undefined;
   }
 
-  /** Resolves when a read of the key sees all earlier writes; undefined when it need not wait. */
-  beforeRead(key: ByteString): Promise<void> | undefined {
-    let before = this.#keys.get(key)?.writes?.whenComplete;
+  /**
+   * Resolves when a read of the key overtakes nothing; undefined when it need not wait. It need not for the reads of
+   * `shared` if it is answered after them.
+   */
+  beforeRead(key: ByteString, shared: Completion | undefined): Promise<void> | undefined {
+    const state = this.#keys.get(key);
+    const reads = state?.reads === shared ? undefined : state?.reads;
+    let before = both(state?.writes?.whenComplete, reads?.whenComplete);
     for (const { bounds, answered } of this.#ranges) {
       if (contains(bounds, key)) before = both(before, answered.whenComplete);
     }

@@ -85,10 +85,10 @@ export class OperationExecutor {
   submit(operations: readonly mokv.v1.IOperation[], take: Answer): void {
     const startedMs = performance.now();
     const { statistics } = this.#context;
-    const answer: Answer = (position, result) => {
+    const answer: Submission['answer'] = (position, result, done = result) => {
       const kind = kindOf(operations[position]);
-      statistics.operationEnded(kind, performance.now() - startedMs, result.failure ?? undefined);
-      this.#audit?.(actsOf(operations[position] ?? {}, result));
+      statistics.operationEnded(kind, performance.now() - startedMs, done.failure ?? undefined);
+      this.#audit?.(actsOf(operations[position] ?? {}, done));
       take(position, result);
     };
     const reads = new SharedReads({
@@ -123,8 +123,8 @@ export class OperationExecutor {
   ): void {
     const key = keyOf(request.key);
     this.#writeOrder.indexAll();
-    const before = this.#order.beforeRead(key);
     const isPlain = isPlainRead(request);
+    const before = this.#order.beforeRead(key, isPlain ? reads.answered : undefined);
     if (isPlain && before === undefined) {
       reads.add({ position, key, text: request.key ?? '' });
       return;
@@ -184,7 +184,7 @@ interface SharedReadsOptions {
 class SharedReads {
   readonly #options: SharedReadsOptions;
   readonly #gets: PlainGet[] = [];
-  readonly #answered = new Completion();
+  readonly answered = new Completion();
   #barrier: Promise<void> | undefined;
 
   constructor(options: SharedReadsOptions) {
@@ -199,7 +199,7 @@ class SharedReads {
   add(get: PlainGet): void {
     if (this.#gets.length === 0) void this.#answerAll();
     this.#gets.push(get);
-    this.#options.order.addRead(get.key, this.#answered);
+    this.#options.order.addRead(get.key, this.answered);
   }
 
   async #answerAll(): Promise<void> {
@@ -211,12 +211,13 @@ class SharedReads {
     }
     const { peer, order, answer } = this.#options;
     if (this.#gets.length >= limits.heavyGetsMin) await heavyStep(peer);
-    for (const { position, key, text } of this.#gets) {
+    for (const { position, text } of this.#gets) {
       const result = failure ?? this.#read(text);
       answer(position, result instanceof Promise ? await result : result);
-      order.ended(key, this.#answered);
     }
-    this.#answered.complete();
+    // Not before the last one: a key may come again after a pause.
+    for (const { key } of this.#gets) order.ended(key, this.answered);
+    this.answered.complete();
   }
 
   #read(key: string): Result | Promise<Result> {

@@ -47,3 +47,21 @@ describe('the order of writes', () => {
     );
   });
 });
+
+it('records a transaction as done that has read too much for its answer', () => {
+  const order = new WriteOrder(new KeyOrder());
+  const answers: unknown[] = [];
+  const write = new PendingWrite({ type: 'txn', compares: [], success: [], failure: [] }, 0, {
+    ...{ operations: [{ txn: {} }], clock: { timeMs: 0 }, order },
+    failed: () => ({ failure: { code: 'OUTCOME_UNKNOWN' } }),
+    answer: (_, result, done) => answers.push(result, done),
+  });
+  const numbers = { createRevision: 1, modRevision: 1, version: 1, expiresAtMs: 0, leaseId: 0 };
+  const item = { ...numbers, value: byteStringOfText('x'.repeat(6 * 1024 * 1024)) };
+  void order.add(write);
+  write.applied({ type: 'txn', revision: 7, succeeded: true, results: [{ type: 'get', item }] });
+  expect(answers).toEqual([
+    { failure: { code: 'OUTCOME_UNKNOWN' } },
+    { txn: { succeeded: true, revision: 7 } },
+  ]);
+});

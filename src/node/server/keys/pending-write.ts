@@ -4,7 +4,7 @@ import type { KeyBounds } from '../access/key-bounds.ts';
 import type { StoreClock } from '../local-node.ts';
 import { Completion } from './completion.ts';
 import type { KeyOrder, WriteScope } from './key-order.ts';
-import { resultOfOutcome } from './response-of-outcome.ts';
+import { outcomeResultOf, resultOfOutcome } from './response-of-outcome.ts';
 import type { WriteListener } from './store-writes.ts';
 
 type Result = mokv.v1.IOperationResult;
@@ -14,7 +14,8 @@ export interface Submission {
   readonly operations: readonly mokv.v1.IOperation[];
   readonly clock: StoreClock;
   readonly order: WriteOrder;
-  answer(position: number, result: Result): void;
+  /** `done` is what the audit and the metrics record, if the caller cannot be told that. */
+  answer(position: number, result: Result, done?: Result): void;
   /** Makes the result of an operation that ended with this error. */
   failed(error: unknown): Result;
 }
@@ -33,6 +34,7 @@ export class PendingWrite implements WriteListener {
   place: Place | undefined;
   readonly #position: number;
   readonly #submission: Submission;
+  #done: Result | undefined;
 
   constructor(command: Command, position: number, submission: Submission) {
     this.command = command;
@@ -47,6 +49,8 @@ export class PendingWrite implements WriteListener {
       result = resultOfOutcome(operations[this.#position] ?? {}, outcome, clock);
     } catch (error) {
       result = failed(error);
+      // It was applied, and has read too much for an answer.
+      if (outcome.type === 'txn') this.#done = outcomeResultOf(outcome, clock);
     }
     order.settle(this, result);
   }
@@ -56,7 +60,7 @@ export class PendingWrite implements WriteListener {
   }
 
   answer(result: Result): void {
-    this.#submission.answer(this.#position, result);
+    this.#submission.answer(this.#position, result, this.#done);
   }
 }
 

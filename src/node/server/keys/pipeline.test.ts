@@ -51,6 +51,26 @@ describe('Pipeline', () => {
     expect(answersOf(stream.messages)).toEqual(['1 set', '7 get 2', '9 NOT_FOUND']);
   });
 
+  it('keeps the order of a key while it pauses for large values', async () => {
+    server.node.put('large', 'x'.repeat(1024 * 1024));
+    const stream = await open();
+    const get = (key: string) => ({ get: { key } });
+    const large = Array.from({ length: 20 }, (_, at): [number, mokv.v1.IOperation] => [
+      10 + at,
+      get('large'),
+    ]);
+    stream.write(request([1, get('app/a')], ...large, [2, get('app/a')]));
+    stream.write(request([3, get('app/a')]));
+    await messagesOf(stream, 1);
+    stream.write(
+      request([4, { set: { key: 'app/a', value: Buffer.from('2') } }], [5, get('app/a')]),
+    );
+    stream.end();
+    expect((await stream.ended).code).toBe('OK');
+    const ofKey = answersOf(stream.messages).filter((answer) => /^\d /.test(answer));
+    expect(ofKey).toEqual(['1 get 1', '2 get 1', '3 get 1', '4 set', '5 get 2']);
+  });
+
   it('applies a delete once that comes again under its request id', async () => {
     const deletion = { delete: { key: 'app/a', requestId: { client: 'c', sequence: 1 } } };
     const stream = await open();

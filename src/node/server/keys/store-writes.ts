@@ -118,6 +118,7 @@ export class StoreWrites {
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
       else if (resultBytes(outcome) < heavyBytesMin) listener?.applied(outcome);
+      // The connection is not known here, so all of the user's share the slices.
       else void heavyStep(user).then(() => listener?.applied(outcome));
     }
   }
