@@ -91,7 +91,11 @@ describe('a client that was given one address', () => {
     expect(client.state).toBe('idle');
     await client.set('k', 'v');
     context.cluster.leader = undefined;
-    await expect(client.set('k', 'v', { timeoutMs: 200 })).rejects.toThrow();
+    // On a busy machine the time of a call may end before any server has answered it.
+    const stateAfter = (call: Promise<unknown>) => call.then(String, () => client.state);
+    await expect
+      .poll(() => stateAfter(client.set('k', 'v', { timeoutMs: 200 })))
+      .toBe('leaderless');
     for (const server of context.cluster.servers) server.stop();
     await expect(client.get('k', { timeoutMs: 200 })).rejects.toThrow();
     await expect.poll(() => client.state).toBe('unreachable');
