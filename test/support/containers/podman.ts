@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { until } from '../poll.ts';
 import { hasProgram } from '../prerequisites.ts';
 import { packagedRelease, runsPackages } from '../processes/packaged-release.ts';
 
@@ -118,9 +119,15 @@ export class Podman {
   async close(): Promise<void> {
     await this.call('rm', '--all', '--force', '--time=0');
     await this.call('network', 'rm', '--force', this.#network);
-    // The store stays mounted after the last container.
-    await execute('umount', [join(this.directory, 'store/overlay')]).catch(() => undefined);
-    await rm(this.directory, { recursive: true });
+    // The store stays mounted after the last container, and podman may still be cleaning up in it.
+    const store = join(this.directory, 'store/overlay');
+    await until('the store of podman to be removed', async () => {
+      await execute('umount', ['--lazy', store]).catch(() => undefined);
+      return rm(this.directory, { recursive: true, force: true }).then(
+        () => true,
+        () => undefined,
+      );
+    });
   }
 
   async #build(): Promise<void> {
