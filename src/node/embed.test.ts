@@ -154,7 +154,7 @@ describe('a node with a dataDir', () => {
     const kv = await node.connect({ timeoutMs: 1000 });
     // The node goes on writing, so that deleting its files one by one could fail.
     await rename(join(directory, 'data'), join(directory, 'gone'));
-    // LevelDB begins a new file after some of these, in a directory that is gone.
+    // The log begins a new segment after some of these, in a directory that is gone.
     const value = Buffer.alloc(1_000_000);
     await until('the failure', async () => {
       await kv.set('a', value).catch(() => undefined);

@@ -19,8 +19,16 @@ export interface ClusterIdentity {
  *  2  The cluster has an id.
  *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
  *  4  What etcd's API needs (kv/command-versions.ts). The history is replicated, and leases run by elapsed time.
+ *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
  */
-export const clusterVersions = { first: 1, withId: 2, guarded: 3, etcd: 4, current: 4 } as const;
+export const clusterVersions = {
+  first: 1,
+  withId: 2,
+  guarded: 3,
+  etcd: 4,
+  segments: 5,
+  current: 5,
+} as const;
 
 const idLength = 16;
 const idPattern = /^[0-9a-f]{16}$/;

@@ -3,8 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Entry, noBytes, type SnapshotMeta } from '../../src/node/raft/entry.ts';
 import type { HardState, Write } from '../../src/node/raft/persistence.ts';
+import { DirectoryFormat, nodeFileIn } from '../../src/node/storage/node-file.ts';
 import { type OpenedStorage, openStorage } from '../../src/node/storage/open-storage.ts';
 import type { Storage } from '../../src/node/storage/storage.ts';
+import { clusterVersions } from '../../src/shared/cluster-identity.ts';
 
 const made: string[] = [];
 
@@ -33,6 +35,12 @@ export function openNode(dir: string, nodeId = 'n1'): Promise<OpenedStorage> {
       throw error;
     },
   });
+}
+
+/** Gives a directory, which may be new, the format in which entries go to segments. */
+export async function allowSegments(dir: string): Promise<void> {
+  await durableIn(dir);
+  await (await DirectoryFormat.of(nodeFileIn(dir))).raise(clusterVersions.segments);
 }
 
 /** Opens the storage, reads what it holds, and closes it. */

@@ -6,6 +6,7 @@ import { exists, refuseForeignLink } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 import { loadLevelDb } from './log-database.ts';
 import { nodeFileIn } from './node-file.ts';
+import { segmentNumberOf } from './segments.ts';
 
 const { R_OK, W_OK, X_OK } = constants;
 
@@ -22,7 +23,8 @@ export async function checkDataDirectory(dir: string): Promise<void> {
   if (await checkDirectory(log)) {
     // A start by root leaves files that the user of the service cannot open.
     for (const name of await readdir(log)) {
-      await checkRights(join(log, name), name === 'LOCK' ? R_OK | W_OK : R_OK);
+      const isWritten = name === 'LOCK' || segmentNumberOf(name) !== undefined;
+      await checkRights(join(log, name), isWritten ? R_OK | W_OK : R_OK);
     }
   } else if (isKnown) throw corrupt(log, 'the log of this node is gone');
   await checkDirectory(join(dir, 'snapshots'));

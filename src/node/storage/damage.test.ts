@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import { Level } from 'level';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
+  allowSegments,
   copyOf,
   durableIn,
   entriesBetween,
+  entry,
   hardState,
   newDataDirectory,
   openNode,
@@ -24,6 +26,7 @@ const targets = {
   'LevelDB CURRENT': /^log\/CURRENT$/,
   'LevelDB LOG': /^log\/LOG$/,
   'LevelDB LOCK': /^log\/LOCK$/,
+  'the segment': /^log\/\d+\.entries$/,
   'high-water': /^high-water$/,
   'node.json': /^node\.json$/,
   'newest snapshot': /^snapshots\/4/,
@@ -52,12 +55,17 @@ const damages: Record<string, Damage> = {
   ),
 };
 
-const withoutSnapshots = Object.keys(targets).filter((name) => !name.endsWith(' snapshot'));
+const withoutSegments = Object.keys(targets).filter((name) => name !== 'the segment');
+const withoutSnapshots = withoutSegments.filter((name) => !name.endsWith(' snapshot'));
 
 const states = {
   'in LevelDB log files': { makeState: stateInLogFiles, names: withoutSnapshots },
   'in LevelDB tables': { makeState: stateInTables, names: withoutSnapshots },
-  'after a snapshot': { makeState: stateAfterSnapshot, names: Object.keys(targets) },
+  'after a snapshot': { makeState: stateAfterSnapshot, names: withoutSegments },
+  'in a segment': {
+    makeState: stateInSegment,
+    names: ['the segment', 'LevelDB .log', 'LevelDB .ldb'],
+  },
 } as const;
 
 afterAll(removeDataDirectories);
@@ -108,6 +116,7 @@ function expectedOutcome(target: Target, damage: string): Outcome | undefined {
       return undefined;
     case 'high-water':
       return damage.startsWith('flipped') || damage.startsWith('cut') ? undefined : 'refused';
+    case 'the segment':
     case 'LevelDB .log':
     case 'LevelDB MANIFEST':
     case 'LevelDB CURRENT':
@@ -160,6 +169,17 @@ async function stateAfterSnapshot(dir: string): Promise<void> {
   await writer.saveSnapshot(snapshotMeta(20, 1), Buffer.alloc(70_000, 'twenty'));
   await writer.saveSnapshot(snapshotMeta(40, 1), Buffer.alloc(70_000, 'forty'));
   await writer.write({ compactTo: 30 });
+  await storage.close();
+}
+
+async function stateInSegment(dir: string): Promise<void> {
+  await stateInLogFiles(dir);
+  await allowSegments(dir);
+  const { storage } = await openNode(dir);
+  const writer = new Writer(storage);
+  await writer.write({ truncateFrom: 55, entries: entriesBetween(55, 58, 2) });
+  // It is so large that no zeros are left behind it.
+  await writer.write({ entries: [entry(59, 2, 'x'.repeat(300_000))] });
   await storage.close();
 }
 

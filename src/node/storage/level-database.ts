@@ -22,14 +22,13 @@ export class LevelDatabase extends Level<Buffer, Buffer> {
     options: WriteOptions,
   ) => Promise<void>;
 
-  constructor(path: string, createIfMissing: boolean, writeBufferSize: number) {
+  constructor(path: string, createIfMissing: boolean) {
     super(path, {
       keyEncoding: 'buffer',
       valueEncoding: 'buffer',
       createIfMissing,
       compression: false,
       errorIfExists: createIfMissing,
-      writeBufferSize,
     });
   }
 

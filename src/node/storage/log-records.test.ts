@@ -1,14 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
-import {
-  decodeHead,
-  decodeRecord,
-  encodeHead,
-  encodeRecord,
-  type Head,
-  HeadEncoder,
-} from './log-records.ts';
+import { decodeHead, decodeRecord, encodeHead, encodeRecord, type Head } from './log-records.ts';
 
 const buffers = (maxLength: number): fc.Arbitrary<Buffer> =>
   fc.uint8Array({ minLength: 1, maxLength }).map((bytes) => Buffer.from(bytes));
@@ -88,20 +81,6 @@ const head: Head = {
 
 it('decodes to what it was made of', () => {
   expect(decodeHead(encodeHead(head))).toEqual(head);
-});
-
-it('is the same whichever head was encoded before it', () => {
-  const encoder = new HeadEncoder();
-  const voted = { ...head, hardState: { ...head.hardState, votedFor: 'n3' } };
-  const heads = [
-    head,
-    { ...head, generation: 4712, last: { index: 121, term: 13, chain: 18 } },
-    voted,
-    { ...voted, base: { index: 110, term: 4, chain: 19 } },
-    { ...head, nodeId: 'n2' },
-    { ...head, nodeId: 'n2', commitIndex: 119 },
-  ];
-  expect(heads.map((each) => decodeHead(encoder.encode(each)))).toEqual(heads);
 });
 
 it('is refused whichever of its bits is flipped and wherever it is cut', () => {

@@ -74,6 +74,14 @@ export function decodeRecord(bytes: Buffer, previousChain: number): DecodedRecor
   return { type: 'entry', entry, chain };
 }
 
+/** Returns where the record ends that begins at `start`, by its header alone. Undefined if none begins there. */
+export function recordEnd(bytes: Buffer, start: number): number | undefined {
+  if (start + headerBytes > bytes.length || bytes[start] !== recordVersion) return undefined;
+  const strings =
+    bytes.readUInt16BE(start + 2) + bytes.readUInt32BE(start + 4) + bytes.readUInt32BE(start + 8);
+  return start + headerBytes + strings + chainBytes;
+}
+
 /** Returns the position before the first entry of a log that is empty or follows a snapshot. */
 export function originAt(index: number, term: number): Position {
   const place = Buffer.allocUnsafe(16);
@@ -86,7 +94,7 @@ const recordVersion = 1;
 const headerBytes = 28;
 const chainBytes = 4;
 
-function writeUint64(bytes: Buffer, value: number, at: number): void {
+export function writeUint64(bytes: Buffer, value: number, at: number): void {
   bytes.writeUInt32BE(Math.floor(value / 2 ** 32), at);
   bytes.writeUInt32BE(value >>> 0, at + 4);
 }
@@ -127,11 +135,11 @@ const entryPrefix = 1;
 const entryKeyBytes = 9;
 
 /**
- * The record that every batch writes together with its entries: the number of the batch, the hard
- * state, and where the log begins and ends.
+ * The record in LevelDB that has the hard state, and says where the log begins and where it ended
+ * with this write. Later frames may have appended to it.
  */
 export interface Head {
-  /** Counts the batches of this directory from 1. It never goes back. */
+  /** Counts the writes of this directory from 1. It never goes back. */
   readonly generation: number;
   readonly nodeId: string;
   readonly hardState: HardState;
@@ -145,32 +153,7 @@ export interface Head {
 
 /** Format: CRC-32 of the rest u32, version u8, JSON. */
 export function encodeHead(head: Head): Buffer {
-  return new HeadEncoder().encode(head);
-}
-
-/** Encodes one head after another. The part that seldom changes is encoded only when it does. */
-export class HeadEncoder {
-  #previous: Head | undefined;
-  #seldomChanging = '';
-
-  encode(head: Head): Buffer {
-    const { generation, nodeId, hardState, base, last, commitIndex } = head;
-    const { index, term, chain } = last;
-    if (!hasSameRest(this.#previous, head)) {
-      this.#seldomChanging = JSON.stringify({ nodeId, hardState, base }).slice(1, -1);
-    }
-    this.#previous = head;
-    const commit = commitIndex === undefined ? '' : `,"commitIndex":${commitIndex}`;
-    const end = `"last":{"index":${index},"term":${term},"chain":${chain}}${commit}`;
-    return framed(`{"generation":${generation},${this.#seldomChanging},${end}}`);
-  }
-}
-
-function hasSameRest(a: Head | undefined, b: Head): boolean {
-  return a?.base === b.base && a.hardState === b.hardState && a.nodeId === b.nodeId;
-}
-
-function framed(json: string): Buffer {
+  const json = JSON.stringify(head);
   const bytes = Buffer.allocUnsafe(jsonOffset + Buffer.byteLength(json));
   bytes.writeUInt8(headVersion, checksumBytes);
   bytes.write(json, jsonOffset);

@@ -1,39 +1,63 @@
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
+import type { Entry } from '../raft/entry.ts';
 import type { HardState, Write } from '../raft/persistence.ts';
+import { syncDirectory } from './directory.ts';
 import type { HighWaterMark, Mark } from './high-water-mark.ts';
 import { LogBatch } from './log-batch.ts';
 import type { LogDatabase } from './log-database.ts';
-import type { LogDirectory } from './log-files.ts';
-import { encodeRecord, entryKey, type Head, HeadEncoder, headKey } from './log-records.ts';
-import type { FoundLog, IndexRange, StoredLog } from './stored-log.ts';
+import { encodeHead, encodeRecord, entryKey, type Head, headKey } from './log-records.ts';
+import type { DirectoryFormat } from './node-file.ts';
+import type { LogOnDisk } from './read-log.ts';
+import type { Segments } from './segments.ts';
+import type { IndexRange, StoredLog } from './stored-log.ts';
+
+const limits = {
+  /**
+   * How many covered entries one batch deletes from LevelDB; later batches delete the rest. A snapshot may cover a
+   * hundred thousand, and no acknowledgement should wait for all of them.
+   */
+  compactedPerChangeMax: 256,
+} as const;
 
 export type LogChange = Omit<Write, 'sequence'>;
 
+export interface LogStoreParts {
+  readonly database: LogDatabase;
+  readonly segments: Segments;
+  readonly format: DirectoryFormat;
+  readonly highWaterMark: HighWaterMark;
+  readonly found: LogOnDisk;
+}
+
 /**
- * The log and the hard state in LevelDB. The caller makes one change at a time, and none after a
- * failure: LevelDB continues after a failed append, but loses what it acknowledges from then on.
+ * The log and the hard state (docs/decisions.md, "Entries are appended to segments"). The caller makes one change at a
+ * time, and none after a failure: LevelDB continues after a failed append, but loses what it acknowledges from then on.
  */
 export class LogStore {
   readonly #database: LogDatabase;
-  readonly #directory: LogDirectory;
+  readonly #segments: Segments;
+  readonly #format: DirectoryFormat;
   readonly #highWaterMark: HighWaterMark;
   readonly #nodeId: string;
-  readonly #heads = new HeadEncoder();
   readonly #log: StoredLog;
   #generation: number;
   #hardState: HardState;
   #commitIndex: number | undefined;
   #compactTo = 0;
+  #lastInDatabase: number;
 
-  constructor({ database, directory, highWaterMark, found }: LogStoreParts) {
+  constructor({ database, segments, format, highWaterMark, found }: LogStoreParts) {
     this.#database = database;
-    this.#directory = directory;
+    this.#segments = segments;
+    this.#format = format;
     this.#highWaterMark = highWaterMark;
     this.#nodeId = found.head.nodeId;
     this.#log = found.log;
     this.#generation = found.head.generation;
     this.#hardState = found.head.hardState;
     this.#commitIndex = found.head.commitIndex;
+    this.#lastInDatabase = found.lastInDatabase;
   }
 
   get path(): string {
@@ -48,38 +72,83 @@ export class LogStore {
     return this.#commitIndex;
   }
 
-  /** Writes one synced batch. The change is durable when this resolves. */
+  /** The change is durable when this resolves. A crash leaves all of it or nothing. */
   async apply(change: LogChange): Promise<void> {
-    const batch = new LogBatch(this.#database);
-    if (change.hardState !== undefined) this.#adopt(change.hardState);
+    const { hardState, resetTo, truncateFrom, entries } = change;
+    this.#generation += 1;
+    if (hardState !== undefined) this.#adopt(hardState);
     this.#commitIndex = change.commitIndex ?? this.#commitIndex;
-    const { resetTo, truncateFrom } = change;
-    if (resetTo !== undefined) await remove(batch, this.#log.reset(resetTo.index, resetTo.term));
-    if (truncateFrom !== undefined) await remove(batch, this.#log.truncate(truncateFrom));
-    let bytes = 0;
-    for (const entry of change.entries) {
-      const { index, term } = entry;
-      const record = encodeRecord(entry, this.#log.last.chain);
-      this.#log.append({ index, term, chain: record.chain });
-      batch.put(entryKey(index), record.bytes);
-      bytes += record.bytes.length;
-      if (batch.isSliceFull) await batch.endSlice();
-    }
     this.#compactTo = Math.max(this.#compactTo, change.compactTo ?? 0);
-    if (this.#compactTo > this.#log.base.index) {
-      await remove(batch, this.#log.compact(this.#compactTo, limits.compactedPerChangeMax));
-    }
-    const head = this.#nextHead();
-    batch.put(headKey, this.#heads.encode(head));
-    await batch.write();
-    await this.#directory.appended(bytes);
-    this.#highWaterMark.advance(markOf(head));
+    const isAppend =
+      entries.length > 0 &&
+      (hardState ?? resetTo ?? truncateFrom) === undefined &&
+      this.#compactTo <= this.#log.base.index;
+    if (isAppend && this.#hasSegments) await this.#appendFrame(entries, { awaitsHead: false });
+    else await this.#applyWithHead(change);
+    this.#highWaterMark.advance(markOf({ generation: this.#generation, last: this.#log.last }));
   }
 
   async close(): Promise<void> {
     await this.#highWaterMark.close();
-    await this.#directory.close();
+    await this.#segments.close();
     await this.#database.close();
+  }
+
+  /** Until then LevelDB gets the entries, too, so that the node can go back to the program before. */
+  get #hasSegments(): boolean {
+    return this.#format.allows(clusterVersions.segments);
+  }
+
+  async #applyWithHead({ resetTo, truncateFrom, entries }: LogChange): Promise<void> {
+    const log = this.#log;
+    const batch = new LogBatch(this.#database);
+    if (resetTo !== undefined) await this.#remove(batch, log.reset(resetTo.index, resetTo.term));
+    if (truncateFrom !== undefined) await this.#remove(batch, log.truncate(truncateFrom));
+    this.#lastInDatabase = Math.min(this.#lastInDatabase, log.last.index);
+    if (!this.#hasSegments) await this.#put(batch, entries);
+    else if (entries.length > 0) await this.#appendFrame(entries, { awaitsHead: true });
+    const hasRows = log.base.index < this.#lastInDatabase;
+    const entriesMax = hasRows ? limits.compactedPerChangeMax : Number.POSITIVE_INFINITY;
+    await this.#remove(batch, log.compact(this.#compactTo, entriesMax));
+    batch.put(headKey, encodeHead(this.#head()));
+    await batch.write();
+    // LevelDB may have started a file, and does not sync its name.
+    await syncDirectory(this.path);
+    this.#segments.removeThrough(log.base.index);
+  }
+
+  #appendFrame(entries: readonly Entry[], { awaitsHead }: { awaitsHead: boolean }): Promise<void> {
+    return this.#segments.append({
+      generation: this.#generation,
+      commitIndex: this.#commitIndex ?? 0,
+      awaitsHead,
+      firstIndex: this.#log.last.index + 1,
+      records: entries.map((entry) => this.#nextRecord(entry)),
+    });
+  }
+
+  async #put(batch: LogBatch, entries: readonly Entry[]): Promise<void> {
+    for (const entry of entries) {
+      batch.put(entryKey(entry.index), this.#nextRecord(entry));
+      this.#lastInDatabase = entry.index;
+      if (batch.isSliceFull) await batch.endSlice();
+    }
+  }
+
+  /** Entries in segments stay there: the head and later frames say that they are gone. */
+  async #remove(batch: LogBatch, { from, to }: IndexRange): Promise<void> {
+    for (let index = from; index <= Math.min(to, this.#lastInDatabase); index += 1) {
+      batch.delete(entryKey(index));
+      if (batch.isSliceFull) await batch.endSlice();
+    }
+  }
+
+  #nextRecord(entry: Entry): Buffer {
+    const { index, term } = entry;
+    this.#checkTerm(term);
+    const { bytes, chain } = encodeRecord(entry, this.#log.last.chain);
+    this.#log.append({ index, term, chain });
+    return bytes;
   }
 
   #adopt(hardState: HardState): void {
@@ -88,10 +157,13 @@ export class LogStore {
     this.#hardState = hardState;
   }
 
-  #nextHead(): Head {
-    this.#generation += 1;
+  #checkTerm(term: number): void {
+    invariant(term <= this.#hardState.term, `the log is at term ${term}, ahead of Raft`);
+  }
+
+  #head(): Head {
     const { base, last } = this.#log;
-    invariant(last.term <= this.#hardState.term, `the log is at term ${last.term}, ahead of Raft`);
+    this.#checkTerm(last.term);
     return {
       generation: this.#generation,
       nodeId: this.#nodeId,
@@ -103,28 +175,6 @@ export class LogStore {
   }
 }
 
-export interface LogStoreParts {
-  readonly database: LogDatabase;
-  readonly directory: LogDirectory;
-  readonly highWaterMark: HighWaterMark;
-  readonly found: FoundLog;
-}
-
-export function markOf(head: Head): Mark {
-  return { generation: head.generation, lastIndex: head.last.index, chain: head.last.chain };
-}
-
-const limits = {
-  /**
-   * How many covered entries one batch deletes; later batches delete the rest. A snapshot may cover
-   * a hundred thousand, and no acknowledgement should wait for all of them.
-   */
-  compactedPerChangeMax: 256,
-} as const;
-
-async function remove(batch: LogBatch, { from, to }: IndexRange): Promise<void> {
-  for (let index = from; index <= to; index += 1) {
-    batch.delete(entryKey(index));
-    if (batch.isSliceFull) await batch.endSlice();
-  }
+export function markOf({ generation, last }: Pick<Head, 'generation' | 'last'>): Mark {
+  return { generation, lastIndex: last.index, chain: last.chain };
 }

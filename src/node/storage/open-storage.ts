@@ -11,20 +11,15 @@ import {
   removeUnfinishedLogs,
 } from './first-start.ts';
 import { HighWaterMark, type Mark } from './high-water-mark.ts';
-import { openLogDatabase, unmapTables } from './log-database.ts';
-import { LogDirectory } from './log-files.ts';
+import { openLogDatabase } from './log-database.ts';
 import type { Head } from './log-records.ts';
 import { LogStore } from './log-store.ts';
 import { checkNodeFile, DirectoryFormat, nodeFileIn, otherNode } from './node-file.ts';
+import { type FoundLog, readLog } from './read-log.ts';
+import { Segments } from './segments.ts';
 import { chooseSnapshot, SnapshotDirectory } from './snapshot-directory.ts';
 import { Storage } from './storage.ts';
-import { type FoundLog, readLog } from './stored-log.ts';
 import { verifyTables } from './verify-tables.ts';
-
-const limits = {
-  /** Tables that may stay in the memory of the process after the start has read them. */
-  mappedBytesMax: 8 * 1024 * 1024,
-} as const;
 
 export interface StorageOptions {
   readonly dir: string;
@@ -90,27 +85,27 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   const { paths, opened } = opening;
   const failure = new FailureLatch(opening.onFailure);
   await prepareLog(opening);
-  const tableBytes = await verifyTables(paths.log);
+  await verifyTables(paths.log);
   // From here on LevelDB's lock keeps every other process out.
   const database = await openLogDatabase(paths.log, { createIfMissing: false });
   opened.push(database);
   const found = await readLog(database, paths.log);
-  if (tableBytes > limits.mappedBytesMax) await unmapTables(database);
   const snapshots = await openSnapshots(opening, found.head);
   const { highWaterMark, mark } = await HighWaterMark.open(paths.highWater, failure);
   opened.push(highWaterMark);
   checkMark(paths, found.head, mark);
   const { snapshot, damaged } = await chooseSnapshot(snapshots, found.head.base.index);
-  const directory = await LogDirectory.open(paths.log);
-  opened.push(directory);
+  const segments = await Segments.open(paths.log, found.segments, failure);
+  opened.push(segments);
   await syncDirectory(paths.log);
-  const log = new LogStore({ database, directory, highWaterMark, found });
+  const format = await DirectoryFormat.of(paths.node);
+  const log = new LogStore({ database, segments, format, highWaterMark, found });
   const entries = await joinLogToSnapshot(paths, { log, found, snapshot });
   for (const { name } of damaged) await snapshots.remove(name);
   await snapshots.removeTemporaryFiles();
   await removeUnfinishedLogs(paths.dir);
   return {
-    storage: new Storage({ log, snapshots, format: await DirectoryFormat.of(paths.node), failure }),
+    storage: new Storage({ log, snapshots, format, failure }),
     durable: { hardState: log.hardState, snapshot, entries, commitIndex: log.commitIndex },
     firstStart: found.head.generation === firstGeneration,
     repairs: damaged.map(({ error }) => error),

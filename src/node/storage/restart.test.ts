@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, expect, it } from 'vitest';
 import {
+  allowSegments,
   durableIn,
   entriesBetween,
   entry,
@@ -23,7 +24,8 @@ type Step =
   | { readonly type: 'vote'; readonly candidate: string }
   | { readonly type: 'compact'; readonly back: number; readonly trailing: number }
   | { readonly type: 'install'; readonly ahead: number }
-  | { readonly type: 'restart' };
+  | { readonly type: 'restart' }
+  | { readonly type: 'upgrade' };
 
 const counts = fc.integer({ min: 0, max: 8 });
 const steps: fc.Arbitrary<Step> = fc.oneof(
@@ -35,12 +37,17 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ type: fc.constant('restart' as const) }),
 );
 
-it('finds after any writes and restarts what a log in memory holds', async () => {
+const someSteps = fc.array(steps, { maxLength: 20, size: 'max' });
+
+it('finds after any writes and restarts, before and with segments, what a log in memory holds', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(steps, { minLength: 1, maxLength: 20 }), async (sequence) => {
+    fc.asyncProperty(someSteps, someSteps, async (before, after) => {
       const dir = await newDataDirectory();
-      const run = new Run(dir, new Writer((await openNode(dir)).storage));
-      for (const step of [...sequence, { type: 'restart' } as const]) await run.take(step);
+      const writer = new Writer((await openNode(dir)).storage);
+      await writer.write({ hardState: hardState(1) });
+      const run = new Run(dir, writer);
+      const sequence: Step[] = [...before, { type: 'upgrade' }, ...after, { type: 'restart' }];
+      for (const step of sequence) await run.take(step);
       await run.close();
     }),
     { numRuns: 15 },
@@ -87,7 +94,8 @@ class Run {
       case 'install':
         return this.#install(this.#lastIndex + step.ahead + 1);
       case 'restart':
-        return this.#restart();
+      case 'upgrade':
+        return this.#restart(step.type === 'upgrade');
     }
   }
 
@@ -99,11 +107,13 @@ class Run {
     kept: DurableState['entries'],
     added: ReturnType<typeof entriesBetween>,
   ): Promise<void> {
-    const truncateFrom = kept === this.#state.entries ? {} : { truncateFrom: this.#lastIndex + 1 };
+    const replacing =
+      kept === this.#state.entries
+        ? {}
+        : { hardState: this.#state.hardState, truncateFrom: this.#lastIndex + 1 };
     this.#state = { ...this.#state, entries: [...kept, ...added] };
     this.#lastIndex += added.length;
-    const current = this.#state.hardState;
-    await this.#writer.write({ hardState: current, entries: added, ...truncateFrom });
+    await this.#writer.write({ entries: added, ...replacing });
   }
 
   async #replace(back: number, count: number): Promise<void> {
@@ -135,45 +145,49 @@ class Run {
     await this.#writer.write({ hardState: this.#state.hardState, resetTo: snapshot });
   }
 
-  async #restart(): Promise<void> {
-    await this.#writer.write({ hardState: this.#state.hardState });
+  async #restart(isUpgrade: boolean): Promise<void> {
     await this.#writer.storage.close();
+    if (isUpgrade) await allowSegments(this.#dir);
     const { storage, durable } = await openNode(this.#dir);
     expect(durable).toEqual(this.#state);
     this.#writer = new Writer(storage);
   }
 }
 
-it('finds everything acknowledged in a copy made while writes go on', async () => {
-  const dir = await newDataDirectory();
-  const { storage } = await openNode(dir);
-  const writer = new Writer(storage);
-  await writer.write({ hardState: hardState(1, 'n1') });
-  const written = { count: 0, stop: false };
-  const writing = (async () => {
-    while (!written.stop) {
-      await writer.write({ entries: [entry(written.count + 1, 1)] });
-      written.count += 1;
+it.each(['LevelDB', 'segments'])(
+  'finds everything acknowledged in a copy made while writes go on to %s',
+  async (place) => {
+    const dir = await newDataDirectory();
+    if (place === 'segments') await allowSegments(dir);
+    const { storage } = await openNode(dir);
+    const writer = new Writer(storage);
+    await writer.write({ hardState: hardState(1, 'n1') });
+    const written = { count: 0, stop: false };
+    const writing = (async () => {
+      while (!written.stop) {
+        await writer.write({ entries: [entry(written.count + 1, 1)] });
+        written.count += 1;
+      }
+    })();
+    let copies = 0;
+    for (let seen = -1; copies < 10; ) {
+      if (written.count === seen) {
+        await new Promise(setImmediate);
+        continue;
+      }
+      seen = written.count;
+      copies += 1;
+      const crashed = await crashCopy(dir);
+      const { entries, ...rest } = await durableIn(crashed);
+      expect(rest).toEqual({ hardState: hardState(1, 'n1'), snapshot: undefined });
+      expect(entries).toEqual(entriesBetween(1, entries.length, 1));
+      expect(entries.length).toBeGreaterThanOrEqual(seen);
     }
-  })();
-  let copies = 0;
-  for (let seen = -1; copies < 10; ) {
-    if (written.count === seen) {
-      await new Promise(setImmediate);
-      continue;
-    }
-    seen = written.count;
-    copies += 1;
-    const crashed = await crashCopy(dir);
-    const { entries, ...rest } = await durableIn(crashed);
-    expect(rest).toEqual({ hardState: hardState(1, 'n1'), snapshot: undefined });
-    expect(entries).toEqual(entriesBetween(1, entries.length, 1));
-    expect(entries.length).toBeGreaterThanOrEqual(seen);
-  }
-  written.stop = true;
-  await writing;
-  await storage.close();
-});
+    written.stop = true;
+    await writing;
+    await storage.close();
+  },
+);
 
 /**
  * Copies what a crash could leave: first the mark, then the log that it follows, and at last the
@@ -186,7 +200,7 @@ async function crashCopy(dir: string): Promise<string> {
     await cp(join(dir, name), join(copy, name), { recursive: true });
   }
   const files = await readdir(join(dir, 'log'));
-  const isGrowing = (name: string): number => (name.endsWith('.log') ? 1 : 0);
+  const isGrowing = (name: string): number => (/\.(log|entries)$/.test(name) ? 1 : 0);
   for (const name of files.sort((a, b) => isGrowing(a) - isGrowing(b))) {
     await cp(join(dir, 'log', name), join(copy, 'log', name));
   }

@@ -151,10 +151,9 @@ const table = Int32Array.from({ length: 8 * 256 }, (_, place) => {
 /**
  * Checks the table files of a LevelDB before it is opened, but only files that its manifest names
  * with their present length. A crash may leave others incomplete, and LevelDB removes those. A
- * damaged manifest makes LevelDB fail when it is opened. Returns the bytes that were checked.
+ * damaged manifest makes LevelDB fail when it is opened.
  */
-export async function verifyTables(logPath: string): Promise<number> {
-  let checkedBytes = 0;
+export async function verifyTables(logPath: string): Promise<void> {
   const manifest = await readManifest(logPath);
   for (const name of await readdir(logPath)) {
     const number = /^(\d+)\.ldb$/.exec(name)?.[1];
@@ -163,9 +162,7 @@ export async function verifyTables(logPath: string): Promise<number> {
       continue;
     const problem = findTableDamage(bytes);
     if (problem !== undefined) throw corrupt(join(logPath, name), problem);
-    checkedBytes += bytes.length;
   }
-  return checkedBytes;
 }
 
 async function readManifest(logPath: string): Promise<Buffer> {

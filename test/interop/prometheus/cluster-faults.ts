@@ -153,14 +153,14 @@ async function crashLeader(cluster: WatchedCluster, name: string): Promise<void>
   await cluster.node(name).start();
 }
 
-/** strace holds up each sync of a running node, as a slow disk would. */
+/** strace holds up each sync and each synced append of a running node, as a slow disk would. */
 function slowFollower(): Fault {
   const tracer = 'strace';
   const delayBy = (time: string) => [
     '-f',
     '-o/dev/null',
-    '-etrace=fdatasync',
-    `-einject=fdatasync:delay_exit=${time}`,
+    '-etrace=fdatasync,pwritev',
+    `-einject=fdatasync,pwritev:delay_exit=${time}`,
   ];
   let mend: (() => Promise<unknown>) | undefined;
   const slowDown = async (cluster: WatchedCluster, time: string): Promise<void> => {

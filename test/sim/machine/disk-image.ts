@@ -16,6 +16,7 @@ import {
   headKey,
   originAt,
 } from '../../../src/node/storage/log-records.ts';
+import { type FoundLog, LogReader } from '../../../src/node/storage/read-log.ts';
 import {
   decodeHeader,
   decodeTrailer,
@@ -25,7 +26,7 @@ import {
   trailerBytes,
 } from '../../../src/node/storage/snapshot-file.ts';
 import { versionOf } from '../../../src/node/storage/storage.ts';
-import { type FoundLog, LogReader, type StoredLog } from '../../../src/node/storage/stored-log.ts';
+import type { StoredLog } from '../../../src/node/storage/stored-log.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 
 /** What a batch changes at one key of the database. Index 0 is the head. */
@@ -276,7 +277,7 @@ export function storeOf(appliedIndex: number, payload: Buffer): Store {
   return reader.finish();
 }
 
-/** Turns writes into batches, like src/node/storage/log-store.ts. */
+/** Turns writes into atomic batches, as src/node/storage/log-store.ts does without segments. */
 export class BatchWriter {
   readonly #nodeId: string;
   readonly #log: StoredLog;

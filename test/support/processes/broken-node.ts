@@ -13,12 +13,12 @@ export async function refusal(
   return { code: child.exitCode, hint };
 }
 
-/** Flips one bit in the middle of LevelDB's write-ahead log. LevelDB itself ignores such damage. */
+/** Flips one bit in the middle of the entries in the newest segment of a log. */
 export async function damageNewestLog(dir: string): Promise<void> {
-  const names = (await readdir(dir)).filter((name) => name.endsWith('.log')).sort();
+  const names = (await readdir(dir)).filter((name) => name.endsWith('.entries')).sort();
   const path = join(dir, names.at(-1) ?? '');
   const bytes = await readFile(path);
-  const middle = bytes.length >> 1;
+  const middle = bytes.findLastIndex((byte) => byte !== 0) >> 1;
   bytes[middle] = (bytes[middle] ?? 0) ^ 1;
   await writeFile(path, bytes);
 }

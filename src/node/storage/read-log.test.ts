@@ -10,7 +10,7 @@ import {
   originAt,
   type Position,
 } from './log-records.ts';
-import { type FoundLog, LogReader } from './stored-log.ts';
+import { type FoundLog, LogReader } from './read-log.ts';
 
 type Row = readonly [key: Buffer, value: Buffer];
 

@@ -1,0 +1,93 @@
+import { crc32 } from 'node:zlib';
+import { recordEnd, writeUint64 } from './log-records.ts';
+
+/** The entries of one write, as a segment holds them. */
+export interface Frame {
+  /** That of the write. */
+  readonly generation: number;
+  /** 0: none was known. */
+  readonly commitIndex: number;
+  /** The write changes the head, too. It has happened only when LevelDB has that head. */
+  readonly awaitsHead: boolean;
+  readonly firstIndex: number;
+  /** One at least, of consecutive entries. */
+  readonly records: readonly Buffer[];
+}
+
+export interface FoundFrame extends Frame {
+  /** Where it ends in its segment. */
+  readonly end: number;
+}
+
+/**
+ * Returns what stands before the records of a frame that begins at `start`. Format, big-endian: CRC-32 u32, length of
+ * the whole frame u32, generation u64, commit index u64, first index u64, awaitsHead u8.
+ *
+ * The checksum covers the rest of the frame. Its seed is `start`, so that a copy of a frame in a value is no frame.
+ */
+export function encodeFrameHeader(frame: Frame, start: number): Buffer {
+  const { records } = frame;
+  const header = Buffer.allocUnsafe(headerBytes);
+  const length = records.reduce((sum, record) => sum + record.length, headerBytes);
+  header.writeUInt32BE(length, offsets.length);
+  writeUint64(header, frame.generation, offsets.generation);
+  writeUint64(header, frame.commitIndex, offsets.commitIndex);
+  writeUint64(header, frame.firstIndex, offsets.firstIndex);
+  header[offsets.awaitsHead] = frame.awaitsHead ? 1 : 0;
+  let checksum = crc32(header.subarray(offsets.length), start);
+  for (const record of records) checksum = crc32(record, checksum);
+  header.writeUInt32BE(checksum, 0);
+  return header;
+}
+
+/** Returns the frames of a segment up to the first place where none begins. Their records are views of the segment. */
+export function decodeFrames(segment: Buffer): FoundFrame[] {
+  const frames: FoundFrame[] = [];
+  for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) {
+    frames.push(frame);
+  }
+  return frames;
+}
+
+/** Whether a frame begins anywhere behind this place. Then what is at the place was not the last write. */
+export function hasFrameBehind(segment: Buffer, place: number): boolean {
+  for (let start = place + 1; start + headerBytes < segment.length; start += 1) {
+    if (frameAt(segment, start) !== undefined) return true;
+  }
+  return false;
+}
+
+const offsets = {
+  length: 4,
+  generation: 8,
+  commitIndex: 16,
+  firstIndex: 24,
+  awaitsHead: 32,
+} as const;
+const headerBytes = 33;
+
+function frameAt(segment: Buffer, start: number): FoundFrame | undefined {
+  const recordsStart = start + headerBytes;
+  if (recordsStart >= segment.length) return undefined;
+  const end = start + segment.readUInt32BE(start + offsets.length);
+  if (end <= recordsStart || end > segment.length) return undefined;
+  // Before the checksum, which would take too long for every place that `hasFrameBehind` tries.
+  const records: Buffer[] = [];
+  for (let at = recordsStart; at < end; ) {
+    const next = recordEnd(segment, at);
+    if (next === undefined || next > end) return undefined;
+    records.push(segment.subarray(at, next));
+    at = next;
+  }
+  const checksum = crc32(segment.subarray(start + offsets.length, end), start);
+  if (checksum !== segment.readUInt32BE(start)) return undefined;
+  const numberAt = (offset: number): number => Number(segment.readBigUInt64BE(start + offset));
+  return {
+    generation: numberAt(offsets.generation),
+    commitIndex: numberAt(offsets.commitIndex),
+    awaitsHead: segment[start + offsets.awaitsHead] === 1,
+    firstIndex: numberAt(offsets.firstIndex),
+    records,
+    end,
+  };
+}

@@ -1,0 +1,136 @@
+import type { Entry } from '../raft/entry.ts';
+import { corrupt, diskError } from './disk-error.ts';
+import type { LogDatabase } from './log-database.ts';
+import { decodeHead, decodeRecord, type Head, headKey, indexOfKey } from './log-records.ts';
+import { type FoundSegments, readSegments } from './read-segments.ts';
+import type { Segment } from './segments.ts';
+import { StoredLog } from './stored-log.ts';
+
+export interface FoundLog {
+  /** As of the last write, which may have been a frame. */
+  readonly head: Head;
+  readonly log: StoredLog;
+  readonly entries: Entry[];
+}
+
+/** The log with the places of its entries: the first ones may be in LevelDB, and the others are in segments. */
+export interface LogOnDisk extends FoundLog {
+  /** LevelDB has no entry behind this index. */
+  readonly lastInDatabase: number;
+  readonly segments: readonly Segment[];
+}
+
+/**
+ * Reads the log. It must be exactly what the last write left: LevelDB drops damaged blocks and
+ * returns damaged values without an error.
+ */
+export async function readLog(database: LogDatabase, path: string): Promise<LogOnDisk> {
+  const reader = new LogReader(path);
+  try {
+    const rows = database.iterator({ fillCache: false, highWaterMarkBytes: limits.readAheadBytes });
+    for await (const [key, value] of rows) reader.take(key, value);
+  } catch (error) {
+    if (error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION') {
+      throw corrupt(path, error.message, error);
+    }
+    throw diskError(path, error);
+  }
+  const { head, log } = reader.found;
+  const lastInDatabase = log.last.index;
+  const found = await readSegments(path, head);
+  reader.takeSegments(found);
+  return { ...reader.finish(), lastInDatabase, segments: found.segments };
+}
+
+const limits = { readAheadBytes: 1024 * 1024 } as const;
+
+export class LogReader {
+  readonly #path: string;
+  #found: FoundLog | undefined;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** What has been read so far. */
+  get found(): FoundLog {
+    if (this.#found === undefined) throw this.#noHead();
+    return this.#found;
+  }
+
+  /** Takes the next row of LevelDB. */
+  take(key: Buffer, value: Buffer): void {
+    if (this.#found === undefined) this.#found = this.#begin(key, value);
+    else this.#takeRow(key, value);
+  }
+
+  /** Follows the last row. The log ends where the head says, unless frames were appended since. */
+  takeSegments({ records, appended }: FoundSegments): void {
+    const { head, log } = this.found;
+    this.#takeThrough(head.last.index, records);
+    if (appended === undefined) return;
+    this.finish();
+    this.#takeThrough(appended.firstIndex + appended.records.length - 1, records);
+    const { generation } = appended;
+    const commitIndex = appended.commitIndex || head.commitIndex;
+    this.#found = { ...this.found, head: { ...head, generation, commitIndex, last: log.last } };
+  }
+
+  /** Checks that the log ends as its head says. */
+  finish(): FoundLog {
+    const { head, log } = this.found;
+    const { last } = log;
+    if (last.index !== head.last.index) {
+      const problem = `the log ends at ${last.index}, but was written to ${head.last.index}`;
+      throw corrupt(this.#path, problem);
+    }
+    if (last.term !== head.last.term || last.chain !== head.last.chain) {
+      throw corrupt(this.#path, `entry ${last.index} is not the one that was written last`);
+    }
+    return this.found;
+  }
+
+  #begin(key: Buffer, value: Buffer): FoundLog {
+    const head = key.equals(headKey) ? decodeHead(value) : undefined;
+    if (head === undefined) throw this.#noHead();
+    return { head, log: new StoredLog(head.base), entries: [] };
+  }
+
+  #takeRow(key: Buffer, value: Buffer): void {
+    const expected = this.found.log.last.index + 1;
+    const found = indexOfKey(key);
+    if (found === undefined) throw corrupt(this.#path, `unknown key 0x${key.toString('hex')}`);
+    if (found < expected) throw corrupt(this.#path, `entry ${found} should have been deleted`);
+    if (found > expected) throw corrupt(this.#path, `entry ${expected} is missing`);
+    this.#takeRecord(value);
+  }
+
+  #takeThrough(lastIndex: number, records: FoundSegments['records']): void {
+    for (let index = this.found.log.last.index + 1; index <= lastIndex; index += 1) {
+      const record = records.get(index);
+      if (record === undefined) throw corrupt(this.#path, `entry ${index} is missing`);
+      this.#takeRecord(record);
+    }
+  }
+
+  #takeRecord(value: Buffer): void {
+    const { log, entries } = this.found;
+    const { last } = log;
+    const expected = last.index + 1;
+    const record = decodeRecord(value, last.chain);
+    if (record.type === 'damaged') {
+      throw corrupt(this.#path, `entry ${expected} is damaged: ${record.problem}`);
+    }
+    const { index, term } = record.entry;
+    if (index !== expected || term < last.term) {
+      const problem = `entry ${expected} is damaged: it holds index ${index}, term ${term}`;
+      throw corrupt(this.#path, problem);
+    }
+    log.append({ index, term, chain: record.chain });
+    entries.push(record.entry);
+  }
+
+  #noHead(): Error {
+    return corrupt(this.#path, 'the record of term, vote and log ends is missing or damaged');
+  }
+}

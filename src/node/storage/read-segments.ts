@@ -1,0 +1,63 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { corrupt } from './disk-error.ts';
+import { decodeFrames, type FoundFrame, hasFrameBehind } from './frames.ts';
+import type { Head } from './log-records.ts';
+import { type Segment, segmentNumberOf, segmentPath } from './segments.ts';
+
+/** What the segments add to LevelDB. */
+export interface FoundSegments {
+  /** Oldest first. */
+  readonly segments: readonly Segment[];
+  /** The newest record of each index behind the base. Those behind the end of the log were truncated. */
+  readonly records: ReadonlyMap<number, Buffer>;
+  /** The last frame that was written after the head, if there is one. */
+  readonly appended: FoundFrame | undefined;
+}
+
+/**
+ * Reads the segments of the log that has this head, and changes nothing. Only the last write can be unfinished: it is
+ * left out, and the high-water mark tells whether it was acknowledged. Any other fault throws CORRUPT.
+ */
+export async function readSegments(directory: string, head: Head): Promise<FoundSegments> {
+  const numbers = (await readdir(directory)).flatMap((name) => segmentNumberOf(name) ?? []);
+  const segments: Segment[] = [];
+  const records = new Map<number, Buffer>();
+  let appended: FoundFrame | undefined;
+  for (const number of numbers.sort((a, b) => a - b)) {
+    const path = segmentPath(directory, number);
+    const isNewest = number === numbers.at(-1);
+    const segment = { number, end: 0, highestIndex: 0 };
+    for (const frame of finishedFrames(path, await readFile(path), head, isNewest)) {
+      if (frame.generation > head.generation) {
+        checkAppended(path, frame, (appended ?? head).generation + 1);
+        appended = frame;
+      }
+      frame.records.forEach((record, place) => {
+        const index = frame.firstIndex + place;
+        if (index > head.base.index) records.set(index, record);
+        segment.highestIndex = Math.max(segment.highestIndex, index);
+      });
+      segment.end = frame.end;
+    }
+    segments.push(segment);
+  }
+  return { segments, records, appended };
+}
+
+function finishedFrames(path: string, bytes: Buffer, head: Head, isNewest: boolean): FoundFrame[] {
+  const frames = decodeFrames(bytes);
+  const last = frames.at(-1);
+  const end = last?.end ?? 0;
+  const hasRest = !bytes.subarray(end).equals(Buffer.alloc(bytes.length - end));
+  if (hasRest && (!isNewest || hasFrameBehind(bytes, end))) {
+    throw corrupt(path, `it is damaged at byte ${end}`);
+  }
+  const lacksHead = isNewest && !hasRest && last?.awaitsHead && last.generation > head.generation;
+  return lacksHead ? frames.slice(0, -1) : frames;
+}
+
+/** Behind the head there are only appends, and none is missing. */
+function checkAppended(path: string, frame: FoundFrame, expected: number): void {
+  if (frame.generation === expected && !frame.awaitsHead) return;
+  throw corrupt(path, `it goes on from write ${expected}, which is missing`);
+}
