@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import timers from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { bytesOf } from '../../../shared/byte-string.ts';
@@ -11,6 +10,7 @@ import type { Authorization } from '../access/authorization.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { TimeSlices } from '../time-slices.ts';
 import type { ClusterMembership, NodeAdministration } from './cluster-service.ts';
 
 const limits = {
@@ -18,9 +18,6 @@ const limits = {
   logEntriesDefault: 20,
   logLinesMax: 500,
   appliedMs: 5000,
-  /** Hashing blocks the event loop for at most this time without a pause. */
-  sliceMs: 2,
-  keysPerLook: 64,
   eventBytes: 200,
   bucketBytes: 400,
   /** The call of a slow caller ends when more items than this wait for it. */
@@ -153,17 +150,12 @@ async function hash(
 async function contentsHash(view: StoreView): Promise<string> {
   const digest = createHash('sha256');
   const lengths = Buffer.alloc(8);
-  let sliceEndMs = performance.now() + limits.sliceMs;
-  let looked = 0;
+  const slices = new TimeSlices();
   for (const [key, { value }] of view.entries()) {
     lengths.writeUInt32BE(key.length, 0);
     lengths.writeUInt32BE(value.length, 4);
     digest.update(lengths).update(bytesOf(key)).update(bytesOf(value));
-    looked += 1;
-    if (looked % limits.keysPerLook === 0 && performance.now() >= sliceEndMs) {
-      await timers.setImmediate();
-      sliceEndMs = performance.now() + limits.sliceMs;
-    }
+    if (slices.isOver()) await slices.next();
   }
   return digest.digest('hex');
 }

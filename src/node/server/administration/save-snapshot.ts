@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import timers from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
+import { TimeSlices } from '../time-slices.ts';
 
 /** Sends a view of all keys, no faster than the client reads it. */
 export async function saveSnapshot(
@@ -16,10 +16,11 @@ export async function saveSnapshot(
   await node.readBarrier();
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
+  const slices = new TimeSlices();
   for (const part of snapshotParts(node.view(), source)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();
-    if (part.data) await timers.setImmediate();
+    if (part.data) await slices.giveWay();
   }
 }
 

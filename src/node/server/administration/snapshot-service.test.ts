@@ -62,6 +62,18 @@ describe('a snapshot over the API', () => {
     expect(server.node.revision).toBe(5);
   });
 
+  it('stages a large message in small commands', async () => {
+    server.node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v'.repeat(100)]));
+    const parts = await saved();
+    const data = Buffer.concat(parts.flatMap((part) => (part.data ? [part.data] : [])));
+    const { response } = await restored([{ data }, ...parts.slice(-1)]);
+    expect(response).toMatchObject({ keys: 3000 });
+    const staged = server.node.commands.map((one) =>
+      one.type === 'stageRestore' ? one.keys.length : 0,
+    );
+    expect(Math.max(...staged)).toBeLessThan(300);
+  });
+
   it('changes nothing on a dry run', async () => {
     server.node.put('a', '1');
     const [, ...parts] = await saved();

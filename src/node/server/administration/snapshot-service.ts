@@ -12,12 +12,15 @@ import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { TimeSlices } from '../time-slices.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
   /** The size of the keys and values in one command, which others wait for. */
   batchBytes: 256 * 1024,
   batchKeys: 256,
+  /** A message is read in pieces of this size, after each of which a command may be full. */
+  pieceBytes: 4096,
 } as const;
 
 export interface SnapshotServiceOptions {
@@ -84,6 +87,7 @@ class Restore {
   readonly #id = byteStringOfText(randomUUID());
   readonly #digest = createHash('sha256');
   readonly #splitter = new RecordSplitter((record) => this.#acceptRecord(record));
+  readonly #slices = new TimeSlices();
   #isDryRun: boolean | undefined;
   #expectedDigest: Buffer | undefined;
   #header: mokv.v1.ISnapshotHeader | undefined;
@@ -156,15 +160,21 @@ class Restore {
   }
 
   async #takeData(data: Uint8Array): Promise<void> {
-    this.#digest.update(data);
+    for (let at = 0; at < data.length; at += limits.pieceBytes) {
+      this.#takePiece(data.subarray(at, at + limits.pieceBytes));
+      if (this.#batchBytes < limits.batchBytes && this.#batch.length < limits.batchKeys) continue;
+      await this.#stage();
+      await this.#slices.giveWay();
+    }
+  }
+
+  #takePiece(piece: Uint8Array): void {
+    this.#digest.update(piece);
     try {
-      this.#splitter.push(data);
+      this.#splitter.push(piece);
     } catch (error) {
       if (error instanceof MokvError) throw error;
       throw malformed(messageOf(error));
-    }
-    if (this.#batchBytes >= limits.batchBytes || this.#batch.length >= limits.batchKeys) {
-      await this.#stage();
     }
   }
 

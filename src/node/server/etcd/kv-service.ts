@@ -137,7 +137,7 @@ async function streamRange(
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.
     stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);
     await stream.drained();
-    await slices.next();
+    await slices.giveWay();
     if (stream.cancelled) return;
   }
 }

@@ -178,7 +178,7 @@ async function hashOf(view: StoreView, call: ServedCall): Promise<number> {
   for (const [key, { value, createRevision, modRevision, version, leaseId }] of view.entries()) {
     const numbers = [key.length, value.length, createRevision, modRevision, version, leaseId];
     hash = crc32(`${numbers} ${key}${value}`, hash);
-    if (slices.isOver()) await slices.next();
+    if (slices.isOver()) await slices.giveWay();
     if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }
   return hash;

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import timers from 'node:timers/promises';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { snapshotHead } from '../../../api/snapshot-head.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
+import { TimeSlices } from '../time-slices.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
 
@@ -31,11 +31,12 @@ export async function sendSnapshot(
     timeMs: Date.now(),
     version,
   };
+  const slices = new TimeSlices();
   let sizeBytes = snapshotHead(origin).length;
   for (const data of encodeKeys(view)) {
     if (stream.cancelled) return;
     sizeBytes += data.length;
-    await timers.setImmediate();
+    await slices.giveWay();
   }
   let remainingBytes = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
   const digest = createHash('sha256');
@@ -44,7 +45,7 @@ export async function sendSnapshot(
     remainingBytes -= blob.length;
     stream.write({ blob, remainingBytes, version: etcdVersion }, blob.length);
     await stream.drained();
-    await timers.setImmediate();
+    await slices.giveWay();
   };
   await send(snapshotHead(origin, remainingBytes - sizeBytes));
   for (const data of encodeKeys(view)) {

@@ -4,6 +4,7 @@ import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
 import { heavyStep } from '../heavy-steps.ts';
+import { noteCall } from '../time-slices.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
@@ -222,6 +223,7 @@ async function serveUnary<Request, Response>(
 ): Promise<void> {
   const { gate, codec, relay, audit } = rpc;
   const context = new CallContext(gate, rpc.path, call);
+  noteCall();
   const isRead = message instanceof Uint8Array;
   if (isRead && codec.isHeavy?.(message)) await heavyStep(context.peer);
   const isElsewhere = !isLeader(gate.node) && needsLeader(rpc, message);

@@ -1,5 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import type { ResponseStream } from '../grpc/response-stream.ts';
+import { noteCall } from '../time-slices.ts';
 import { checkOperationCount } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
 import { itemBytesOf, resultBytesOf } from './response-of-outcome.ts';
@@ -36,6 +37,7 @@ async function submitAll(
   requests: AsyncIterable<mokv.v1.IPipelineRequest>,
 ): Promise<void> {
   for await (const { operations } of requests) {
+    noteCall();
     pipeline.submit(operations ?? []);
     await pipeline.room();
   }

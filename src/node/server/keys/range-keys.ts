@@ -56,7 +56,7 @@ export async function listKeys(
       const response = { ...itemMessage(key, item, clock), ...age };
       if (!stream.write(response, sizeBytes)) await stream.drained();
     }
-    if (slices.isOver()) await slices.next();
+    if (slices.isOver()) await slices.giveWay();
     if (stream.cancelled) return;
   }
 }
@@ -78,7 +78,7 @@ export async function rangeKeys(
     const isOver = slices.isOver(keys + key.length * stepsPerByte);
     const isDue = page.isChunkFull || (isOver && page.isOverdue);
     if (isDue && !stream.write(...page.takeChunk())) await stream.drained();
-    if (isOver) await slices.next();
+    if (isOver) await slices.giveWay();
     if (stream.cancelled) return;
   }
   stream.write(...page.takeLast());

@@ -90,14 +90,14 @@ export class Watcher implements GroupMember {
     const wake = (): void => this.#wake?.(undefined);
     const over = Promise.race([this.#ended.promise, stream.whenCancelled()]);
     over.then(wake, wake);
-    while (!stream.cancelled && !this.#isEnded) await this.#goOn();
+    const slices = new TimeSlices();
+    while (!stream.cancelled && !this.#isEnded) await this.#goOn(slices);
     await over;
   }
 
   /** A function of its own, so that no variable keeps a large revision in memory after it is sent. */
-  async #goOn(): Promise<void> {
+  async #goOn(slices: TimeSlices): Promise<void> {
     this.#checkRight();
-    const slices = new TimeSlices();
     // No change is missed: nothing runs between the last look at the history and `join`.
     const isBehind = this.#revision < this.#options.context.node.revision;
     const large = isBehind ? await this.#sendPast(slices) : await this.#live();
@@ -183,7 +183,7 @@ export class Watcher implements GroupMember {
         bytes = 0;
         await this.#drained();
       }
-      if (slices.isOver()) await slices.next();
+      if (slices.isOver()) await slices.giveWay();
       if (stream.cancelled) return;
     }
     if (items.length > 0) this.#write(initialMessage(view.revision, items));
@@ -210,7 +210,7 @@ export class Watcher implements GroupMember {
       if (bytes >= limits.chunkBytesMin || slices.isOver(1 + change.events.length)) break;
     }
     await this.#send(changes);
-    await slices.next();
+    await slices.giveWay();
     return large;
   }
 
@@ -221,7 +221,7 @@ export class Watcher implements GroupMember {
     let events: KeyEvent[] = [];
     let bytes = 0;
     for (const event of all.between(bounds.lo, bounds.hi)) {
-      if (slices.isOver()) await slices.next();
+      if (slices.isOver()) await slices.giveWay();
       if (stream.cancelled) return;
       if (!this.#may(event.key)) continue;
       if (bytes >= limits.chunkBytesMin) {
