@@ -38,6 +38,12 @@ const costs = {
   revisionsMin: 200_000,
   /** ... or so many for each key of a large store. */
   revisionsPerKey: 0.2,
+  /** When a burst of writes has ended, this share of them is enough: a snapshot disturbs little then. */
+  shareAfterBurst: 0.25,
+  /** It has ended when an interval of this length ... */
+  intervalMs: 250,
+  /** ... has less than this share of the writes of the busiest one. */
+  calmShare: 0.1,
 } as const;
 
 /** Takes a snapshot when the log is long enough, one at a time. */
@@ -51,6 +57,7 @@ export class Snapshots {
   /** That of the store when the count began. */
   #revisionBefore: number | undefined;
   #saving = false;
+  #burst = new Burst();
 
   constructor(ports: ReplicaPorts, limits: SnapshotLimits, taken: (meta: SnapshotMeta) => void) {
     this.#ports = ports;
@@ -69,6 +76,7 @@ export class Snapshots {
     this.#bytesSince = 0;
     this.#entriesSince = 0;
     this.#revisionBefore = undefined;
+    this.#burst = new Burst();
   }
 
   saveIfDue(raft: Raft, store: Store): void {
@@ -103,6 +111,7 @@ export class Snapshots {
     this.#bytesSince = 0;
     this.#entriesSince = 0;
     this.#revisionBefore = state.revision;
+    this.#burst = new Burst();
     this.#ports.disk.saveSnapshot(meta, encodeSnapshot(state), (error) => {
       this.#saving = false;
       if (error !== undefined) {
@@ -120,10 +129,30 @@ export class Snapshots {
     if (this.#entriesSince >= logEntriesMax) return true;
     this.#revisionBefore ??= store.revision;
     const revisionsMax = Math.max(costs.revisionsMin, costs.revisionsPerKey * store.keys);
-    if (store.revision - this.#revisionBefore >= revisionsMax) return true;
+    const share = this.#burst.hasEnded(store.revision, this.#ports.now())
+      ? costs.shareAfterBurst
+      : 1;
+    if (store.revision - this.#revisionBefore >= share * revisionsMax) return true;
     // Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory.
     const small = Math.min(costs.logPerStore * store.bytes, costs.smallLogBytesMax);
     const enough = Math.max(store.bytes + store.historyBytes, small, logBytesMin);
     return this.#bytesSince >= Math.min(enough, logBytesMax);
+  }
+}
+
+/** Follows the rate of writes. */
+class Burst {
+  #interval: { readonly since: number; readonly revision: number } | undefined;
+  #writes = 0;
+  #mostWrites = 0;
+
+  hasEnded(revision: number, now: number): boolean {
+    this.#interval ??= { since: now, revision };
+    if (now - this.#interval.since >= costs.intervalMs) {
+      this.#writes = revision - this.#interval.revision;
+      this.#mostWrites = Math.max(this.#mostWrites, this.#writes);
+      this.#interval = { since: now, revision };
+    }
+    return this.#writes < costs.calmShare * this.#mostWrites;
   }
 }
