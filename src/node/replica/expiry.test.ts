@@ -28,6 +28,30 @@ describe('the time of batches', () => {
   });
 });
 
+describe('many expired keys', () => {
+  it('go in small commands, which grow with the writes between them', () => {
+    const harness = new ReplicaHarness(['n1']);
+    const write = (prefix: string, count: number, ttlMs: number) => {
+      for (let at = 0; at < count; at += 1) {
+        const key = byteStringOfText(`${prefix}${at}`);
+        harness.replica.propose({ type: 'set', key, value: Buffer.alloc(0), ttlMs }, () => {});
+      }
+      harness.settle();
+    };
+    const expiredAtTick = (): number | undefined => {
+      harness.tick();
+      harness.settle();
+      return harness.changes.at(-1)?.events.length;
+    };
+    expiredAtTick();
+    write('short', 1000, 1);
+    expect(expiredAtTick()).toBe(100);
+    write('long', 400, 60_000);
+    expect(expiredAtTick()).toBe(501);
+    expect(expiredAtTick()).toBe(101);
+  });
+});
+
 describe('a lease', () => {
   it.each([3_600_000, -900_000])('lasts its time although the clock jumps by %d ms', (jumpMs) => {
     const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });

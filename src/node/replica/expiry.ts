@@ -2,8 +2,10 @@ import type { Command } from '../kv/command.ts';
 import type { Store } from '../kv/store.ts';
 
 const limits = {
-  /** How many keys one command deletes. Applying it takes about a millisecond (3 to 5 ms for 1,000 keys). */
-  keysMax: 300,
+  /** How many keys one command deletes. In a large store that takes 2 to 4 ms. */
+  keysMin: 100,
+  /** While more is due, it deletes one more for each write since the last one, so that it keeps up with writers. */
+  keysMax: 1000,
   /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
   checkpointMs: 2000,
 } as const;
@@ -11,6 +13,8 @@ const limits = {
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
 export class Expiry {
   #isProposed = false;
+  /** That of the store at the last command; undefined when nothing was due since. */
+  #revision: number | undefined;
 
   /**
    * The command to propose if something has expired at the time of the next batch. The caller calls `settled` when
@@ -22,9 +26,12 @@ export class Expiry {
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
       (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
+    if (!isDue) this.#revision = undefined;
     if (this.#isProposed || !isDue) return undefined;
+    const writes = store.revision - (this.#revision ?? store.revision);
+    this.#revision = store.revision;
     this.#isProposed = true;
-    return { type: 'expire', keysMax: limits.keysMax };
+    return { type: 'expire', keysMax: Math.min(limits.keysMin + writes, limits.keysMax) };
   }
 
   settled(): void {

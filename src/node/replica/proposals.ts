@@ -14,6 +14,10 @@ const limits = {
   entryCommandsMax: 1024,
   /** What one turn encodes and one write carries, beside a last command. The rest waits for the next write. */
   turnBytesMax: 2 * 1024 * 1024,
+  /** Commands up to this size need not wait behind the rest, ... */
+  smallBytesMax: 16 * 1024,
+  /** ... until so many bytes of them have overtaken it in one write. */
+  overtakingBytesMax: 64 * 1024,
   /** Commands that wait to be proposed, and their bytes; more are refused. */
   waitingMax: 65_536,
   waitingBytesMax: 256 * 1024 * 1024,
@@ -23,6 +27,7 @@ interface Waiting {
   readonly command: Command;
   readonly bytes: number;
   readonly done: Done<CommandOutcome>;
+  readonly sequence: object | undefined;
 }
 
 /** An entry in the log that somebody waits for. */
@@ -54,14 +59,14 @@ export class Proposals {
     return this.hasWaiting || this.#pending.size > 0;
   }
 
-  add(command: Command, done: Done<CommandOutcome>): void {
+  add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
     if (this.#waiting.length >= limits.waitingMax || this.#waitingBytes >= limits.waitingBytesMax) {
       const message = `${this.#waiting.length} commands already wait on this node`;
       done(overloaded(message, 'retry later'), undefined);
       return;
     }
     const bytes = commandBytes(command);
-    this.#waiting.push({ command, bytes, done });
+    this.#waiting.push({ command, bytes, done, sequence });
     this.#waitingBytes += bytes;
   }
 
@@ -89,7 +94,7 @@ export class Proposals {
     const entries: Waiting[][] = [];
     let current: Waiting[] = [];
     let bytes = 0;
-    for (const waiting of this.#takeOldest()) {
+    for (const waiting of this.#takeWrite()) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
         waiting.done(notForEverybody(), undefined);
         continue;
@@ -163,16 +168,31 @@ export class Proposals {
     return this.#waiting.splice(0);
   }
 
-  #takeOldest(): Waiting[] {
+  /** The oldest commands, and small ones of other callers: these would wait for all megabytes before them. */
+  #takeWrite(): Waiting[] {
+    if (this.#waitingBytes <= limits.turnBytesMax) return this.#takeAll();
+    const taken: Waiting[] = [];
+    const heldBack = new Set<object>();
     let bytes = 0;
-    let count = 0;
-    for (const waiting of this.#waiting) {
-      if (bytes >= limits.turnBytesMax) break;
-      bytes += waiting.bytes;
-      count += 1;
+    let overtakingBytes = 0;
+    for (const waiting of this.#waiting.splice(0)) {
+      const { sequence } = waiting;
+      if (bytes < limits.turnBytesMax) bytes += waiting.bytes;
+      else if (
+        waiting.bytes <= limits.smallBytesMax &&
+        overtakingBytes < limits.overtakingBytesMax &&
+        !(sequence && heldBack.has(sequence))
+      ) {
+        overtakingBytes += waiting.bytes;
+      } else {
+        if (sequence) heldBack.add(sequence);
+        this.#waiting.push(waiting);
+        continue;
+      }
+      taken.push(waiting);
     }
-    this.#waitingBytes -= bytes;
-    return this.#waiting.splice(0, count);
+    this.#waitingBytes -= bytes + overtakingBytes;
+    return taken;
   }
 
   #await(index: number, pending: Pending): void {

@@ -30,6 +30,8 @@ const limits = {
   hedgeDelayMs: 2,
   /** The bytes of the entries that are applied in one turn: a few milliseconds of work. */
   applyBytesMax: 256 * 1024,
+  /** A few bytes can be much work, as those of an expiry are. So no entry is begun after this time. */
+  applyMs: 4,
   /** The work to apply an entry, and each command in it, beside their data, as bytes. */
   entryBytes: 64,
   commandBytes: 128,
@@ -132,10 +134,13 @@ export class Replica {
     return this.#raft.status(this.#ports.now());
   }
 
-  /** Answers when the command is committed and applied here, or with an error. */
-  propose(command: Command, done: Done<CommandOutcome>): void {
+  /**
+   * Answers when the command is committed and applied here, or with an error. Commands with the same `sequence` keep
+   * their order; otherwise a small one may overtake large ones.
+   */
+  propose(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
     if (this.#stopped) done(stopping(), undefined);
-    else this.#proposals.add(command, done);
+    else this.#proposals.add(command, done, sequence);
     this.#wake();
   }
 
@@ -334,7 +339,14 @@ export class Replica {
   #expire(): void {
     if (!this.#raft.isLeader) return;
     const command = this.#expiry.due(this.#store, this.timeMs, this.elapsedMs);
-    if (command !== undefined) this.propose(command, () => this.#expiry.settled());
+    if (command === undefined) return;
+    const started = this.#ports.now();
+    this.propose(command, (error) => {
+      this.#expiry.settled();
+      if (error !== undefined) return;
+      // Half of the time is left to others, also on the peers, which apply the command only now.
+      this.#ports.later(this.#ports.now() - started, () => this.#guard(() => this.#expire()));
+    });
   }
 
   /**
@@ -412,13 +424,14 @@ export class Replica {
    */
   #applyWaiting(): void {
     if (this.#restoring !== undefined || this.#toApply.length === 0) return;
+    const end = this.#ports.now() + limits.applyMs;
     let bytes = 0;
     let count = 0;
     for (const entry of this.#toApply) {
-      if (bytes >= limits.applyBytesMax) break;
       const commands = this.#apply(entry);
       bytes += entry.data.length + limits.entryBytes + commands * limits.commandBytes;
       count += 1;
+      if (bytes >= limits.applyBytesMax || this.#ports.now() >= end) break;
     }
     this.#toApply = this.#toApply.slice(count);
     this.#reads.applied(this.#store.appliedIndex);

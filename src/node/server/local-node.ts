@@ -31,10 +31,14 @@ export interface LocalNode extends StoreClock {
    * with OUTCOME_UNKNOWN when it may still commit.
    */
   propose(command: Command): Promise<CommandOutcome>;
-  /** Like `propose`, without a promise. `done` runs in the turn of the replica: it must not throw or take long. */
+  /**
+   * Like `propose`, without a promise. `done` runs in the turn of the replica: it must not throw or take long. Only
+   * commands with the same `sequence` are sure to be applied in the order of these calls.
+   */
   submit(
     command: Command,
     done: (error: Error | undefined, outcome: CommandOutcome | undefined) => void,
+    sequence?: object,
   ): void;
   /** Resolves when this node has applied everything acknowledged before the call; else NO_LEADER. */
   readBarrier(): Promise<void>;

@@ -51,7 +51,7 @@ export function localNodeOf(
       return replica.store.history;
     },
     propose: (command) => promised((done) => replica.propose(command, done)),
-    submit: (command, done) => replica.propose(command, done),
+    submit: (command, done, sequence) => replica.propose(command, done, sequence),
     readBarrier: () => promised((done) => replica.readBarrier(done)),
     get: (key) => replica.store.get(key),
     view: () => replica.store.view(),

@@ -279,9 +279,9 @@ export const mutants: readonly Mutant[] = [
       },
       {
         file: `${replica}/replica.ts`,
-        find: 'this.#proposals.add(command, done);',
+        find: 'this.#proposals.add(command, done, sequence);',
         replace:
-          "{ const current = command.type === 'set' ? this.#store.get(command.key) : undefined;\n    const revision = command.condition?.revision ?? 0;\n    if (command.condition !== undefined && revision !== (current?.modRevision ?? 0)) done(undefined, { type: 'conditionFailed', revision: this.#store.revision, current });\n    else this.#proposals.add(command, done); }",
+          "{ const current = command.type === 'set' ? this.#store.get(command.key) : undefined;\n    const revision = command.condition?.revision ?? 0;\n    if (command.condition !== undefined && revision !== (current?.modRevision ?? 0)) done(undefined, { type: 'conditionFailed', revision: this.#store.revision, current });\n    else this.#proposals.add(command, done, sequence); }",
       },
     ],
   },

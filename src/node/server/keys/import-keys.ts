@@ -5,6 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { afterWrites } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
+import { TimeSlices } from '../time-slices.ts';
 import { checkWrite } from './check-rights.ts';
 import { setWriteOf } from './command-of-request.ts';
 import { executorFor } from './forwarded-operations.ts';
@@ -12,6 +13,7 @@ import { actsOf, type KeyCaller, keyAuditor, outcomeOf } from './key-audit.ts';
 import type { KeyContext } from './key-context.ts';
 import { executeAll } from './operation-executor.ts';
 import { expectOutcome, outcomeResultOf } from './response-of-outcome.ts';
+import type { WriteListener } from './store-writes.ts';
 
 const limits = {
   /** Keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
@@ -32,13 +34,16 @@ export async function importKeys(
 ): Promise<mokv.v1.IImportResponse> {
   let keys: KeyImport | undefined;
   let place: Disposable | undefined;
+  const slices = new TimeSlices();
   try {
     for await (const request of requests) {
       // A dry run is not limited like writes, but reads as much as a list.
       if (keys === undefined && request.dryRun) place = context.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
-        if (keys.add(item)) await keys.finishBatch();
+        if (!keys.add(item)) continue;
+        await keys.finishBatch();
+        await slices.giveWay();
       }
     }
     await keys?.finishBatch();
@@ -117,7 +122,7 @@ class KeyImport {
       if (open === 0) resolve();
     };
     for (const write of batch) {
-      this.#context.writes.begin(this.#caller.user, write, {
+      const listener: WriteListener = {
         applied: (outcome) => {
           outcomes.push(outcome);
           ended(write.key, () => outcomeResultOf(outcome, this.#context.node) ?? {});
@@ -126,7 +131,8 @@ class KeyImport {
           this.#failure ??= error;
           ended(write.key, () => ({ failure: { code: outcomeOf(error) } }));
         },
-      });
+      };
+      this.#context.writes.begin(this.#caller.user, write, listener, this);
     }
     if (open > 0) await promise;
     for (const outcome of outcomes) this.#count(outcome);

@@ -154,8 +154,8 @@ export class OperationExecutor {
     const { writes } = this.#context;
     const write = new PendingWrite(command, position, submission);
     const before = this.#writeOrder.add(write);
-    if (before === undefined) writes.begin(this.#user, command, write);
-    else void before.then(() => writes.begin(this.#user, command, write));
+    if (before === undefined) writes.begin(this.#user, command, write, this);
+    else void before.then(() => writes.begin(this.#user, command, write, this));
   }
 }
 

@@ -60,9 +60,9 @@ export class StoreWrites {
 
   /**
    * Like `propose`, but without a promise for each write. The listener is called before this returns when the write
-   * is refused.
+   * is refused. The writes of one `sequence` keep their order.
    */
-  begin(user: string, command: Command, listener: WriteListener): void {
+  begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
     const refusal = this.#refusal(user, command);
     if (refusal !== undefined) {
       listener.failed(refusal);
@@ -71,10 +71,11 @@ export class StoreWrites {
     this.#inFlightOf.set(user, (this.#inFlightOf.get(user) ?? 0) + 1);
     this.#inFlight += 1;
     const wait = this.#waits.begin(listener);
-    this.#node.submit(command, (error, outcome) => {
+    const decided = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
       if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
       this.#decisions.push({ user, wait, error, outcome });
-    });
+    };
+    this.#node.submit(command, decided, sequence);
   }
 
   /** To be called when the node has answered every write. */

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { Proposals } from './proposals.ts';
+
+it('lets small commands overtake large ones, but none of their own sequence', () => {
+  const proposals = new Proposals();
+  const [mine, theirs] = [{}, {}];
+  const add = (key: string, bytes: number, sequence?: object) => {
+    const value = Buffer.alloc(bytes);
+    proposals.add({ type: 'set', key: byteStringOfText(key), value }, () => {}, sequence);
+  };
+  const nextWrite = () =>
+    proposals
+      .takeBatches('batch')
+      .flatMap((batch) => batch.map(({ command }) => 'key' in command && command.key));
+  for (const key of ['a', 'b', 'c']) add(key, 1024 * 1024, mine);
+  add('mine', 1, mine);
+  add('large', 1024 * 1024);
+  add('theirs', 1, theirs);
+  add('alone', 1);
+  expect(nextWrite()).toEqual(['a', 'b', 'theirs', 'alone']);
+  expect(nextWrite()).toEqual(['c', 'mine', 'large']);
+  expect(proposals.hasWaiting).toBe(false);
+});
