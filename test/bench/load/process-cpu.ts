@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { cpus } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** How /proc counts on Linux (USER_HZ). */
@@ -20,6 +21,13 @@ function ticksOf(pid: string, names: readonly (keyof typeof field)[]): number {
   // The second field is the program's name in brackets and may hold blanks.
   const values = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return names.reduce((sum, name) => sum + Number(values[field[name] - 2]), 0) / ticksPerSecond;
+}
+
+/** Returns a function that tells for which share of the time since this call the cores of the machine had work. */
+export function machineBusy(): () => number {
+  const idleMs = () => cpus().reduce((sum, { times }, _, all) => sum + times.idle / all.length, 0);
+  const before = { idleMs: idleMs(), ms: performance.now() };
+  return () => 1 - (idleMs() - before.idleMs) / (performance.now() - before.ms);
 }
 
 /** Resolves when none of the processes uses 0.4 of a core, or after `atMostMs`. */

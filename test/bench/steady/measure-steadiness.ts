@@ -5,11 +5,11 @@ import { messageOf } from '../../../src/shared/errors.ts';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
 import type { Measured } from '../load/plan.ts';
-import { cpuSecondsOf, residentBytesOf, untilQuiet } from '../load/process-cpu.ts';
+import { cpuSecondsOf, machineBusy, residentBytesOf, untilQuiet } from '../load/process-cpu.ts';
 import { withEtcdApi } from '../systems/etcd-api.ts';
 import { pidsOf, type System, stopSystem, untilFound } from '../systems/system.ts';
 import { etcdOperations } from './etcd-operations.ts';
-import { mokvOperations } from './mokv-operations.ts';
+import { longestTurnMs, mokvOperations } from './mokv-operations.ts';
 import {
   type Expiry,
   type Operation,
@@ -51,6 +51,10 @@ export interface Row {
   residentBytes?: number;
   /** Of the other client. */
   waits?: Measured['latencyMs'];
+  /** Of the event loops of the nodes; only mokv has them. */
+  longestTurnMs?: number;
+  /** The share of the time in which the cores of the machine had work. */
+  busy?: number;
   readonly remarks: string[];
 }
 
@@ -103,16 +107,21 @@ async function beside(
   row.many = expiry?.many ?? row.many;
   const { port } = await system.leader();
   const warmUpMs = Math.max(limits.warmUpMs, (expiry?.atMs ?? 0) - Date.now() - limits.earlyMs);
+  let sinceMs = 0;
   const { latencyMs, failures, serverCpuSeconds } = await other.measure(
     otherLoad,
     warmUpMs,
     async () => {
+      sinceMs = Date.now();
       const startedMs = performance.now();
+      const busySince = machineBusy();
       await work().catch((error) => row.remarks.push(`failed: ${messageOf(error)}`));
       row.seconds = (performance.now() - startedMs) / 1000;
       await untilQuiet(pidsOf(system), limits.aftermathMs);
+      row.busy = busySince();
     },
   );
+  if (system.name === 'mokv') row.longestTurnMs = await longestTurnMs(system, sinceMs);
   row.waits = latencyMs;
   row.cpuSeconds = serverCpuSeconds / system.nodes;
   if (failures > 0) row.remarks.push(`${failures} calls of the other client failed`);

@@ -1,12 +1,15 @@
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { connect, type KvClient } from '../../../src/client/index.ts';
+import type { HostPort } from '../../../src/shared/host-port.ts';
 import { until } from '../../support/poll.ts';
 import { keyAt, keyPrefix } from '../load/key-source.ts';
+import type { System } from '../systems/system.ts';
 import { compaction } from './etcd-operations.ts';
 import {
   expectCount,
   inParallel,
+  largeValues,
   type Measure,
   type Operation,
   type Operations,
@@ -73,6 +76,13 @@ export const mokvOperations: Operations = {
     );
   }),
 
+  large: withClient(async (client, _, measured) => {
+    const large = Buffer.alloc(largeValues.bytes, 'v');
+    const keys = Array.from({ length: largeValues.count }, (_, at) => keyAt(at, 'large/'));
+    await measured(() => Promise.all(keys.map((key) => client.set(key, large, call))));
+    await client.deleteRange({ prefix: 'large/' }, call);
+  }),
+
   restore: withClient(async (client, store, measured) => {
     if (!existsSync(store.backupFile)) await saveBackup(client, store);
     const read = () => createReadStream(store.backupFile);
@@ -96,6 +106,24 @@ export const mokvOperations: Operations = {
     await measured(() => Promise.all([watched(), deleteAll(client, store)]));
   }),
 };
+
+/** The longest time by which the event loop of any node was late, in the seconds from this Unix time until now. */
+export async function longestTurnMs(system: System, sinceMs: number): Promise<number> {
+  const { host, port, tls } = await system.leader();
+  await using client = await connect(`${host}:${port}`, tls ?? { tls: false });
+  const untilSecond = Math.floor(Date.now() / 1000);
+  const seconds = untilSecond - Math.floor(sinceMs / 1000);
+  const ofNode = async (at: HostPort): Promise<number> => {
+    let longestUs = 0;
+    const buckets = client.cluster.stats({ seconds, follow: true }, { ...call, at });
+    for await (const { second, loopDelayUs } of buckets) {
+      longestUs = Math.max(longestUs, loopDelayUs);
+      if (second >= untilSecond) break;
+    }
+    return longestUs / 1000;
+  };
+  return Math.max(...(await Promise.all(system.ports.map((each) => ofNode({ host, port: each })))));
+}
 
 function withClient(
   use: (client: KvClient, store: Store, measured: Measure) => Promise<void>,

@@ -2,6 +2,7 @@ import type { Target } from '../load/plan.ts';
 import { countText } from '../report/words.ts';
 
 export const valueBytes = 128;
+export const largeValues = { count: 100, bytes: 1024 * 1024 } as const;
 
 /** What an operation works on. */
 export interface Store {
@@ -39,6 +40,7 @@ export const titles = {
   leases: ({ many }) => `expiry of ${countText(many)} leases with a key each`,
   ttl: ({ many }) => `expiry of ${countText(many)} keys`,
   revoke: ({ many }) => `revoke of a lease with ${countText(many)} keys`,
+  large: () => `${largeValues.count} sets of 1 MiB at once`,
   delete: () => 'delete of all keys by prefix',
   restore: () => 'restore',
   'watched-delete': () => 'delete of all keys by prefix, watched',

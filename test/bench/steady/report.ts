@@ -27,9 +27,20 @@ export function markdownOf(results: Steadiness): string {
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
       `Its waits count until the nodes are quiet again. The aim is no wait above ${aims.longestMs} ms. ` +
+      'The longest turn is that of the event loop of any node. While the cores are busy, it includes waiting for one. ' +
       'CPU is that of one node, memory that of the largest one afterwards.',
     table(
-      ['operation', 'system', 'p99 ms', 'longest ms', 'took s', 'CPU s', 'resident MB'],
+      [
+        'operation',
+        'system',
+        'p99 ms',
+        'longest ms',
+        'longest turn ms',
+        'cores busy %',
+        'took s',
+        'CPU s',
+        'resident MB',
+      ],
       waits.map((row) => waitCells(row, results)),
       2,
     ),
@@ -44,11 +55,12 @@ export function markdownOf(results: Steadiness): string {
 }
 
 export function waitCells(row: Row, { keys }: Pick<Store, 'keys'>): string[] {
-  const { operation, system, waits, seconds, cpuSeconds, residentBytes } = row;
+  const { operation, system, waits, longestTurnMs, busy, seconds, cpuSeconds, residentBytes } = row;
   const isReached = (waits?.longest ?? 0) <= aims.longestMs && row.remarks.length === 0;
   return [
     ...[titles[operation]({ ...row, keys }), system, waits?.p99.toFixed(1) ?? ''],
     waits === undefined ? '' : verdict(countText(waits.longest), system !== 'mokv' || isReached),
+    ...[longestTurnMs, busy && 100 * busy].map((figure) => figure?.toFixed(0) ?? ''),
     ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
     residentBytes === undefined ? '' : countText(residentBytes / 1e6),
   ];
