@@ -33,7 +33,7 @@ LABEL org.opencontainers.image.title="mokv" \
   org.opencontainers.image.version="0.1.0" \
   org.opencontainers.image.licenses="MIT"
 
-# The heap may take three quarters of the container's memory limit. The rest is for buffers and LevelDB.
+# The heap may take three quarters of the container's memory limit. The rest is for buffers and the program.
 ENV HOME=/var/lib/mokv \
   TMPDIR=/var/lib/mokv \
   MOKV_BIND_ADDR=0.0.0.0:8401 \
