@@ -45,9 +45,8 @@ export function encodeGetResponse(response: api.IGetResponse): Buffer {
 
 export function encodeSetResponse(response: api.ISetResponse): Buffer {
   const { ok, revision, created, previous } = response;
-  if (!ok || created === false || previous)
-    return bufferOf(api.SetResponse.encode(response).finish());
-  const isCreated = created ? 1 : undefined;
+  if (!ok || previous) return bufferOf(api.SetResponse.encode(response).finish());
+  const isCreated = typeof created === 'boolean' ? Number(created) : undefined;
   const writer = new FieldWriter(
     numberFieldBytes(setTags.ok, 1) +
       numberFieldBytes(setTags.revision, revision) +
