@@ -27,8 +27,8 @@ export class CommandFormats {
     return servers.every(({ id }) => this.#readsBatches(id)) ? 'batch' : 'single';
   }
 
-  applied({ index, data }: Entry): void {
-    if (isBatch(data)) this.#lastBatchIndex = index;
+  applied(entry: Entry): void {
+    if (hasBatch(entry)) this.#lastBatchIndex = entry.index;
   }
 
   /** A batch after the last change of the configuration proves that all its servers read batches. */

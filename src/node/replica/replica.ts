@@ -1,7 +1,5 @@
-import { invariant } from '../../shared/invariant.ts';
 import type { Command, CommandOutcome } from '../kv/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/command-codec.ts';
-import { AppliedHashes } from '../kv/running-hash.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
@@ -12,6 +10,7 @@ import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
 import type { Leader, Output, Proposed, Refusal } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { RaftStatus } from '../raft/status.ts';
+import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
 import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
 import { LeaderClock } from './leader-clock.ts';
@@ -28,13 +27,6 @@ const limits = {
   commitDelayMs: 3,
   /** A read round that takes this long, or at most twice as long, is sent to all voters. */
   hedgeDelayMs: 2,
-  /** The bytes of the entries that are applied in one turn: a few milliseconds of work. */
-  applyBytesMax: 256 * 1024,
-  /** A few bytes can be much work, as those of an expiry are. So no entry is begun after this time. */
-  applyMs: 4,
-  /** The work to apply an entry, and each command in it, beside their data, as bytes. */
-  entryBytes: 64,
-  commandBytes: 128,
 } as const;
 
 export interface ReplicaOptions {
@@ -63,15 +55,10 @@ export class Replica {
   readonly #clock = new BatchClock();
   readonly #leaderClock = new LeaderClock();
   readonly #elapsed = new ElapsedTime();
-  readonly #hashes = new AppliedHashes();
   readonly #snapshots: Snapshots;
   readonly #formats: CommandFormats;
-  #store: Store;
+  readonly #applier: Applier;
   #inbox: RaftMessage[] = [];
-  /** Committed entries that are not applied yet. They wait for a snapshot to be loaded, or for the next turn. */
-  #toApply: Entry[] = [];
-  /** The newest snapshot that is to be restored. It is loaded when the load of an older one has ended. */
-  #restoring: SnapshotMeta | undefined;
   #writeStarted: number | undefined;
   #turnDue = false;
   #commitSendDue = false;
@@ -80,7 +67,6 @@ export class Replica {
 
   constructor({ id, raft, store, ports, stuckWriteMs, snapshotLimits }: ReplicaOptions) {
     this.#raft = raft;
-    this.#store = store;
     this.#ports = ports;
     this.#stuckWriteMs = stuckWriteMs;
     this.#formats = new CommandFormats(
@@ -91,10 +77,19 @@ export class Replica {
       this.#raft.snapshotTaken(meta);
       this.#wake();
     });
+    this.#applier = new Applier(store, ports, {
+      applied: (entry, outcomes, timeMs) => this.#applied(entry, outcomes, timeMs),
+      restored: (meta) => this.#restored(meta),
+      resume: (work) =>
+        this.#guard(() => {
+          work();
+          this.#turn();
+        }),
+    });
   }
 
   get store(): Store {
-    return this.#store;
+    return this.#applier.store;
   }
 
   get clusterId(): string | undefined {
@@ -115,7 +110,7 @@ export class Replica {
     const now = this.#ports.now();
     const leaderMs = this.#raft.isLeader ? undefined : this.#leaderClock.at(now);
     return this.#clock.timeMs({
-      storeMs: this.#store.timeMs,
+      storeMs: this.store.timeMs,
       wallMs: leaderMs ?? this.#ports.wallClock(),
       now,
     });
@@ -203,7 +198,7 @@ export class Replica {
 
   /** The running hash after this index; undefined when it is forgotten or not applied yet. */
   hashAt(index: number): number | undefined {
-    return this.#hashes.at(index);
+    return this.#applier.hashAt(index);
   }
 
   /** The last entries of the log, oldest first, committed or not. */
@@ -213,7 +208,7 @@ export class Replica {
 
   /** Takes a snapshot, and answers with its index when it is durable. */
   takeSnapshot(done: Done<number>): void {
-    this.#snapshots.take(this.#raft, this.#store, done);
+    this.#snapshots.take(this.#raft, this.store, done);
   }
 
   /** Answers when this entry, which this node proposed and which has no commands, is applied here. */
@@ -258,7 +253,7 @@ export class Replica {
         this.#raft.stepDown('its disk has not finished a write', now);
       }
       this.#raft.tick(now);
-      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.#store.timeMs, now });
+      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
       this.#pump();
     });
@@ -338,7 +333,7 @@ export class Replica {
 
   #expire(): void {
     if (!this.#raft.isLeader) return;
-    const command = this.#expiry.due(this.#store, this.timeMs, this.elapsedMs);
+    const command = this.#expiry.due(this.store, this.timeMs, this.elapsedMs);
     if (command === undefined) return;
     const started = this.#ports.now();
     this.propose(command, (error) => {
@@ -354,7 +349,7 @@ export class Replica {
    * stay in the memory of all nodes.
    */
   #dropLeftStaged(): void {
-    if (this.#raft.isLeader && this.#store.stagedBytes > 0) this.propose(dropStaged, () => {});
+    if (this.#raft.isLeader && this.store.stagedBytes > 0) this.propose(dropStaged, () => {});
   }
 
   /** Sends, writes and applies in this order, so that the peers and the disk work while this node applies. */
@@ -363,7 +358,7 @@ export class Replica {
     for (const message of output.messages) this.#ports.send(message);
     if (this.#writeStarted === undefined) this.#write();
     this.#release(output);
-    if (this.#restoring === undefined) this.#snapshots.saveIfDue(this.#raft, this.#store);
+    if (!this.#applier.isRestoring) this.#snapshots.saveIfDue(this.#raft, this.store);
     this.#sendCommitLater();
     this.#hedgeReadLater();
   }
@@ -393,10 +388,14 @@ export class Replica {
 
   #release(output: Output): void {
     for (const event of output.events) this.#ports.observer.raftEvent(event);
-    if (output.restore !== undefined) this.#restore(output.restore);
-    for (const entry of output.committed) this.#toApply.push(entry);
-    this.#applyWaiting();
-    for (const outcome of output.reads) this.#reads.settle(outcome, this.#store.appliedIndex);
+    if (output.restore !== undefined) this.#applier.restore(output.restore);
+    this.#applier.add(output.committed);
+    if (this.#applier.isDue) {
+      this.#applier.applySome();
+      this.#reads.applied(this.store.appliedIndex);
+    }
+    if (this.#applier.isDue) this.#wake();
+    for (const outcome of output.reads) this.#reads.settle(outcome, this.store.appliedIndex);
   }
 
   #write(): void {
@@ -418,85 +417,18 @@ export class Replica {
     });
   }
 
-  /**
-   * Applies a limited part in each turn. A node that starts has a whole log to apply, and must answer others
-   * meanwhile.
-   */
-  #applyWaiting(): void {
-    if (this.#restoring !== undefined || this.#toApply.length === 0) return;
-    const end = this.#ports.now() + limits.applyMs;
-    let bytes = 0;
-    let count = 0;
-    for (const entry of this.#toApply) {
-      const commands = this.#apply(entry);
-      bytes += entry.data.length + limits.entryBytes + commands * limits.commandBytes;
-      count += 1;
-      if (bytes >= limits.applyBytesMax || this.#ports.now() >= end) break;
-    }
-    this.#toApply = this.#toApply.slice(count);
-    this.#reads.applied(this.#store.appliedIndex);
-    if (this.#toApply.length > 0) this.#wake();
-  }
-
-  /** Returns how many commands the entry had. */
-  #apply(entry: Entry): number {
-    invariant(entry.index === this.#store.appliedIndex + 1, 'entries are applied without a gap');
-    const beforeMs = this.#store.timeMs;
-    let commands = 0;
-    if (entry.type === entryTypes.command) commands = this.#applyCommands(entry);
-    else {
-      if (entry.type === entryTypes.cluster) this.#store.applyCluster(entry);
-      else this.#store.advanceTo(entry.index);
-      this.#proposals.applied(entry.index, entry.term, []);
-      if (entry.type === entryTypes.noop) this.#dropLeftStaged();
-    }
-    const { timeMs } = this.#store;
-    this.#leaderClock.applied(entry, timeMs > beforeMs ? timeMs : undefined);
-    this.#hashes.applied(entry.index, this.#store.appliedHash);
-    this.#snapshots.applied(entry);
-    return commands;
-  }
-
-  #applyCommands(entry: Entry): number {
-    const { outcomes, changes, restored } = this.#store.apply(entry);
+  #applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
     this.#formats.applied(entry);
-    if (restored) this.#ports.observer.storeReplaced();
-    if (changes.length > 0) this.#ports.observer.changed(changes);
     this.#proposals.applied(entry.index, entry.term, outcomes);
-    return outcomes.length;
+    if (entry.type === entryTypes.noop) this.#dropLeftStaged();
+    this.#leaderClock.applied(entry, timeMs);
+    this.#snapshots.applied(entry);
   }
 
-  #restore(meta: SnapshotMeta): void {
-    const isLoading = this.#restoring !== undefined;
-    this.#restoring = meta;
-    this.#toApply = [];
-    if (!isLoading) this.#load(meta);
-  }
-
-  #load(meta: SnapshotMeta): void {
-    this.#ports.disk.loadSnapshot(meta, (error, store) => {
-      this.#guard(() => {
-        if (this.#restoring !== undefined && this.#restoring !== meta) {
-          this.#load(this.#restoring);
-          return;
-        }
-        if (error !== undefined) throw error;
-        invariant(store !== undefined, 'a loaded snapshot is a store');
-        this.#restored(meta, store);
-        this.#turn();
-      });
-    });
-  }
-
-  #restored(meta: SnapshotMeta, store: Store): void {
-    this.#restoring = undefined;
-    this.#store = store;
+  #restored(meta: SnapshotMeta): void {
     this.#snapshots.restored(meta);
     this.#proposals.restored(meta.index);
-    this.#ports.observer.snapshotRestored(meta);
-    this.#ports.observer.storeReplaced();
     // Reads may wait for an index that the snapshot contains, and the next entry may take long.
-    this.#reads.applied(store.appliedIndex);
-    this.#applyWaiting();
+    this.#reads.applied(this.store.appliedIndex);
   }
 }

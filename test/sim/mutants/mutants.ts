@@ -281,18 +281,18 @@ export const mutants: readonly Mutant[] = [
         file: `${replica}/replica.ts`,
         find: 'this.#proposals.add(command, done, sequence);',
         replace:
-          "{ const current = command.type === 'set' ? this.#store.get(command.key) : undefined;\n    const revision = command.condition?.revision ?? 0;\n    if (command.condition !== undefined && revision !== (current?.modRevision ?? 0)) done(undefined, { type: 'conditionFailed', revision: this.#store.revision, current });\n    else this.#proposals.add(command, done, sequence); }",
+          "{ const current = command.type === 'set' ? this.store.get(command.key) : undefined;\n    const revision = command.condition?.revision ?? 0;\n    if (command.condition !== undefined && revision !== (current?.modRevision ?? 0)) done(undefined, { type: 'conditionFailed', revision: this.store.revision, current });\n    else this.#proposals.add(command, done, sequence); }",
       },
     ],
   },
-  one('watchers are not told of a restored snapshot', `${replica}/replica.ts`, {
+  one('watchers are not told of a restored snapshot', `${replica}/applier.ts`, {
     'this.#ports.observer.snapshotRestored(meta);\n    this.#ports.observer.storeReplaced();':
       'this.#ports.observer.snapshotRestored(meta);',
   }),
   one('a store from a snapshot claims to know all its past', `${kv}/history.ts`, {
     'this.#compactedRevision = compactedRevision;': 'this.#compactedRevision = 0;',
   }),
-  one('of the changes of an entry watchers hear of the last', `${replica}/replica.ts`, {
+  one('of the changes of an entry watchers hear of the last', `${replica}/applier.ts`, {
     'this.#ports.observer.changed(changes);': 'this.#ports.observer.changed(changes.slice(-1));',
   }),
   one('a condition on an older revision holds', `${kv}/condition.ts`, {
