@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
+import { bundledProgram } from '../../support/processes/bundled-program.ts';
 import type { Program } from '../../support/processes/program-process.ts';
 import { testPki } from '../../support/transport/test-transport.ts';
 import { RaftProcess } from './raft-process.ts';
@@ -13,7 +14,7 @@ export type NodeKind = 'go' | 'mokv';
 
 export const goDirectory = fileURLToPath(new URL('./go', import.meta.url));
 
-const mokvProgram = fileURLToPath(new URL('./mokv-node.ts', import.meta.url));
+const mokvProgram = await bundledProgram(new URL('./mokv-node.ts', import.meta.url));
 
 /** Snapshots come early and little of the log survives them, so that who lags needs one. */
 const flags = [
@@ -77,12 +78,9 @@ export class MixedCluster {
 
   /** Founds a cluster with the first node and adds the others as voters. */
   async found(first: RaftProcess, ...others: readonly RaftProcess[]): Promise<void> {
-    await first.start('--bootstrap');
+    await Promise.all([first.start('--bootstrap'), ...others.map((node) => node.start())]);
     await first.until('leads', ({ role }) => role === 'leader');
-    for (const node of others) {
-      await node.start();
-      await first.addVoter(node);
-    }
+    for (const node of others) await first.addVoter(node);
     await this.leader();
   }
 
