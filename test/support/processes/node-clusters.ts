@@ -1,13 +1,16 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterService } from '../../../src/api/services.ts';
+import { issueIdentity } from '../../../src/pki/authority.ts';
+import { readAuthority, writeKeyedCertificate } from '../../../src/pki/certificate-files.ts';
+import { makeIdentitySet } from '../../../src/pki/identity-set.ts';
+import { builtInProfiles } from '../../../src/pki/profiles.ts';
 import { until } from '../poll.ts';
 import { RawClient } from '../raw-client.ts';
 import { mokv, NodeProcess, presentProgram } from './mokv-process.ts';
 
 /**
  * Three `mokv serve` processes that share one home, and so one CA, and form one cluster: n1 founds it, n2
- * and n3 are added. Their program has also made their certificates.
+ * and n3 are added. A released program has also made their certificates.
  */
 export async function startThreeNodes(
   home: string,
@@ -30,9 +33,7 @@ export async function createThreeNodes(
   home: string,
   program = presentProgram,
 ): Promise<ThreeNodes> {
-  const dir = join(home, '.mokv');
-  await mkdir(dir, { recursive: true });
-  await mustRun(home, ['cert', 'init', '--node-name', 'n1'], program);
+  await initCertificates(home, program);
   const first = await createNode(home, 'n1', program);
   const second = await createFurtherNode(home, 'n2', program);
   return [first, second, await createFurtherNode(home, 'n3', program)];
@@ -60,7 +61,7 @@ export async function createFurtherNode(
   name: string,
   program = presentProgram,
 ): Promise<NodeProcess> {
-  await mustRun(home, ['cert', 'peer', name], program);
+  await issuePeerCertificate(home, name, program);
   return createNode(home, name, program);
 }
 
@@ -75,8 +76,7 @@ export async function createGossipCluster(
   home: string,
   flags: readonly string[] = [],
 ): Promise<readonly [NodeProcess, NodeProcess, NodeProcess]> {
-  await mkdir(join(home, '.mokv'), { recursive: true });
-  await mustRun(home, ['cert', 'init', '--node-name', 'n1']);
+  await initCertificates(home, presentProgram);
   const own = ['--node-name', 'n1', ...dataDir(home, 'n1')];
   const founder = await NodeProcess.create(home, [...own, ...flags]);
   return [
@@ -93,7 +93,7 @@ export async function createJoiner(
   seeds: readonly NodeProcess[],
   flags: readonly string[] = [],
 ): Promise<NodeProcess> {
-  await mustRun(home, ['cert', 'peer', name]);
+  await issuePeerCertificate(home, name, presentProgram);
   return NodeProcess.create(home, [...joinerFlags(home, name, seeds), ...flags]);
 }
 
@@ -156,11 +156,32 @@ async function createNode(home: string, name: string, program: string): Promise<
   return node;
 }
 
-async function mustRun(
-  home: string,
-  args: readonly string[],
-  program = presentProgram,
-): Promise<void> {
+/** What the present program would do is done in this process: the commands for one cluster take a second. */
+async function initCertificates(home: string, program: string): Promise<void> {
+  if (program !== presentProgram)
+    return mustRun(home, ['cert', 'init', '--node-name', 'n1'], program);
+  const directory = join(home, '.mokv');
+  await makeIdentitySet({
+    directory,
+    nodeId: 'n1',
+    hosts: [],
+    profiles: builtInProfiles,
+    now: new Date(),
+  });
+}
+
+async function issuePeerCertificate(home: string, nodeId: string, program: string): Promise<void> {
+  if (program !== presentProgram) return mustRun(home, ['cert', 'peer', nodeId], program);
+  const directory = join(home, '.mokv');
+  const issued = await issueIdentity(
+    await readAuthority(directory),
+    { type: 'peer', nodeId, hosts: [] },
+    { profile: builtInProfiles.peer, now: new Date() },
+  );
+  await writeKeyedCertificate({ directory, base: `${nodeId}-peer` }, issued, 'replace');
+}
+
+async function mustRun(home: string, args: readonly string[], program: string): Promise<void> {
   const result = await mokv(args, { env: { HOME: home }, program });
   if (result.code !== 0) throw new Error(`mokv ${args.join(' ')}: ${result.stderr}`);
 }
