@@ -50,12 +50,16 @@ describe('three nodes under steady writes', () => {
     ({ term } = JSON.parse(await mustRun('status', '-j')));
     startPlainClients();
     const value = Buffer.from('v');
+    // Without it the writers would take both processors for the whole file.
+    const pauseMs = 25;
     writers = [
-      ...['a', 'b'].map((name) => new SteadyWriter(name, (key) => client.set(key, value))),
+      ...['a', 'b'].map((name) => new SteadyWriter(name, (key) => client.set(key, value), pauseMs)),
       ...names.map(
         (name, at) =>
-          new SteadyWriter(name, async (key) =>
-            plain[at]?.unary(kvService.set, { key, value }, 30_000),
+          new SteadyWriter(
+            name,
+            async (key) => plain[at]?.unary(kvService.set, { key, value }, 30_000),
+            pauseMs,
           ),
       ),
     ];

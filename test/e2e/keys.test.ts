@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { keysService, kvService } from '../../src/api/services.ts';
@@ -80,6 +81,161 @@ describe('leases', () => {
   });
 });
 
+describe('transactions', () => {
+  it('are done as a whole or not at all when leaders are killed', async () => {
+    const prefix = ownPrefix();
+    const keys = ['a', 'b', 'c'].map((name) => prefix + name);
+    const pace = new Pace();
+    const wrong: unknown[] = [];
+    const write = async (): Promise<number> => {
+      let count = 0;
+      while (await pace.goesOn()) {
+        count += 1;
+        const value = text(`${count}`);
+        const success = keys.map((key) => ({ type: 'set', key, value }) as const);
+        await client.txn({ compares: [], success, failure: [] });
+      }
+      return count;
+    };
+    const read = async (): Promise<number> => {
+      let count = 0;
+      while (await pace.goesOn()) {
+        const { entries } = await client.range({ prefix });
+        const items = entries.filter((entry) => entry.type === 'item');
+        const seen = new Set(items.map((item) => `${item.modRevision} ${textOf(item.value)}`));
+        if (items.length > 0 && (items.length !== 3 || seen.size !== 1)) wrong.push(entries);
+        count += 1;
+      }
+      return count;
+    };
+    const load = [write(), read()];
+    for (let kills = 0; kills < 3; kills += 1) await pace.changeLeader();
+    pace.end();
+    const [writes = 0, reads] = await Promise.all(load);
+    expect(wrong).toEqual([]);
+    expect(reads).toBeGreaterThan(0);
+    const versions = await Promise.all(keys.map(async (key) => (await client.get(key)).version));
+    expect(versions).toEqual([writes, writes, writes]);
+  });
+});
+
+describe('a watch', () => {
+  it('tells each acknowledged write once, in order, over leader changes and restarts', async () => {
+    const prefix = ownPrefix();
+    const watch = await ChangeRecorder.start(client, prefix);
+    const pace = new Pace();
+    const acknowledged = new Map<number, string>();
+    const write = async (writer: number): Promise<void> => {
+      for (let count = 1; await pace.goesOn(); count += 1) {
+        const key = `${prefix}${writer}`;
+        if (count % 5 === 0) {
+          const { revision, deleted } = await client.delete(key);
+          if (deleted) acknowledged.set(revision, `${key} deleted`);
+        } else {
+          const { revision } = await client.set(key, text(`${count}`));
+          acknowledged.set(revision, `${key} ${count}`);
+        }
+      }
+    };
+    const load = [0, 1, 2, 3].map(write);
+    for (let kills = 0; kills < 3; kills += 1) await pace.changeLeader();
+    await pace.speedUp();
+    await cluster.restartAll();
+    pace.end();
+    await Promise.all(load);
+    const last = await client.set(`${prefix}last`, text('0'));
+    acknowledged.set(last.revision, `${prefix}last 0`);
+    const told = (await watch.until(last.revision)).flatMap(({ revision, events }) =>
+      events.map((event): [number, string] => [
+        revision,
+        event.type === 'set'
+          ? `${event.item.key} ${textOf(event.item.value)}`
+          : `${event.key} deleted`,
+      ]),
+    );
+    expect(told).toEqual([...acknowledged].sort(([one], [other]) => one - other));
+    expect(acknowledged.size).toBeGreaterThan(20);
+  });
+});
+
+describe('a range that is read in pages', () => {
+  it('is that of one revision while writes go on and the leader changes', async () => {
+    const prefix = ownPrefix();
+    const accounts = 100;
+    const keys = Array.from({ length: accounts }, (_, index) => `${prefix}${index}`);
+    await client.import(keys.map((key) => ({ key, value: text('100') })));
+    const pace = new Pace();
+    const move = async (): Promise<number> => {
+      let moved = 0;
+      for (; await pace.goesOn(); moved += 1) {
+        const [from, to] = [keys[moved % accounts] ?? '', keys[(moved * 7 + 1) % accounts] ?? ''];
+        if (from !== to) await transfer(from, to);
+      }
+      return moved;
+    };
+    const moving = move();
+    const sums: unknown[] = [];
+    for (let round = 0; round < 3; round += 1) {
+      const first = await client.range({ prefix }, { limit: 20 });
+      const entries = [...first.entries];
+      await pace.changeLeader();
+      await pace.speedUp();
+      for (let page = first; page.more; ) {
+        const last = entries.at(-1);
+        if (last?.type !== 'item') throw new Error('a group');
+        page = await client.range(
+          { prefix, start: `${last.key}\0` },
+          { limit: 20, revision: first.revision },
+        );
+        expect(page.revision).toBe(first.revision);
+        entries.push(...page.entries);
+      }
+      const values = entries.map((entry) => (entry.type === 'item' ? entry.value : text('')));
+      sums.push([values.length, values.reduce((sum, value) => sum + Number(textOf(value)), 0)]);
+    }
+    pace.end();
+    expect(await moving).toBeGreaterThan(0);
+    expect(sums).toEqual([0, 1, 2].map(() => [accounts, accounts * 100]));
+  });
+
+  async function transfer(from: string, to: string): Promise<void> {
+    const [source, target] = await Promise.all([client.get(from), client.get(to)]);
+    const compares = [source, target].map(
+      ({ key, modRevision: number }) =>
+        ({ key, relation: 'equal', target: { type: 'modRevision', number } }) as const,
+    );
+    const success = [
+      { type: 'set', key: from, value: text(`${Number(textOf(source.value)) - 1}`) },
+      { type: 'set', key: to, value: text(`${Number(textOf(target.value)) + 1}`) },
+    ] as const;
+    await client.txn({ compares, success, failure: [] });
+  }
+});
+
+describe('an import', () => {
+  it('sets all keys, leaves those that exist when asked to, and is read back as a whole', async () => {
+    const prefix = ownPrefix();
+    const items = Array.from({ length: 3000 }, (_, index) => ({
+      key: `${prefix}${String(index).padStart(4, '0')}`,
+      value: text(`value ${index}`),
+    }));
+    expect(await client.import(items)).toMatchObject({ written: 3000, skipped: 0 });
+    const others = items.map(({ key }) => ({ key, value: text('other') }));
+    const added = { key: `${prefix}new`, value: text('new') };
+    expect(await client.import([...others, added], { ifAbsent: true })).toMatchObject({
+      written: 1,
+      skipped: 3000,
+    });
+    const exported = [];
+    for await (const entry of client.rangeAll({ prefix })) {
+      if (entry.type === 'item') exported.push([entry.key, textOf(entry.value)]);
+      if (exported.length === 1000) await cluster.changeLeader();
+    }
+    expect(exported).toEqual([...items, added].map(({ key, value }) => [key, textOf(value)]));
+  });
+});
+
+// This is the last test of the cluster: it leaves 40 MiB, which every later start of a node would load.
 describe('a write that is sent again under its request id', () => {
   it('answers the same after a leader change, restarts and a snapshot, and is applied once', async () => {
     const prefix = ownPrefix();
@@ -130,158 +286,6 @@ describe('a write that is sent again under its request id', () => {
   });
 });
 
-describe('transactions', () => {
-  it('are done as a whole or not at all when leaders are killed', async () => {
-    const prefix = ownPrefix();
-    const keys = ['a', 'b', 'c'].map((name) => prefix + name);
-    const stop = new AbortController();
-    const wrong: unknown[] = [];
-    const write = async (): Promise<number> => {
-      let count = 0;
-      while (!stop.signal.aborted) {
-        count += 1;
-        const value = text(`${count}`);
-        const success = keys.map((key) => ({ type: 'set', key, value }) as const);
-        await client.txn({ compares: [], success, failure: [] });
-      }
-      return count;
-    };
-    const read = async (): Promise<number> => {
-      let count = 0;
-      while (!stop.signal.aborted) {
-        const { entries } = await client.range({ prefix });
-        const items = entries.filter((entry) => entry.type === 'item');
-        const seen = new Set(items.map((item) => `${item.modRevision} ${textOf(item.value)}`));
-        if (items.length > 0 && (items.length !== 3 || seen.size !== 1)) wrong.push(entries);
-        count += 1;
-      }
-      return count;
-    };
-    const load = [write(), read()];
-    for (let kills = 0; kills < 3; kills += 1) await cluster.changeLeader();
-    stop.abort();
-    const [writes = 0, reads] = await Promise.all(load);
-    expect(wrong).toEqual([]);
-    expect(reads).toBeGreaterThan(0);
-    const versions = await Promise.all(keys.map(async (key) => (await client.get(key)).version));
-    expect(versions).toEqual([writes, writes, writes]);
-  });
-});
-
-describe('a watch', () => {
-  it('tells each acknowledged write once, in order, over leader changes and restarts', async () => {
-    const prefix = ownPrefix();
-    const watch = await ChangeRecorder.start(client, prefix);
-    const stop = new AbortController();
-    const acknowledged = new Map<number, string>();
-    const write = async (writer: number): Promise<void> => {
-      for (let count = 1; !stop.signal.aborted; count += 1) {
-        const key = `${prefix}${writer}`;
-        if (count % 5 === 0) {
-          const { revision, deleted } = await client.delete(key);
-          if (deleted) acknowledged.set(revision, `${key} deleted`);
-        } else {
-          const { revision } = await client.set(key, text(`${count}`));
-          acknowledged.set(revision, `${key} ${count}`);
-        }
-      }
-    };
-    const load = [0, 1, 2, 3].map(write);
-    for (let kills = 0; kills < 3; kills += 1) await cluster.changeLeader();
-    await cluster.restartAll();
-    stop.abort();
-    await Promise.all(load);
-    const last = await client.set(`${prefix}last`, text('0'));
-    acknowledged.set(last.revision, `${prefix}last 0`);
-    const told = (await watch.until(last.revision)).flatMap(({ revision, events }) =>
-      events.map((event): [number, string] => [
-        revision,
-        event.type === 'set'
-          ? `${event.item.key} ${textOf(event.item.value)}`
-          : `${event.key} deleted`,
-      ]),
-    );
-    expect(told).toEqual([...acknowledged].sort(([one], [other]) => one - other));
-    expect(acknowledged.size).toBeGreaterThan(20);
-  });
-});
-
-describe('a range that is read in pages', () => {
-  it('is that of one revision while writes go on and the leader changes', async () => {
-    const prefix = ownPrefix();
-    const accounts = 100;
-    const keys = Array.from({ length: accounts }, (_, index) => `${prefix}${index}`);
-    await client.import(keys.map((key) => ({ key, value: text('100') })));
-    const stop = new AbortController();
-    const move = async (): Promise<number> => {
-      let moved = 0;
-      for (; !stop.signal.aborted; moved += 1) {
-        const [from, to] = [keys[moved % accounts] ?? '', keys[(moved * 7 + 1) % accounts] ?? ''];
-        if (from !== to) await transfer(from, to);
-      }
-      return moved;
-    };
-    const moving = move();
-    const sums: unknown[] = [];
-    for (let round = 0; round < 3; round += 1) {
-      const first = await client.range({ prefix }, { limit: 20 });
-      const entries = [...first.entries];
-      await cluster.changeLeader();
-      for (let page = first; page.more; ) {
-        const last = entries.at(-1);
-        if (last?.type !== 'item') throw new Error('a group');
-        page = await client.range(
-          { prefix, start: `${last.key}\0` },
-          { limit: 20, revision: first.revision },
-        );
-        expect(page.revision).toBe(first.revision);
-        entries.push(...page.entries);
-      }
-      const values = entries.map((entry) => (entry.type === 'item' ? entry.value : text('')));
-      sums.push([values.length, values.reduce((sum, value) => sum + Number(textOf(value)), 0)]);
-    }
-    stop.abort();
-    expect(await moving).toBeGreaterThan(0);
-    expect(sums).toEqual([0, 1, 2].map(() => [accounts, accounts * 100]));
-  });
-
-  async function transfer(from: string, to: string): Promise<void> {
-    const [source, target] = await Promise.all([client.get(from), client.get(to)]);
-    const compares = [source, target].map(
-      ({ key, modRevision: number }) =>
-        ({ key, relation: 'equal', target: { type: 'modRevision', number } }) as const,
-    );
-    const success = [
-      { type: 'set', key: from, value: text(`${Number(textOf(source.value)) - 1}`) },
-      { type: 'set', key: to, value: text(`${Number(textOf(target.value)) + 1}`) },
-    ] as const;
-    await client.txn({ compares, success, failure: [] });
-  }
-});
-
-describe('an import', () => {
-  it('sets all keys, leaves those that exist when asked to, and is read back as a whole', async () => {
-    const prefix = ownPrefix();
-    const items = Array.from({ length: 3000 }, (_, index) => ({
-      key: `${prefix}${String(index).padStart(4, '0')}`,
-      value: text(`value ${index}`),
-    }));
-    expect(await client.import(items)).toMatchObject({ written: 3000, skipped: 0 });
-    const others = items.map(({ key }) => ({ key, value: text('other') }));
-    const added = { key: `${prefix}new`, value: text('new') };
-    expect(await client.import([...others, added], { ifAbsent: true })).toMatchObject({
-      written: 1,
-      skipped: 3000,
-    });
-    const exported = [];
-    for await (const entry of client.rangeAll({ prefix })) {
-      if (entry.type === 'item') exported.push([entry.key, textOf(entry.value)]);
-      if (exported.length === 1000) await cluster.changeLeader();
-    }
-    expect(exported).toEqual([...items, added].map(({ key, value }) => [key, textOf(value)]));
-  });
-});
-
 describe('a store that has grown to its limit', () => {
   it('takes nothing more, but deletes and reads, and takes writes again when there is room', async () => {
     const home = await mkdtemp(join(tmpdir(), 'mokv-keys-'));
@@ -324,6 +328,39 @@ function text(value: string): Uint8Array {
 
 function textOf(value: Uint8Array): string {
   return Buffer.from(value).toString();
+}
+
+/**
+ * Loops run at full speed when a node is killed, so that calls are under way. They pause while it starts again, or they
+ * would take the processors from it.
+ */
+class Pace {
+  #state: 'fast' | 'slow' | 'ended' = 'fast';
+  #turns = 0;
+
+  /** A loop asks this before each turn. */
+  async goesOn(): Promise<boolean> {
+    if (this.#state === 'slow') await delay(50);
+    this.#turns += 1;
+    return this.#state !== 'ended';
+  }
+
+  async speedUp(): Promise<void> {
+    this.#state = 'fast';
+    const target = this.#turns + 50;
+    await until('the loops to be at full speed', () => this.#turns >= target || undefined);
+  }
+
+  async changeLeader(): Promise<void> {
+    await this.speedUp();
+    const killed = await cluster.killLeader();
+    this.#state = 'slow';
+    await killed.start();
+  }
+
+  end(): void {
+    this.#state = 'ended';
+  }
 }
 
 type Changes = Extract<WatchMessage, { type: 'changes' }>;

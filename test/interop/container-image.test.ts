@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { version } from '../../src/cli/version.ts';
 import { connect } from '../../src/client/index.ts';
@@ -74,11 +73,14 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
       cert: pem('root-client'),
       key: pem('root-client-key'),
     });
-    const writer = new SteadyWriter('w', async (key) => {
-      seed.target = nodes.addressOf('n1');
-      await client.set(key, Buffer.from(key), { timeoutMs: 2000 });
-      await delay(10);
-    });
+    const writer = new SteadyWriter(
+      'w',
+      async (key) => {
+        seed.target = nodes.addressOf('n1');
+        await client.set(key, Buffer.from(key), { timeoutMs: 2000 });
+      },
+      50,
+    );
     onTestFinished(() => {
       void writer.end();
       client.close();

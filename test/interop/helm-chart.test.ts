@@ -236,10 +236,11 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
       key: pem('tls.key'),
     });
     clusterId = (await client.cluster.leaderStatus({})).clusterId;
-    writer = new SteadyWriter('w', async (name) => {
-      await client.set(name, Buffer.from(name), { timeoutMs: 20_000 });
-      await delay(20);
-    });
+    writer = new SteadyWriter(
+      'w',
+      (name) => client.set(name, Buffer.from(name), { timeoutMs: 20_000 }),
+      50,
+    );
     ending.push(
       () => service.close(),
       () => writer.end(),

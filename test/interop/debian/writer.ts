@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '../../../src/client/index.ts';
 
 /** The writers leave most of the processors to the machines. */
-const pauseMs = 10;
+const pauseMs = 50;
 
 await using client = await connect();
 let isEnding = false;

@@ -3,7 +3,7 @@ import { kvService } from '../../../src/api/services.ts';
 import { until } from '../poll.ts';
 import type { RawClient } from '../raw-client.ts';
 
-/** Writes one key after the other without a pause, and keeps what was acknowledged and what failed. */
+/** Writes one key after the other, and keeps what was acknowledged and what failed. */
 export class SteadyWriter {
   readonly acknowledged: string[] = [];
   readonly failures: unknown[] = [];
@@ -11,13 +11,15 @@ export class SteadyWriter {
   longestMs = 0;
   readonly #name: string;
   readonly #write: (key: string) => Promise<unknown>;
+  readonly #pauseMs: number;
   readonly #done: Promise<void>;
   #isEnding = false;
 
-  /** `write` resolves when its key is acknowledged. */
-  constructor(name: string, write: (key: string) => Promise<unknown>) {
+  /** `write` resolves when its key is acknowledged. `pauseMs` passes before the next write. */
+  constructor(name: string, write: (key: string) => Promise<unknown>, pauseMs = 0) {
     this.#name = name;
     this.#write = write;
+    this.#pauseMs = pauseMs;
     this.#done = this.#run();
   }
 
@@ -49,6 +51,7 @@ export class SteadyWriter {
       this.longestMs = Math.max(this.longestMs, performance.now() - begun);
       // A closed client fails at once. Without this pause the loop would block the process after a failed test.
       if (this.acknowledged.at(-1) !== key) await delay(5);
+      else if (this.#pauseMs > 0) await delay(this.#pauseMs);
     }
   }
 }
