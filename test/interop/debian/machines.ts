@@ -19,8 +19,13 @@ export function canBootDebian(what: string): boolean {
 
 /** Installs a small Debian with systemd and without Node into a directory. */
 export async function installDebian(directory: string): Promise<void> {
-  const packages = '--include=systemd,systemd-sysv,sudo,man-db';
-  await execute('mmdebstrap', ['--quiet', '--variant=apt', packages, 'bookworm', directory]);
+  await execute('mmdebstrap', [
+    ...['--quiet', '--variant=apt', '--include=systemd,systemd-sysv,sudo,man-db'],
+    // Without this hook it installs all of Perl, to merge /bin with /usr/bin.
+    '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr',
+    '--dpkgopt=force-unsafe-io',
+    ...['bookworm', directory],
+  ]);
 }
 
 /** Runs a program to its end, whatever its exit code. */
@@ -41,6 +46,7 @@ export class DebianMachine {
   readonly root: string;
   readonly #container: string;
   readonly #hostsFile: string;
+  #initPid = '';
 
   /** `directory` has a Debian in debian/, and the names of all machines in the file hosts. */
   constructor(name: string, network: LabMachine, directory: string) {
@@ -54,10 +60,8 @@ export class DebianMachine {
 
   /** A command that runs the rest of the command line as root of the running machine. */
   get prefix(): readonly string[] {
-    const inspect = ['inspect', '--format', '{{.State.Pid}}', this.#container];
-    const pid = execFileSync('podman', inspect, { encoding: 'utf8' }).trim();
     const env = ['env', '-i', '-C', '/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin'];
-    return ['nsenter', '--all', '--target', pid, ...env];
+    return ['nsenter', '--all', '--target', this.#initPid, ...env];
   }
 
   async boot(): Promise<void> {
@@ -70,6 +74,8 @@ export class DebianMachine {
       ...['--no-hosts', '--volume', `${this.#hostsFile}:/etc/hosts:ro`],
       ...['--rootfs', this.root, '/sbin/init'],
     ]);
+    const inspect = ['inspect', '--format', '{{.State.Pid}}', this.#container];
+    this.#initPid = (await execute('podman', inspect)).stdout.trim();
     await until(`${this.name} to boot`, async () => {
       const { stdout } = await this.run('systemctl is-system-running --wait');
       return /^(running|degraded)/.test(stdout) || undefined;
@@ -83,5 +89,6 @@ export class DebianMachine {
   /** Kills all its processes at once. */
   kill(): void {
     spawnSync('podman', ['rm', '--force', '--time', '0', this.#container]);
+    this.#initPid = '';
   }
 }
