@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
  * Real processes with real timeouts, on a machine that others may hold up for seconds: such a test is run
@@ -17,6 +18,28 @@ const realProcesses = {
  */
 const oneProcess = { isolate: false, testTimeout: 30_000, hookTimeout: 30_000 };
 
+/**
+ * Long files begin first, so that no worker is alone at the end. The others of test/interop come last, because their
+ * Go programs may still be compiling.
+ */
+const firstFiles = [
+  ...['debian', 'container-image', 'helm-chart', 'prometheus'].map(
+    (name) => `/test/interop/${name}.`,
+  ),
+  '/test/e2e/',
+  '/test/interop/etcd-clientv3.',
+];
+
+class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification): number => {
+      const rank = firstFiles.findIndex((part) => moduleId.includes(part));
+      return rank === -1 ? firstFiles.length : rank;
+    };
+    return (await super.sort(files)).sort((one, other) => rankOf(one) - rankOf(other));
+  }
+}
+
 export default defineConfig({
   // As a program imports it, and from the source.
   resolve: {
@@ -27,6 +50,7 @@ export default defineConfig({
     execArgv: ['--no-deprecation'],
     // Vitest leaves one processor idle by default, which is half of a machine with two.
     maxWorkers: '100%',
+    sequence: { sequencer: LongFilesFirst },
     expect: { requireAssertions: true },
     projects: [
       {
@@ -43,7 +67,8 @@ export default defineConfig({
           name: 'sim',
           include: ['test/sim/**/*.test.ts'],
           ...oneProcess,
-          testTimeout: 300_000,
+          // .ci/run gives it only the time that other tests leave.
+          testTimeout: 1_200_000,
         },
       },
       {
