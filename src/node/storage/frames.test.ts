@@ -17,10 +17,13 @@ const frames: fc.Arbitrary<Frame> = fc.record({
 function segmentOf(all: readonly Frame[]): Buffer {
   return all.reduce(
     (bytes, frame) =>
-      Buffer.concat([bytes, encodeFrameHeader(frame, bytes.length), ...frame.records]),
+      Buffer.concat([bytes, encodeFrameHeader(frame, 1, bytes.length), ...frame.records]),
     Buffer.alloc(0),
   );
 }
+
+const framesIn = (bytes: Buffer, number = 1) => decodeFrames({ number, bytes });
+const hasLater = (bytes: Buffer) => hasFrameBehind({ number: 1, bytes }, 0);
 
 const frame = { generation: 7, commitIndex: 2, awaitsHead: false, firstIndex: 3 };
 const sample = { ...frame, records: [recordOf('a'), recordOf('bc')] };
@@ -29,7 +32,7 @@ it('decodes the frames that were encoded, with or without zeros behind them', ()
   fc.assert(
     fc.property(fc.array(frames, { maxLength: 4 }), fc.nat(100), (all, zeros) => {
       const segment = segmentOf(all);
-      const found = decodeFrames(Buffer.concat([segment, Buffer.alloc(zeros)]));
+      const found = framesIn(Buffer.concat([segment, Buffer.alloc(zeros)]));
       expect(found).toMatchObject(all);
       expect(found.at(-1)?.end ?? 0).toBe(segment.length);
     }),
@@ -37,26 +40,29 @@ it('decodes the frames that were encoded, with or without zeros behind them', ()
 });
 
 it('keeps the bytes of its format', () => {
-  expect(encodeFrameHeader(sample, 4096).toString('hex')).toMatchInlineSnapshot(`"e01d3ce40000006400000000000000070000000000000002000000000000000300"`);
+  expect(encodeFrameHeader(sample, 2, 4096).toString('hex')).toMatchInlineSnapshot(
+    `"a61a6d1b0000006400000000000000070000000000000002000000000000000300"`,
+  );
 });
 
 it('finds no frame whichever bit is flipped and wherever it is cut, but finds the next one', () => {
   const { length } = segmentOf([sample]);
   for (let byte = 0; byte < length; byte += 1) {
-    expect(decodeFrames(segmentOf([sample]).subarray(0, byte))).toEqual([]);
+    expect(framesIn(segmentOf([sample]).subarray(0, byte))).toEqual([]);
     for (let bit = 0; bit < 8; bit += 1) {
       const two = segmentOf([sample, sample]);
       two[byte] = two.readUInt8(byte) ^ (1 << bit);
-      expect(decodeFrames(two)).toEqual([]);
-      expect([hasFrameBehind(two, 0), hasFrameBehind(two.subarray(0, length), 0)]).toEqual([
-        true,
-        false,
-      ]);
+      expect(framesIn(two)).toEqual([]);
+      expect([hasLater(two), hasLater(two.subarray(0, length))]).toEqual([true, false]);
     }
   }
 });
 
 it('does not take a segment that somebody stored as a value for frames', () => {
   const { bytes } = encodeRecord({ ...entry(1, 1), data: segmentOf([sample, sample]) }, 0);
-  expect(hasFrameBehind(segmentOf([{ ...frame, records: [bytes] }]), 0)).toBe(false);
+  expect(hasLater(segmentOf([{ ...frame, records: [bytes] }]))).toBe(false);
+});
+
+it('does not take the frames of another segment', () => {
+  expect(framesIn(segmentOf([sample]), 2)).toEqual([]);
 });

@@ -19,13 +19,20 @@ export interface FoundFrame extends Frame {
   readonly end: number;
 }
 
+/** A segment that was read. */
+export interface SegmentBytes {
+  readonly number: number;
+  readonly bytes: Buffer;
+}
+
 /**
- * Returns what stands before the records of a frame that begins at `start`. Format, big-endian: CRC-32 u32, length of
+ * Returns what stands before the records of a frame that begins at `start` of a segment. Format, big-endian: CRC-32 u32, length of
  * the whole frame u32, generation u64, commit index u64, first index u64, awaitsHead u8.
  *
- * The checksum covers the rest of the frame. Its seed is `start`, so that a copy of a frame in a value is no frame.
+ * The checksum covers the rest of the frame. Its seed comes from the place, so that a frame is none anywhere else:
+ * in a value, or in a block that a removed segment has left.
  */
-export function encodeFrameHeader(frame: Frame, start: number): Buffer {
+export function encodeFrameHeader(frame: Frame, segment: number, start: number): Buffer {
   const { records } = frame;
   const header = Buffer.allocUnsafe(headerBytes);
   const length = records.reduce((sum, record) => sum + record.length, headerBytes);
@@ -34,14 +41,14 @@ export function encodeFrameHeader(frame: Frame, start: number): Buffer {
   writeUint64(header, frame.commitIndex, offsets.commitIndex);
   writeUint64(header, frame.firstIndex, offsets.firstIndex);
   header[offsets.awaitsHead] = frame.awaitsHead ? 1 : 0;
-  let checksum = crc32(header.subarray(offsets.length), start);
+  let checksum = crc32(header.subarray(offsets.length), seedOf(segment, start));
   for (const record of records) checksum = crc32(record, checksum);
   header.writeUInt32BE(checksum, 0);
   return header;
 }
 
 /** Returns the frames of a segment up to the first place where none begins. Their records are views of the segment. */
-export function decodeFrames(segment: Buffer): FoundFrame[] {
+export function decodeFrames(segment: SegmentBytes): FoundFrame[] {
   const frames: FoundFrame[] = [];
   for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) {
     frames.push(frame);
@@ -50,8 +57,8 @@ export function decodeFrames(segment: Buffer): FoundFrame[] {
 }
 
 /** Whether a frame begins anywhere behind this place. Then what is at the place was not the last write. */
-export function hasFrameBehind(segment: Buffer, place: number): boolean {
-  for (let start = place + 1; start + headerBytes < segment.length; start += 1) {
+export function hasFrameBehind(segment: SegmentBytes, place: number): boolean {
+  for (let start = place + 1; start + headerBytes < segment.bytes.length; start += 1) {
     if (frameAt(segment, start) !== undefined) return true;
   }
   return false;
@@ -66,26 +73,30 @@ const offsets = {
 } as const;
 const headerBytes = 33;
 
-function frameAt(segment: Buffer, start: number): FoundFrame | undefined {
+function seedOf(segment: number, start: number): number {
+  return (Math.imul(segment, 0x9e3779b1) ^ start) >>> 0;
+}
+
+function frameAt({ number, bytes }: SegmentBytes, start: number): FoundFrame | undefined {
   const recordsStart = start + headerBytes;
-  if (recordsStart >= segment.length) return undefined;
-  const end = start + segment.readUInt32BE(start + offsets.length);
-  if (end <= recordsStart || end > segment.length) return undefined;
+  if (recordsStart >= bytes.length) return undefined;
+  const end = start + bytes.readUInt32BE(start + offsets.length);
+  if (end <= recordsStart || end > bytes.length) return undefined;
   // Before the checksum, which would take too long for every place that `hasFrameBehind` tries.
   const records: Buffer[] = [];
   for (let at = recordsStart; at < end; ) {
-    const next = recordEnd(segment, at);
+    const next = recordEnd(bytes, at);
     if (next === undefined || next > end) return undefined;
-    records.push(segment.subarray(at, next));
+    records.push(bytes.subarray(at, next));
     at = next;
   }
-  const checksum = crc32(segment.subarray(start + offsets.length, end), start);
-  if (checksum !== segment.readUInt32BE(start)) return undefined;
-  const numberAt = (offset: number): number => Number(segment.readBigUInt64BE(start + offset));
+  const checksum = crc32(bytes.subarray(start + offsets.length, end), seedOf(number, start));
+  if (checksum !== bytes.readUInt32BE(start)) return undefined;
+  const numberAt = (offset: number): number => Number(bytes.readBigUInt64BE(start + offset));
   return {
     generation: numberAt(offsets.generation),
     commitIndex: numberAt(offsets.commitIndex),
-    awaitsHead: segment[start + offsets.awaitsHead] === 1,
+    awaitsHead: bytes[start + offsets.awaitsHead] === 1,
     firstIndex: numberAt(offsets.firstIndex),
     records,
     end,

@@ -96,6 +96,7 @@ export class DirectoryFormat {
   }
 
   async raise(version: number): Promise<void> {
+    if (this.allows(version)) return;
     const fields = await readFields(this.#path);
     if (fields === undefined) throw corrupt(this.#path, 'is gone while the node runs');
     await writeFields(this.#path, { ...fields, format: version });

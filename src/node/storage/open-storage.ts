@@ -1,4 +1,5 @@
 import { join, resolve } from 'node:path';
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { type DurableState, inTerm } from '../raft/persistence.ts';
@@ -13,7 +14,7 @@ import {
 import { HighWaterMark, type Mark } from './high-water-mark.ts';
 import { openLogDatabase } from './log-database.ts';
 import type { Head } from './log-records.ts';
-import { LogStore } from './log-store.ts';
+import { LogStore, markOf } from './log-store.ts';
 import { checkNodeFile, DirectoryFormat, nodeFileIn, otherNode } from './node-file.ts';
 import { type FoundLog, readLog } from './read-log.ts';
 import { Segments } from './segments.ts';
@@ -97,8 +98,13 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   const { snapshot, damaged } = await chooseSnapshot(snapshots, found.head.base.index);
   const segments = await Segments.open(paths.log, found.segments, failure);
   opened.push(segments);
-  await syncDirectory(paths.log);
   const format = await DirectoryFormat.of(paths.node);
+  // Segments prove the format, whatever became of node.json.
+  if (found.segments.length > 0) await format.raise(clusterVersions.segments);
+  // A killed process may not have synced the names of its files.
+  await syncDirectory(paths.log);
+  await syncDirectory(paths.dir);
+  if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
   const entries = await joinLogToSnapshot(paths, { log, found, snapshot });
   for (const { name } of damaged) await snapshots.remove(name);

@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { corrupt } from './disk-error.ts';
-import { decodeFrames, type FoundFrame, hasFrameBehind } from './frames.ts';
+import { decodeFrames, type FoundFrame, hasFrameBehind, type SegmentBytes } from './frames.ts';
 import type { Head } from './log-records.ts';
-import { type Segment, segmentNumberOf, segmentPath } from './segments.ts';
+import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segments.ts';
 
 /** What the segments add to LevelDB. */
 export interface FoundSegments {
@@ -26,8 +26,9 @@ export async function readSegments(directory: string, head: Head): Promise<Found
   for (const number of numbers.sort((a, b) => a - b)) {
     const path = segmentPath(directory, number);
     const isNewest = number === numbers.at(-1);
-    const segment = { number, end: 0, highestIndex: 0 };
-    for (const frame of finishedFrames(path, await readFile(path), head, isNewest)) {
+    const segment = emptySegment(number);
+    const bytes = await readFile(path);
+    for (const frame of finishedFrames(path, { number, bytes }, head, isNewest)) {
       if (frame.generation > head.generation) {
         checkAppended(path, frame, (appended ?? head).generation + 1);
         appended = frame;
@@ -37,6 +38,7 @@ export async function readSegments(directory: string, head: Head): Promise<Found
         if (index > head.base.index) records.set(index, record);
         segment.highestIndex = Math.max(segment.highestIndex, index);
       });
+      segment.lastStart = segment.end;
       segment.end = frame.end;
     }
     segments.push(segment);
@@ -44,12 +46,18 @@ export async function readSegments(directory: string, head: Head): Promise<Found
   return { segments, records, appended };
 }
 
-function finishedFrames(path: string, bytes: Buffer, head: Head, isNewest: boolean): FoundFrame[] {
-  const frames = decodeFrames(bytes);
+function finishedFrames(
+  path: string,
+  segment: SegmentBytes,
+  head: Head,
+  isNewest: boolean,
+): FoundFrame[] {
+  const { bytes } = segment;
+  const frames = decodeFrames(segment);
   const last = frames.at(-1);
   const end = last?.end ?? 0;
   const hasRest = !bytes.subarray(end).equals(Buffer.alloc(bytes.length - end));
-  if (hasRest && (!isNewest || hasFrameBehind(bytes, end))) {
+  if (hasRest && (!isNewest || hasFrameBehind(segment, end))) {
     throw corrupt(path, `it is damaged at byte ${end}`);
   }
   const lacksHead = isNewest && !hasRest && last?.awaitsHead && last.generation > head.generation;

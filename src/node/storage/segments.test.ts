@@ -75,6 +75,26 @@ describe('entries', () => {
     expect(await indicesIn(dir)).toEqual([1, 2, 3, 4, 5]);
   });
 
+  it('go on in segments when node.json has fallen back to an older format', async () => {
+    const dir = await nodeWith(...appends(1, 2));
+    const path = join(dir, 'node.json');
+    const raised = await readFile(path, 'utf8');
+    await writeFile(path, raised.replace('"format": 5', '"format": 4'));
+    await write(dir, ...appends(3, 3));
+    expect(await readFile(path, 'utf8')).toBe(raised);
+    expect(await indicesIn(dir)).toEqual([1, 2, 3]);
+  });
+
+  it('that a start has found are missed by the next one, though the mark was behind', async () => {
+    const dir = await nodeWith();
+    const mark = await readFile(join(dir, 'high-water'));
+    await write(dir, ...appends(1, 2));
+    await writeFile(join(dir, 'high-water'), mark);
+    await durableIn(dir);
+    await writeFile(firstSegment(dir), '');
+    await expect(openNode(dir)).rejects.toThrow('acknowledged writes are lost');
+  });
+
   it('bring the commit index with them', async () => {
     const dir = await nodeWith({ entries: entriesBetween(1, 3, 1), commitIndex: 2 });
     expect((await durableIn(dir)).commitIndex).toBe(2);
@@ -139,6 +159,15 @@ describe('a segment', () => {
       code: 'CORRUPT',
       message: `${firstSegment(older)}: it goes on from write 4, which is missing`,
     });
+  });
+
+  it('is refused when its head is lost and a later write has begun', async () => {
+    const dir = await nodeWith(...appends(1, 1));
+    const older = await copyOf(dir);
+    await write(dir, { hardState: hardState(3), entries: [entry(2, 1)] });
+    const segment = await readFile(firstSegment(dir));
+    await writeFile(firstSegment(older), Buffer.concat([segment, Buffer.from('torn')]));
+    await expect(openNode(older)).rejects.toThrow('it goes on from write 4, which is missing');
   });
 });
 

@@ -1,7 +1,7 @@
 import { constants, writev } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileMode, syncDirectory, writeFully } from './directory.ts';
+import { fileMode, readFully, syncDirectory, writeFully } from './directory.ts';
 import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';
 
@@ -20,10 +20,15 @@ const limits = {
 /** A file of frames in the directory of the log. */
 export interface Segment {
   readonly number: number;
-  /** Where its last frame ends. */
+  /** Where its last frame begins and ends. */
+  lastStart: number;
   end: number;
   /** The highest index of its entries, also of those that were truncated later. */
   highestIndex: number;
+}
+
+export function emptySegment(number: number): Segment {
+  return { number, lastStart: 0, end: 0, highestIndex: 0 };
 }
 
 export function segmentPath(directory: string, number: number): string {
@@ -88,7 +93,7 @@ export class Segments {
 
   async #startSegment(): Promise<SegmentFile> {
     const before = this.#newest;
-    const segment = { number: (before?.segment.number ?? 0) + 1, end: 0, highestIndex: 0 };
+    const segment = emptySegment((before?.segment.number ?? 0) + 1);
     const file = await SegmentFile.open(this.#directory, segment);
     this.#newest = file;
     if (before !== undefined) this.#full.push(before.segment);
@@ -118,12 +123,17 @@ class SegmentFile {
     this.#length = segment.end;
   }
 
-  /** Creates the file, or cuts it behind its last frame. A killed process may not have synced that frame or the name. */
+  /**
+   * Creates the file, or cuts it behind its last frame. That frame is written again: after a kill it may be in the
+   * kernel's cache alone, and after a failed write no sync would take it from there.
+   */
   static async open(directory: string, segment: Segment): Promise<SegmentFile> {
-    const flags = constants.O_WRONLY | constants.O_CREAT | syncFlag;
+    const flags = constants.O_RDWR | constants.O_CREAT | syncFlag;
     const handle = await open(segmentPath(directory, segment.number), flags, fileMode);
     try {
-      await handle.truncate(segment.end);
+      const { lastStart, end } = segment;
+      await writeFully(handle, await readFully(handle, lastStart, end - lastStart), lastStart);
+      await handle.truncate(end);
       await handle.sync();
       await syncDirectory(directory);
     } catch (error) {
@@ -136,7 +146,7 @@ class SegmentFile {
   async append(frame: Frame): Promise<void> {
     const { segment } = this;
     const start = segment.end;
-    const parts = [encodeFrameHeader(frame, start), ...frame.records];
+    const parts = [encodeFrameHeader(frame, segment.number, start), ...frame.records];
     const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     let written = bytes;
     if (start + bytes > this.#length && bytes < limits.largeFrameBytes) {
@@ -150,6 +160,7 @@ class SegmentFile {
     }
     if (syncFlag === 0) await this.#handle.datasync();
     this.#length = Math.max(this.#length, start + written);
+    segment.lastStart = start;
     segment.end = start + bytes;
     segment.highestIndex = Math.max(
       segment.highestIndex,
