@@ -7,7 +7,10 @@ import { durableIn, newDataDirectory, removeDataDirectories } from '../support/d
 
 afterEach(removeDataDirectories);
 
-const writeLog = [process.execPath, join(import.meta.dirname, '../support/write-log.ts')];
+const writeLog = [
+  process.execPath,
+  join(import.meta.dirname, '../support/processes/log-writing-program.ts'),
+];
 
 /** What a line of strace means for the log; the first pattern that matches counts. */
 const meanings: readonly (readonly [RegExp, string])[] = [

@@ -5,6 +5,7 @@ import { Store } from '../kv/store.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Done, ReplicaDisk } from '../replica/ports.ts';
+import { TimeSlices } from '../server/time-slices.ts';
 import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -105,7 +106,12 @@ export async function saveSnapshot(
 ): Promise<void> {
   const sink = await storage.createSnapshot(meta);
   try {
-    for (const chunk of chunks) await sink.write(chunk);
+    const slices = new TimeSlices();
+    for (const chunk of chunks) {
+      await sink.write(chunk);
+      // The nodes of a cluster save at about the same time, and a follower does not see who waits for it.
+      await slices.giveWay(true);
+    }
     await sink.commit();
   } catch (error) {
     await sink.abort();

@@ -1,4 +1,4 @@
-// node write-log.ts DIRECTORY: fills and compacts a log, and prints the name of each write when it is acknowledged.
+// node log-writing-program.ts DIRECTORY: fills and compacts a log, and prints the name of each write when it is acknowledged.
 import { writeSync } from 'node:fs';
 import {
   allowSegments,
@@ -7,7 +7,7 @@ import {
   openNode,
   snapshotMeta,
   Writer,
-} from './data-directory.ts';
+} from '../data-directory.ts';
 
 const [dir = ''] = process.argv.slice(2);
 await allowSegments(dir);
