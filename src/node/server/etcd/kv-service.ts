@@ -1,4 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
@@ -9,6 +10,7 @@ import { outcomeOf } from '../keys/key-audit.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { accepted } from './errors.ts';
 import { auditorOf, checkUse, usesKeys, usesOf } from './key-access.ts';
+import { keyValueOf } from './key-values.ts';
 import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -132,7 +134,8 @@ async function streamRange(
   const summary = { header: context.member.header(result.revision), more, count };
   let left = entries.length;
   if (left === 0) stream.write({ rangeResponse: summary }, 0);
-  for (const [kvs, bytes] of partsOf(entries, request)) {
+  for (const [part, bytes] of partsOf(entries, request)) {
+    const kvs = part.map(([key, item]) => keyValueOf(bytesOf(key), item));
     left -= kvs.length;
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.
     stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);

@@ -1,10 +1,10 @@
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
-import { wideLeaseId } from '../../kv/leases.ts';
 import { TimeSlices } from '../time-slices.ts';
+import { encodeKeyValues, keyValueOf } from './key-values.ts';
 import type { ResponseRoom } from './large-responses.ts';
 import { type Selection, select } from './range.ts';
 
@@ -28,33 +28,28 @@ const tags = {
   txn: 0x22,
 } as const;
 
-const noValue = byteStringOfText('');
+/** The tags of RangeResponse.kvs and DeleteRangeResponse.prev_kvs. */
+const keyTags = { kvs: 0x12, prevKvs: 0x1a } as const;
 
-type Writer = ReturnType<typeof pb.RangeResponse.encode>;
+const noValue = byteStringOfText('');
 
 export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 
-export function keyValueOf(key: Uint8Array, item: Item): mvccpb.IKeyValue {
-  const { createRevision, modRevision, version } = item;
-  const value = item.value === noValue ? null : bytesOf(item.value);
-  const lease = item.leaseId === 0 ? null : wideLeaseId(item);
-  return { key, createRevision, modRevision, version, value, lease };
-}
-
-/** The messages of the entries in parts of a bounded size, each with that size. */
+/** What the request wants of the entries, in parts of a bounded size, each with that size. */
 export function* partsOf(
   entries: Iterable<ItemEntry>,
   { keysOnly, sortTarget }: pb.IRangeRequest,
-): Generator<[mvccpb.IKeyValue[], number], void, undefined> {
+): Generator<[ItemEntry[], number], void, undefined> {
   // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
   const omitted =
     sortTarget === pb.RangeRequest.SortTarget.VALUE
       ? { value: noValue }
       : { value: noValue, leaseId: 0 };
-  let part: mvccpb.IKeyValue[] = [];
+  let part: ItemEntry[] = [];
   let bytes = 0;
-  for (const [key, item] of entries) {
-    part.push(keyValueOf(bytesOf(key), keysOnly ? { ...item, ...omitted } : item));
+  for (const entry of entries) {
+    const [key, item] = entry;
+    part.push(keysOnly ? [key, { ...item, ...omitted }] : entry);
     bytes += limits.entryBytes + key.length + (keysOnly ? 0 : item.value.length);
     if (bytes < limits.partBytesMin) continue;
     yield [part, bytes];
@@ -95,22 +90,14 @@ export class ResponseEncoder {
         }).finish();
       }
       case 'deleteRange': {
-        const parts = partsOf(result.previous ?? [], {});
-        return this.#withKeys(parts, (prevKvs, isFirst) =>
-          pb.DeleteRangeResponse.encode(
-            isFirst ? { header, deleted: result.deleted, prevKvs } : { prevKvs },
-          ),
-        );
+        const head = pb.DeleteRangeResponse.encode({ header, deleted: result.deleted }).finish();
+        return this.#withKeys(head, keyTags.prevKvs, partsOf(result.previous ?? [], {}));
       }
       case 'range': {
         const range = request.requestRange ?? {};
         const { entries, more, count } = await this.#select(range, result.entries);
-        return this.#withKeys(partsOf(entries, range), (kvs, isFirst) =>
-          pb.RangeResponse.encode(
-            { kvs },
-            isFirst ? pb.RangeResponse.encode({ header, more, count }) : undefined,
-          ),
-        );
+        const head = pb.RangeResponse.encode({ header, more, count }).finish();
+        return this.#withKeys(head, keyTags.kvs, partsOf(entries, range));
       }
       case 'txn':
         return this.#transaction(request.requestTxn ?? {}, result, header);
@@ -148,18 +135,18 @@ export class ResponseEncoder {
   }
 
   async #withKeys(
+    head: Uint8Array,
+    tag: number,
     parts: ReturnType<typeof partsOf>,
-    encode: (keys: mvccpb.IKeyValue[], isFirst: boolean) => Writer,
   ): Promise<Uint8Array> {
-    const encoded: Uint8Array[] = [];
+    const encoded = [head];
     for (const [keys, bytes] of parts) {
       const wait = this.#room.grow(bytes);
       if (wait !== undefined) await wait;
-      encoded.push(encode(keys, encoded.length === 0).finish());
+      encoded.push(encodeKeyValues(tag, keys, bytes));
       if (bytes >= limits.partBytesMin) await this.#slices.next();
     }
-    const [first = encode([], true).finish()] = encoded;
-    return encoded.length > 1 ? Buffer.concat(encoded) : first;
+    return Buffer.concat(encoded);
   }
 
   #select(request: pb.IRangeRequest, entries: Iterable<ItemEntry>): Promise<Selection> {

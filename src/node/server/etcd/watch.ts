@@ -4,9 +4,9 @@ import type { KeyEvent } from '../../kv/events.ts';
 import type { History, RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import { TimeSlices } from '../time-slices.ts';
+import { keyValueOf } from './key-values.ts';
 import type { ResponseRoom } from './large-responses.ts';
 import type { Subscriber } from './range-feed.ts';
-import { keyValueOf } from './responses.ts';
 
 const { FilterType } = pb.WatchCreateRequest;
 
