@@ -6,9 +6,12 @@ const limits = {
 /** Before each record of a snapshot stands its length, big-endian, as mökv reads it. */
 export const lengthBytes = 8;
 
+/** Gets a record, which lies from `start` to before `end`. A view of each would cost as much as reading it. */
+type TakeRecord = (bytes: Buffer, start: number, end: number) => void;
+
 /** Cuts a snapshot that arrives in pieces of any size into its records. */
 export class RecordSplitter {
-  readonly #take: (record: Buffer) => void;
+  readonly #take: TakeRecord;
   #expected: 'length' | 'record' = 'length';
   /** The size of the expected part, and how much of it earlier pieces brought. */
   #wanted = lengthBytes;
@@ -16,7 +19,7 @@ export class RecordSplitter {
   #partial = Buffer.alloc(0);
 
   /** `take` must copy what it keeps: a record may share the memory of its piece. */
-  constructor(take: (record: Buffer) => void) {
+  constructor(take: TakeRecord) {
     this.#take = take;
   }
 
@@ -46,7 +49,7 @@ export class RecordSplitter {
       const length = bytes.readUInt32BE(at + lengthBytes / 2);
       const end = at + lengthBytes + length;
       if (end > bytes.length || length > limits.recordBytesMax) break;
-      this.#take(bytes.subarray(at + lengthBytes, end));
+      this.#take(bytes, at + lengthBytes, end);
       at = end;
     }
     return at;
@@ -65,12 +68,12 @@ export class RecordSplitter {
   #accept(part: Buffer): void {
     if (this.#expected === 'record') {
       this.#expect('length', lengthBytes);
-      this.#take(part);
+      this.#take(part, 0, part.length);
       return;
     }
     const length = part.readBigUInt64BE();
     if (length > limits.recordBytesMax) throw new RangeError(`a record declares ${length} bytes`);
-    if (length === 0n) this.#take(part.subarray(0, 0));
+    if (length === 0n) this.#take(part, 0, 0);
     else this.#expect('record', Number(length));
   }
 

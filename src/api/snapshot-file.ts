@@ -214,7 +214,9 @@ async function checkDigest(path: string, whole: Hash, fileBytes: number): Promis
 /** Counts the records and checks each of them. */
 class RecordCounter {
   readonly #path: string;
-  readonly #splitter = new RecordSplitter((record) => this.#take(record));
+  readonly #splitter = new RecordSplitter((bytes, start, end) =>
+    this.#take(bytes.subarray(start, end)),
+  );
   #announcedKeys: number | undefined;
   #keys = 0;
   #keyBytes = 0;

@@ -1,5 +1,15 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { compareKey, hasKey, keyOf, type PackedItem, unpack } from './packed-item.ts';
+import {
+  compareKey,
+  expiryOf,
+  fingerprintOf,
+  fingerprintOfItem,
+  hasKey,
+  keyOf,
+  leaseIdOf,
+  type PackedItem,
+  precedes,
+} from './packed-item.ts';
 import {
   add,
   branchOf,
@@ -92,7 +102,7 @@ export function firstExpiring(node: TreeNode): PackedItem | undefined {
   const { firstExpiryMs } = node;
   const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
   if (child !== undefined) return firstExpiring(child);
-  return node.items.find((packed) => unpack(packed).expiresAtMs === firstExpiryMs);
+  return node.items.find((packed) => expiryOf(packed) === firstExpiryMs);
 }
 
 /** One change on its way down to its leaf, and what the nodes above have to know of it. */
@@ -124,7 +134,7 @@ function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
 export function append(root: TreeNode, items: PackedItem[]): TreeNode {
   const [first] = items;
   if (first === undefined) return root;
-  const leaf = leafOf(root.owner, items, items.map((each) => fingerprintOf(keyOf(each))).join(''));
+  const leaf = leafOf(root.owner, items, items.map(fingerprintOfItem));
   if (root.size === 0) return leaf;
   const branch = isLeaf(root) ? branchOf(root.owner, [root], []) : root;
   appendBelow(branch, keyOf(first), leaf);
@@ -163,14 +173,16 @@ function writeToLeaf(leaf: TreeNode, change: Write): void {
   const previous = place === -1 ? undefined : items[place];
   if (previous !== undefined) {
     change.removed = summaryOf(previous);
-    if (packed === undefined) takeItems(leaf, place, place + 1);
-    else items[place] = packed;
+    if (packed !== undefined) items[place] = packed;
+    else {
+      items.splice(place, 1);
+      fingerprints.splice(place, 1);
+    }
   } else if (packed !== undefined) {
-    const last = items.at(-1);
-    change.isLast = last === undefined || compareKey(last, key) < 0;
-    const at = change.isLast ? items.length : placeFrom(leaf, key);
+    const at = placeFor(leaf, packed);
+    change.isLast = at === items.length;
     items.splice(at, 0, packed);
-    leaf.fingerprints = fingerprints.slice(0, at) + fingerprint + fingerprints.slice(at);
+    fingerprints.splice(at, 0, fingerprint);
   }
 }
 
@@ -186,9 +198,8 @@ export function cut(node: TreeNode, start: ByteString, end: ByteString | undefin
 
 function cutLeaf(leaf: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
   const from = placeFrom(leaf, start);
-  const to = end === undefined ? leaf.items.length : placeFrom(leaf, end);
-  const fingerprints = leaf.fingerprints.slice(from, to);
-  return leafOf(leaf.owner, takeItems(leaf, from, to), fingerprints);
+  const count = (end === undefined ? leaf.items.length : placeFrom(leaf, end)) - from;
+  return leafOf(leaf.owner, leaf.items.splice(from, count), leaf.fingerprints.splice(from, count));
 }
 
 function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
@@ -207,15 +218,61 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
   return branchOf(branch.owner, children, separators);
 }
 
+/** Like `cut`, for the keys of one lease among others. It looks at every item of the range's leaves that have leases. */
+export function sift(node: TreeNode, lease: LeaseRange): TreeNode {
+  const taken = isLeaf(node) ? siftLeaf(node, lease.id) : siftBranch(node, lease);
+  subtract(node, taken);
+  return taken;
+}
+
+/** All keys of a lease are from `start` to before `end`. */
+export interface LeaseRange {
+  readonly id: number;
+  readonly start: ByteString;
+  readonly end: ByteString;
+}
+
+function siftLeaf({ owner, items, fingerprints }: TreeNode, leaseId: number): TreeNode {
+  const taken: PackedItem[] = [];
+  const takenFingerprints: number[] = [];
+  let kept = 0;
+  for (let place = 0; place < items.length; place += 1) {
+    const packed = items[place] as PackedItem;
+    const fingerprint = fingerprints[place] as number;
+    if (leaseIdOf(packed) === leaseId) {
+      taken.push(packed);
+      takenFingerprints.push(fingerprint);
+    } else {
+      items[kept] = packed;
+      fingerprints[kept] = fingerprint;
+      kept += 1;
+    }
+  }
+  items.length = kept;
+  fingerprints.length = kept;
+  return leafOf(owner, taken, takenFingerprints);
+}
+
+function siftBranch(branch: TreeNode, lease: LeaseRange): TreeNode {
+  const first = placeOfChild(branch, lease.start);
+  const children: TreeNode[] = [];
+  const separators: ByteString[] = [];
+  // From the last child to the first, because tidying one moves those behind it.
+  for (let place = placeOfChild(branch, lease.end); place >= first; place -= 1) {
+    if (childAt(branch, place).leased === 0) continue;
+    const taken = sift(ownedChild(branch, place), lease);
+    if (taken.size === 0) continue;
+    children.unshift(taken);
+    separators.unshift(branch.separators[place - 1] ?? lease.start);
+    tidyChild(branch, place);
+  }
+  return branchOf(branch.owner, children, separators.slice(1));
+}
+
 /** Skips the branches with a single child. */
 export function lowestRoot(root: TreeNode): TreeNode {
   if (isLeaf(root) || root.children.length > 1) return root;
   return root.size === 0 ? leafOf(root.owner) : lowestRoot(childAt(root, 0));
-}
-
-function takeItems(leaf: TreeNode, from: number, to: number): PackedItem[] {
-  leaf.fingerprints = leaf.fingerprints.slice(0, from) + leaf.fingerprints.slice(to);
-  return leaf.items.splice(from, to - from);
 }
 
 /** The child that has the key, or would have it. */
@@ -230,6 +287,17 @@ function placeOfChild({ separators }: TreeNode, key: ByteString): number {
   return low;
 }
 
+/** Where a new item belongs. The end is tried first, for keys that come in order. */
+function placeFor({ items }: TreeNode, packed: PackedItem): number {
+  let low = 0;
+  let high = items.length;
+  for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
+    if (precedes(items[middle] as PackedItem, packed)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 /** The first item at or after the key. */
 function placeFrom({ items }: TreeNode, key: ByteString): number {
   let low = 0;
@@ -240,11 +308,4 @@ function placeFrom({ items }: TreeNode, key: ByteString): number {
     else high = middle;
   }
   return low;
-}
-
-/** Keys with the same fingerprint cost a comparison each, 64 at most. */
-function fingerprintOf(key: ByteString): string {
-  let hash = 0;
-  for (let at = 0; at < key.length; at += 1) hash = (Math.imul(hash, 31) + key.charCodeAt(at)) | 0;
-  return String.fromCharCode(Math.imul(hash, 0x9e3779b1) >>> 24);
 }

@@ -8,6 +8,8 @@ import { widthInOrder } from './tree-node.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;
+/** No item has this lease by chance. */
+const leaseId = 5000;
 const place = fc.nat(places);
 const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
 const arbitraryStep = fc.record({
@@ -46,6 +48,19 @@ describe('items', () => {
     expect(items.count(keyAt(2), keyAt(0))).toBe(0);
   });
 
+  it.each([0.02, 0.5, 0.97, 1])('give up the keys of a lease that has a share of %d', (share) => {
+    const random = seededRandom(1);
+    const [from, to] = [700, places - 500];
+    const before = loaded(random, (at) => from <= at && at < to && random() < share);
+    const items = before.items.clone();
+    const removed = items.removeLeased({ id: leaseId, start: keyAt(from), end: keyAt(to) });
+    const where = (isLeased: boolean) =>
+      before.model.map((item) => ((item?.leaseId === leaseId) === isLeased ? item : undefined));
+    expectContent({ items, model: where(false) }, random);
+    expectContent({ items: removed, model: where(true) }, random);
+    expectContent(before, random);
+  });
+
   it('of a restore have its revision wherever they are seen, and those before it none', () => {
     const staged = new Items();
     const item = { ...itemOf(Math.random), createRevision: 0, modRevision: 0 };
@@ -64,9 +79,11 @@ describe('items', () => {
 });
 
 /** Half of the places, as a snapshot brings them. */
-function loaded(random: () => number): Modelled {
+function loaded(random: () => number, isLeased = (_at: number) => false): Modelled {
   const items = new Items();
-  const model = Array.from({ length: places }, (_, at) => (at % 2 ? itemOf(random) : undefined));
+  const model = Array.from({ length: places }, (_, at) =>
+    at % 2 ? { ...itemOf(random), ...(isLeased(at) && { leaseId }) } : undefined,
+  );
   const packed = model.flatMap((item, at) => (item ? [pack(keyAt(at), item)] : []));
   while (packed.length > 0) items.append(packed.splice(0, widthInOrder));
   return { items, model };
@@ -111,10 +128,10 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
     entries,
   );
   expectSame([...items.allPacked(true)].map(keyOf), entries.map(([key]) => key).reverse());
-  const leased = entries.map(([key, { leaseId }]) => [key, leaseId]);
+  const leased = entries.map(([key, item]) => [key, item.leaseId]);
   expectSame(
     items.leased(),
-    leased.filter(([, leaseId]) => leaseId),
+    leased.filter(([, id]) => id),
   );
   const firstMs = Math.min(
     ...entries.map(([, item]) => item.expiresAtMs || Number.POSITIVE_INFINITY),

@@ -4,6 +4,7 @@ import {
   append,
   cut,
   firstExpiring,
+  type LeaseRange,
   leafFor,
   lowestRoot,
   placeOfItem,
@@ -11,9 +12,18 @@ import {
   runsBefore,
   runsFrom,
   runsWithLeases,
+  sift,
   write,
 } from './item-tree.ts';
-import { compareKey, type Item, keyOf, type PackedItem, pack, unpack } from './packed-item.ts';
+import {
+  compareKey,
+  type Item,
+  keyOf,
+  leaseIdOf,
+  type PackedItem,
+  pack,
+  unpack,
+} from './packed-item.ts';
 import { leafOf, type Owner, owned, type TreeNode } from './tree-node.ts';
 
 export type { Item };
@@ -145,7 +155,7 @@ export class Items implements ItemsView {
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
     for (const run of runsWithLeases(this.#root)) {
       for (const packed of run) {
-        const { leaseId } = unpack(packed);
+        const leaseId = leaseIdOf(packed);
         if (leaseId !== 0) yield [keyOf(packed), leaseId];
       }
     }
@@ -164,10 +174,12 @@ export class Items implements ItemsView {
   /** Removes the keys from `start` to before `end`, or to the last one, and returns them. O(log n). */
   removeRange(start: ByteString, end: ByteString | undefined): Items {
     if (end !== undefined && end <= start) return new Items();
-    const root = owned(this.#root, this.#owner);
-    const removed = cut(root, start, end);
-    this.#root = lowestRoot(root);
-    return new Items(lowestRoot(removed), this.#restoredRevision);
+    return this.#remove((root) => cut(root, start, end));
+  }
+
+  /** Removes the keys of a lease, and returns them. One pass over its range. */
+  removeLeased(lease: LeaseRange): Items {
+    return this.#remove((root) => sift(root, lease));
   }
 
   /** The items as they are. A change of either leaves the other as it is. O(1). */
@@ -179,6 +191,13 @@ export class Items implements ItemsView {
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
     return new Items(this.#root, revision);
+  }
+
+  #remove(take: (root: TreeNode) => TreeNode): Items {
+    const root = owned(this.#root, this.#owner);
+    const removed = take(root);
+    this.#root = lowestRoot(root);
+    return new Items(lowestRoot(removed), this.#restoredRevision);
   }
 
   #find(key: ByteString): PackedItem | undefined {

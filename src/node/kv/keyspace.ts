@@ -10,6 +10,8 @@ import type { StateView, StoreState } from './store-state.ts';
 const limits = {
   /** The keys with a lease of a deleted range. Every lease has to look at a range with more. */
   detachedAtOnceMax: 256,
+  /** A pass over so many items costs as much as the search for one key of a lease. */
+  passedPerKeyMax: 32,
 } as const;
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
@@ -161,12 +163,15 @@ export class Keyspace {
     return size;
   }
 
-  #takeKeysOf({ keys }: Lease): Items {
-    const { first, last } = keys;
-    const end = `${last}\0` as ByteString;
-    // The keys of a large lease mostly have a prefix of their own.
-    if (first && keys.size > 1 && this.#items.count(first, end) === keys.size) {
-      return this.#items.removeRange(first, end);
+  #takeKeysOf({ id, keys }: Lease): Items {
+    const { first: start, last, size } = keys;
+    if (start && size > 1) {
+      const end = `${last}\0` as ByteString;
+      const inRange = this.#items.count(start, end);
+      // The keys of a large lease mostly have a prefix of their own.
+      if (inRange === size) return this.#items.removeRange(start, end);
+      if (inRange <= size * limits.passedPerKeyMax)
+        return this.#items.removeLeased({ id, start, end });
     }
     const removed = new Items();
     for (const key of [...keys].sort()) {

@@ -7,9 +7,12 @@ import {
   compareKey,
   contentBytesOf,
   eventFieldsBytesMax,
+  expiryOf,
   type Item,
   keyOf,
+  leaseIdOf,
   pack,
+  precedes,
   readItemRecord,
   unpack,
   writeEventFields,
@@ -63,6 +66,7 @@ describe('a packed item', () => {
         const packed = pack(record.key, record);
         expect({ key: keyOf(packed), ...unpack(packed) }).toEqual(record);
         expect(readKeyRecord(bytesOf(packed))).toEqual(record.leaseAlias ? undefined : record);
+        expect([expiryOf(packed), leaseIdOf(packed)]).toEqual([record.expiresAtMs, record.leaseId]);
         expect(contentBytesOf(packed)).toBe(record.key.length + record.value.length);
       }),
     );
@@ -78,7 +82,12 @@ describe('a packed item', () => {
           0,
           writeEventFields(chunk, packed.length, eventRevision, expired),
         );
-        expect(readItemRecord(event)).toEqual({ packed, item, eventRevision, expired });
+        expect(readItemRecord(event, 0, event.length)).toEqual({
+          packed,
+          item,
+          eventRevision,
+          expired,
+        });
         expect(SnapshotRecord.decode(StrictReader.over(event))).toMatchObject({
           eventRevision,
           expired,
@@ -96,8 +105,10 @@ describe('a packed item', () => {
   it('has its key compared in byte order', () => {
     const short = fc.uint8Array({ maxLength: 3, min: 126, max: 129 });
     fc.assert(
-      fc.property(records, short, short, (record, one, other) => {
-        const order = compareKey(pack(byteStringOf(one), record), byteStringOf(other));
+      fc.property(records, records, short, short, (record, otherRecord, one, other) => {
+        const packed = pack(byteStringOf(one), record);
+        const order = compareKey(packed, byteStringOf(other));
+        expect(precedes(packed, pack(byteStringOf(other), otherRecord))).toBe(order < 0);
         expect(Math.sign(order)).toBe(Buffer.compare(one, other));
       }),
     );
@@ -133,7 +144,7 @@ function writtenOf(record: KeyRecord): Buffer {
 }
 
 function readKeyRecord(record: Buffer): KeyRecord | undefined {
-  const read = readItemRecord(record);
+  const read = readItemRecord(record, 0, record.length);
   return read && { key: keyOf(read.packed), ...read.item };
 }
 

@@ -1,4 +1,4 @@
-import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
+import type { ByteString } from '../../shared/byte-string.ts';
 import { writeByteString, writeVarint } from '../../shared/protobuf-fields.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */
@@ -110,16 +110,17 @@ export interface ItemRecord {
 }
 
 /** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
-export function readItemRecord(record: Buffer): ItemRecord | undefined {
-  const all = byteStringOf(record) as PackedItem;
+export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
+  const all = bytes.toString('latin1', start, end) as PackedItem;
   skipKey(all);
-  if (all.charCodeAt(0) !== tags.key || record[at] !== tags.value) return undefined;
+  if (all.charCodeAt(0) !== tags.key || all.charCodeAt(at) !== tags.value) return undefined;
   const item = unpack(all);
-  const end = at;
+  const itemBytes = at;
   const eventRevision = takeNumber(all, tags.eventRevision);
   const expired = takeNumber(all, tags.expired) !== 0;
   if (at !== all.length || item.leaseAlias !== undefined) return undefined;
-  const packed = end === at ? all : (record.toString('latin1', 0, end) as PackedItem);
+  const packed =
+    itemBytes === at ? all : (bytes.toString('latin1', start, start + itemBytes) as PackedItem);
   return { packed, item, eventRevision, expired };
 }
 
@@ -130,8 +131,7 @@ export function keyOf(packed: PackedItem): ByteString {
 
 /** The byte order of the item's key and another one, without making a string of the first. */
 export function compareKey(packed: PackedItem, key: ByteString): number {
-  at = 0;
-  const length = takeLength(packed);
+  const length = keyBytesOf(packed);
   const start = at;
   const shorter = Math.min(length, key.length);
   for (let place = 0; place < shorter; place += 1) {
@@ -139,6 +139,36 @@ export function compareKey(packed: PackedItem, key: ByteString): number {
     if (difference !== 0) return difference;
   }
   return length - key.length;
+}
+
+/** Whether the key of one item comes before that of another. */
+export function precedes(one: PackedItem, other: PackedItem): boolean {
+  const length = keyBytesOf(one);
+  const start = at;
+  if (keyBytesOf(other) !== length || at !== start) return compareKey(one, keyOf(other)) < 0;
+  // Different keys of one length decide the order of the whole strings, which V8 compares many times faster.
+  for (let place = start + length - 1; place >= start; place -= 1) {
+    if (one.charCodeAt(place) !== other.charCodeAt(place)) return one < other;
+  }
+  return false;
+}
+
+/** A hash of a key, of so few bits that V8 keeps it in an array as it is. */
+export function fingerprintOf(key: ByteString): number {
+  return hashOf(key, 0, key.length);
+}
+
+export function fingerprintOfItem(packed: PackedItem): number {
+  const length = keyBytesOf(packed);
+  return hashOf(packed, at, at + length);
+}
+
+function hashOf(text: string, start: number, end: number): number {
+  let hash = 0;
+  for (let place = start; place < end; place += 1) {
+    hash = (Math.imul(hash, 31) + text.charCodeAt(place)) | 0;
+  }
+  return (hash << 1) >> 1;
 }
 
 export function hasKey(packed: PackedItem, key: ByteString): boolean {
@@ -155,6 +185,51 @@ export function contentBytesOf(packed: PackedItem): number {
   const keyBytes = keyBytesOf(packed);
   at += keyBytes;
   return keyBytes + takeLength(packed);
+}
+
+/** The fields of the key and the value, with which a mokv.v1.StagedKey begins, too. */
+export function contentFieldsOf(packed: PackedItem): ByteString {
+  skipContent(packed);
+  return packed.slice(0, at) as ByteString;
+}
+
+/** The `expiresAtMs` of the item, without making an object of it. */
+export function expiryOf(packed: PackedItem): number {
+  skipRevisions(packed);
+  return takeNumber(packed, tags.expiresAtMs);
+}
+
+export function leaseIdOf(packed: PackedItem): number {
+  skipRevisions(packed);
+  skipNumber(packed, tags.expiresAtMs);
+  return takeNumber(packed, tags.leaseId);
+}
+
+/** Whether the item has neither a time at which it expires nor a lease, as most have. */
+export function isLasting(packed: PackedItem): boolean {
+  skipRevisions(packed);
+  return at === packed.length;
+}
+
+/** Goes behind the key, the value, the revisions and the version. */
+function skipRevisions(packed: PackedItem): void {
+  skipContent(packed);
+  skipNumber(packed, tags.createRevision);
+  skipNumber(packed, tags.modRevision);
+  skipNumber(packed, tags.version);
+}
+
+function skipContent(packed: PackedItem): void {
+  skipKey(packed);
+  const valueBytes = takeLength(packed);
+  at += valueBytes;
+}
+
+function skipNumber(packed: PackedItem, tag: number): void {
+  if (at === packed.length || packed.charCodeAt(at) !== tag) return;
+  let last = at + 2;
+  while (packed.charCodeAt(last) > 127) last += 1;
+  at = last + 1;
 }
 
 function skipKey(packed: PackedItem): void {

@@ -2,7 +2,7 @@ import type { ByteString } from '../../shared/byte-string.ts';
 import { Events, type PackedEvent } from './events.ts';
 import { type HistoryState, type KeptEvents, leanest } from './history.ts';
 import type { Items } from './items.ts';
-import { type ItemRecord, keyOf, unpack } from './packed-item.ts';
+import { hasKey, type ItemRecord, keyOf, type PackedItem, unpack } from './packed-item.ts';
 
 /**
  * A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
@@ -13,9 +13,11 @@ export class UndoReader {
   readonly #items: Items;
   /** The earliest event so far of each key. */
   readonly #earliest = new Map<ByteString, PackedEvent>();
-  /** The events of each revision that has some, last first. */
-  readonly #revisions: { readonly revision: number; readonly events: PackedEvent[] }[] = [];
-  #size = 0;
+  /** An item of the store for each revision that left one. It saves most events the search for their key. */
+  readonly #ofRevision = new Map<number, PackedItem>();
+  /** All events, last first, and the revision of each. */
+  readonly #events: PackedEvent[] = [];
+  readonly #revisions: number[] = [];
 
   /** `items` must have all keys of the store before the first event is added. */
   constructor(items: Items) {
@@ -24,21 +26,25 @@ export class UndoReader {
 
   /** The number of events. */
   get size(): number {
-    return this.#size;
+    return this.#events.length;
+  }
+
+  /** Notes an item of the store whose revision is in the history. */
+  expect(revision: number, packed: PackedItem): void {
+    this.#ofRevision.set(revision, packed);
   }
 
   /** Returns false when the event cannot have led to what came after it. */
   add({ packed, item: before, eventRevision: revision, expired }: ItemRecord): boolean {
     const key = keyOf(packed);
     const next = this.#earliest.get(key);
-    const item = next === undefined ? this.#items.packed(key) : next.previous;
+    const item = next === undefined ? this.#stored(key, revision) : next.previous;
     const event = { item, previous: before.version === 0 ? undefined : packed, expired };
     this.#earliest.set(key, event);
-    const last = this.#revisions.at(-1);
-    if (last?.revision === revision) last.events.push(event);
-    else this.#revisions.push({ revision, events: [event] });
-    this.#size += 1;
-    if (before.modRevision >= revision || revision > (last?.revision ?? revision)) return false;
+    const revisionAfter = this.#revisions.at(-1) ?? revision;
+    this.#events.push(event);
+    this.#revisions.push(revision);
+    if (before.modRevision >= revision || revision > revisionAfter) return false;
     return item === undefined
       ? event.previous !== undefined
       : unpack(item).modRevision === revision;
@@ -47,9 +53,18 @@ export class UndoReader {
   /** The changes after one revision up to another. Some revisions have no event. */
   changes(after: number, last: number): HistoryState['changes'] {
     const changes = new Array<KeptEvents>(last - after).fill(new Events([]));
-    for (const { revision, events } of this.#revisions) {
-      changes[revision - after - 1] = leanest(new Events(events.reverse()));
-    }
+    let from = 0;
+    this.#revisions.forEach((revision, at) => {
+      if (this.#revisions[at + 1] === revision) return;
+      const events = this.#events.slice(from, at + 1).reverse();
+      changes[revision - after - 1] = leanest(new Events(events));
+      from = at + 1;
+    });
     return changes;
+  }
+
+  #stored(key: ByteString, revision: number): PackedItem | undefined {
+    const expected = this.#ofRevision.get(revision);
+    return expected !== undefined && hasKey(expected, key) ? expected : this.#items.packed(key);
   }
 }

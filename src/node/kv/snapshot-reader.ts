@@ -12,9 +12,10 @@ import { noLeases } from './leases.ts';
 import {
   type Item,
   type ItemRecord,
-  keyOf,
+  keyBytesOf,
   type PackedItem,
   pack,
+  precedes,
   readItemRecord,
 } from './packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
@@ -44,9 +45,11 @@ export class SnapshotReader {
   #records = 0;
   /** The last keys, which go into `#items` together. */
   #run: PackedItem[] = [];
-  #lastKey: ByteString | undefined;
+  #lastItem: PackedItem | undefined;
   #header: Header | undefined;
-  readonly #splitter = new RecordSplitter((record) => this.#acceptRecord(record));
+  readonly #splitter = new RecordSplitter((bytes, start, end) =>
+    this.#acceptRecord(bytes, start, end),
+  );
 
   /** `appliedIndex` is the last entry that the snapshot contains. The snapshot itself does not name it. */
   constructor(appliedIndex: number) {
@@ -104,10 +107,10 @@ export class SnapshotReader {
       throw corrupt(`it ends ${where}, its header announces more or less`);
   }
 
-  #acceptRecord(part: Buffer): void {
-    const record = this.#header && readItemRecord(part);
+  #acceptRecord(bytes: Buffer, start: number, end: number): void {
+    const record = this.#header && readItemRecord(bytes, start, end);
     if (this.#header && record) this.#addItemRecord(record, this.#header);
-    else this.#acceptMessage(decodedRecord(part, this.#records));
+    else this.#acceptMessage(decodedRecord(bytes.subarray(start, end), this.#records));
     this.#records += 1;
   }
 
@@ -146,15 +149,17 @@ export class SnapshotReader {
     }
   }
 
-  #addOwn({ packed, item }: ItemRecord, { state }: Header): void {
-    const key = keyOf(packed);
+  #addOwn({ packed, item }: ItemRecord, { state, history }: Header): void {
     this.#refuse(
-      isPossible(item, state.revision) ? flawOf(key, item.value) : 'impossible revisions',
+      isPossible(item, state.revision)
+        ? flawOf(keyBytesOf(packed), item.value)
+        : 'impossible revisions',
     );
-    if (this.#lastKey !== undefined && key <= this.#lastKey) {
+    if (this.#lastItem !== undefined && !precedes(this.#lastItem, packed)) {
       throw corrupt(`record ${this.#records} is out of order`);
     }
-    this.#lastKey = key;
+    this.#lastItem = packed;
+    if (item.modRevision > history.compactedRevision) this.#events.expect(item.modRevision, packed);
     if (this.#run.push(packed) === widthInOrder) this.#finishRun();
   }
 
@@ -198,13 +203,13 @@ export class SnapshotReader {
   #addStaged(record: mokv.v1.IStagedKey): void {
     const key = byteStringOf(record.key ?? noBytes);
     const value = byteStringOf(record.value ?? noBytes);
-    this.#refuse(flawOf(key, value));
+    this.#refuse(flawOf(key.length, value));
     this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
   }
 
   /** The clusters of mökv follow the first version. */
   #addMigrated(key: ByteString, value: ByteString): void {
-    this.#refuse(flawOf(key, value) ?? unknownItem({ key, value }));
+    this.#refuse(flawOf(key.length, value) ?? unknownItem({ key, value }));
     this.#addNew(this.#items, key, pack(key, { ...itemOfMigration, value }));
   }
 
@@ -324,9 +329,9 @@ function isPossible({ createRevision, modRevision, version }: Item, revision: nu
   );
 }
 
-function flawOf(key: ByteString, value: ByteString): string | undefined {
-  if (key.length === 0) return 'no key';
-  if (key.length > storeLimits.keyBytesMax) return `a key of ${key.length} bytes`;
+function flawOf(keyBytes: number, value: ByteString): string | undefined {
+  if (keyBytes === 0) return 'no key';
+  if (keyBytes > storeLimits.keyBytesMax) return `a key of ${keyBytes} bytes`;
   if (value.length > storeLimits.valueBytesMax) return `a value of ${value.length} bytes`;
   return undefined;
 }

@@ -2,11 +2,14 @@ import { mokv } from '../../api/gen/messages.js';
 import { lengthBytes } from '../../api/record-splitter.ts';
 import { byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { varintBytes, writeVarint } from '../../shared/protobuf-fields.ts';
 import type { AnsweredRequest, ClientSession } from './client-sessions.ts';
 import { keyOfEvent } from './events.ts';
 import { countEvents, type Undo, undoLogOf } from './history.ts';
 import {
+  contentFieldsOf,
   eventFieldsBytesMax,
+  expiryOf,
   type Item,
   type PackedItem,
   pack,
@@ -25,6 +28,9 @@ const limits = {
   /** A client with more answered requests takes several records. */
   requestsPerRecord: 64,
 } as const;
+
+/** Of SnapshotRecord.staged, and of StagedKey.expires_at_ms. */
+const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
 
 /**
  * The second format has a cluster identity, and the third what the cluster version `etcd` adds. Programs that do not
@@ -46,6 +52,10 @@ export function* encodeSnapshot(state: StateView): Generator<Uint8Array, void, u
   for (const message of upkeepOf(state)) {
     chunks.add(message);
     yield* chunks.full();
+  }
+  for (const packed of state.staged.allPacked()) {
+    chunks.addStaged(packed);
+    if (chunks.areFull) yield* chunks.full();
   }
   for (const undo of undoLogOf(state.history)) {
     chunks.addEvent(undo);
@@ -119,6 +129,19 @@ class Chunks {
     this.#end(this.#write(packed));
   }
 
+  addStaged(packed: PackedItem): void {
+    const content = contentFieldsOf(packed);
+    const expiresAtMs = expiryOf(packed);
+    const bytes = content.length + 1 + varintBytes(expiresAtMs);
+    this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);
+    const chunk = this.#chunk;
+    let at = writeVarint(chunk, this.#used + lengthBytes, tags.staged);
+    at = writeVarint(chunk, at, bytes);
+    at += chunk.write(content, at, 'latin1');
+    at = writeVarint(chunk, at, tags.stagedExpiry);
+    this.#end(writeVarint(chunk, at, expiresAtMs));
+  }
+
   addEvent({ revision, event }: Undo): void {
     const packed = event.previous ?? pack(keyOfEvent(event), noItem);
     this.#reserve(packed.length + eventFieldsBytesMax);
@@ -174,9 +197,6 @@ function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, u
     yield { lease: { owner: bytesOf(owner), ...numbers } };
   }
   for (const client of state.sessions.clients()) yield* clientRecords(client);
-  for (const [key, { value, expiresAtMs }] of state.staged.entries()) {
-    yield { staged: { key: bytesOf(key), value: bytesOf(value), expiresAtMs } };
-  }
 }
 
 function headerOf(state: StateView): mokv.v1.ISnapshotHeader {

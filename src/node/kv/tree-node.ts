@@ -1,6 +1,13 @@
 import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
-import { contentBytesOf, keyOf, type PackedItem, unpack } from './packed-item.ts';
+import {
+  contentBytesOf,
+  expiryOf,
+  isLasting,
+  keyOf,
+  leaseIdOf,
+  type PackedItem,
+} from './packed-item.ts';
 
 const limits = {
   /** The items of a leaf, and the children of a branch. */
@@ -29,8 +36,8 @@ export interface Summary {
 export interface TreeNode extends Summary {
   readonly owner: Owner;
   items: PackedItem[];
-  /** A byte of the hash of each item's key: a search reads one item from memory, where a binary one reads six. */
-  fingerprints: string;
+  /** A hash of each item's key: a search reads one item from memory, where a binary one reads six. */
+  fingerprints: number[];
   children: TreeNode[];
   /** The keys of child `n + 1` are at or after separator `n`, those of child `n` before it. Copies share the array. */
   separators: readonly ByteString[];
@@ -40,7 +47,11 @@ const never = Number.POSITIVE_INFINITY;
 /** Stands for the arrays of the other kind of node, and is never changed. */
 const none: never[] = [];
 
-export function leafOf(owner: Owner, items: PackedItem[] = [], fingerprints = ''): TreeNode {
+export function leafOf(
+  owner: Owner,
+  items: PackedItem[] = [],
+  fingerprints: number[] = [],
+): TreeNode {
   const leaf = nodeOf(owner, nothing, { items, fingerprints, children: none, separators: none });
   for (const packed of items) add(leaf, summaryOf(packed));
   return leaf;
@@ -51,7 +62,7 @@ export function branchOf(
   children: TreeNode[],
   separators: readonly ByteString[],
 ): TreeNode {
-  const branch = nodeOf(owner, nothing, { items: none, fingerprints: '', children, separators });
+  const branch = nodeOf(owner, nothing, { items: none, fingerprints: none, children, separators });
   for (const child of children) add(branch, child);
   return branch;
 }
@@ -60,8 +71,10 @@ export function branchOf(
 export function owned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
   const copy = nodeOf(owner, node, node);
-  if (isLeaf(node)) copy.items = node.items.slice();
-  else copy.children = node.children.slice();
+  if (isLeaf(node)) {
+    copy.items = node.items.slice();
+    copy.fingerprints = node.fingerprints.slice();
+  } else copy.children = node.children.slice();
   return copy;
 }
 
@@ -95,9 +108,10 @@ export function ownedChild(branch: TreeNode, place: number): TreeNode {
 export const nothing: Readonly<Summary> = { size: 0, bytes: 0, leased: 0, firstExpiryMs: never };
 
 export function summaryOf(packed: PackedItem): Summary {
-  const { leaseId, expiresAtMs } = unpack(packed);
-  const bytes = contentBytesOf(packed);
-  return { size: 1, bytes, leased: leaseId === 0 ? 0 : 1, firstExpiryMs: expiresAtMs || never };
+  const lasts = isLasting(packed);
+  const leased = lasts || leaseIdOf(packed) === 0 ? 0 : 1;
+  const firstExpiryMs = lasts ? never : expiryOf(packed) || never;
+  return { size: 1, bytes: contentBytesOf(packed), leased, firstExpiryMs };
 }
 
 export function add(node: TreeNode, part: Summary): void {
@@ -116,7 +130,7 @@ export function subtract(node: TreeNode, part: Summary): void {
   let firstMs = never;
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
   for (const packed of node.items) {
-    firstMs = Math.min(firstMs, unpack(packed).expiresAtMs || never);
+    firstMs = Math.min(firstMs, expiryOf(packed) || never);
     // Keys of one batch often expire together, and none can be earlier.
     if (firstMs === part.firstExpiryMs) break;
   }
@@ -194,7 +208,7 @@ function join(branch: TreeNode, place: number): boolean {
   const left = ownedChild(branch, place);
   if (isLeaf(left)) {
     left.items = left.items.concat(right.items);
-    left.fingerprints += right.fingerprints;
+    left.fingerprints = left.fingerprints.concat(right.fingerprints);
   } else {
     left.children = left.children.concat(right.children);
     left.separators = [...left.separators, separator, ...right.separators];

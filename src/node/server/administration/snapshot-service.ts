@@ -86,7 +86,9 @@ class Restore {
   readonly #beginDryRun: () => void;
   readonly #id = byteStringOfText(randomUUID());
   readonly #digest = createHash('sha256');
-  readonly #splitter = new RecordSplitter((record) => this.#acceptRecord(record));
+  readonly #splitter = new RecordSplitter((bytes, start, end) =>
+    this.#acceptRecord(bytes.subarray(start, end)),
+  );
   readonly #slices = new TimeSlices();
   #isDryRun: boolean | undefined;
   #expectedDigest: Buffer | undefined;
