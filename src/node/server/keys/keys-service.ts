@@ -136,7 +136,7 @@ export function keysRpcs(context: KeyContext): Rpc[] {
 
 function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
   return serverStream({
-    method: keysService.range,
+    method: { ...keysService.range, responseSerialize: (message: Buffer) => message },
     requires: {
       type: 'asked',
       check: ({ range }, user, policy) => checkSomeOfRange({ user, policy }, 'consume', range),

@@ -283,8 +283,8 @@ describe('a search', () => {
     using _now = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
     const allows = () => ++nowMs > 0;
     const sent: unknown[] = [];
-    const write = ({ items }: mokv.v1.IRangeResponse) =>
-      sent.push(items?.map(({ key }) => key)) > 0;
+    const write = (message: Buffer) =>
+      sent.push(keysService.range.responseDeserialize(message).items.map(({ key }) => key)) > 0;
     await rangeKeys(
       {
         allowsAll: false,
@@ -374,8 +374,8 @@ it('answers the same whether it counts groups in the tree or walks through them'
         };
         expect(view.count).toBeDefined();
         const answer = async (allowsAll: boolean) => {
-          const messages: mokv.v1.IRangeResponse[] = [];
-          const write = (message: mokv.v1.IRangeResponse) => messages.push(message) > 0;
+          const messages: Buffer[] = [];
+          const write = (message: Buffer) => messages.push(message) > 0;
           const query = {
             request,
             view,

@@ -1,4 +1,5 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
@@ -8,7 +9,8 @@ import { boundsOf, boundsOfPrefix, intersection, type KeyBounds } from '../acces
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
-import { entryMessage, itemMessage, keyMessage } from './response-of-outcome.ts';
+import { RangeItems } from './range-items.ts';
+import { itemMessage } from './response-of-outcome.ts';
 import type { Age } from './store-reads.ts';
 
 const limits = {
@@ -61,11 +63,8 @@ export async function listKeys(
   }
 }
 
-/** Answers a Range request, with pauses for other calls. */
-export async function rangeKeys(
-  query: RangeQuery,
-  stream: ListStream<mokv.v1.IRangeResponse>,
-): Promise<void> {
+/** Answers a Range request in encoded messages, with pauses for other calls. */
+export async function rangeKeys(query: RangeQuery, stream: ListStream<Buffer>): Promise<void> {
   const { request, allows } = query;
   const page = new Page(query);
   const slices = new TimeSlices();
@@ -166,11 +165,10 @@ function* reversedEntries(view: StoreView, { lo, hi }: KeyBounds): Generator<Ite
 class Page {
   readonly #request: mokv.v1.IRangeRequest;
   readonly #common: mokv.v1.IRangeResponse;
-  readonly #clock: StoreClock;
   readonly #delimiter: ByteString;
   readonly #prefixLength: number;
   readonly #limit: number;
-  #items: api.IItem[] = [];
+  readonly #items: RangeItems;
   #groups: mokv.v1.IKeyGroup[] = [];
   /** The group that is being counted. */
   #open: { readonly prefix: ByteString; keys: number } | undefined;
@@ -185,7 +183,7 @@ class Page {
     this.#request = request;
     this.#common = { revision: view.revision, ...age };
     if (typeof request.match === 'string') this.#common.matched = true;
-    this.#clock = clock;
+    this.#items = new RangeItems(request.keysOnly ?? false, clock);
     this.#delimiter = byteStringOfText(request.delimiter ?? '');
     this.#prefixLength = byteStringOfText(request.range?.prefix ?? '').length;
     this.#limit = request.limit || Number.POSITIVE_INFINITY;
@@ -227,20 +225,19 @@ class Page {
     return isOneCount ? ('' as ByteString) : this.#groupOf(key);
   }
 
-  takeChunk(): [response: mokv.v1.IRangeResponse, sizeBytes: number] {
-    const response = { ...this.#common, items: this.#items, groups: this.#groups };
+  takeChunk(summary?: mokv.v1.IRangeResponse): [response: Buffer, sizeBytes: number] {
+    const rest = { ...this.#common, groups: this.#groups, ...summary };
+    const response = Buffer.concat([this.#items.take(), keysService.range.responseSerialize(rest)]);
     const bytes = this.#bytes;
-    this.#items = [];
     this.#groups = [];
     this.#bytes = 0;
     this.#takenAt = performance.now();
     return [response, bytes];
   }
 
-  takeLast(): [response: mokv.v1.IRangeResponse, sizeBytes: number] {
+  takeLast(): [response: Buffer, sizeBytes: number] {
     this.#closeGroup();
-    const [response, bytes] = this.takeChunk();
-    return [{ ...response, count: this.#count, more: this.#more, last: true }, bytes];
+    return this.takeChunk({ count: this.#count, more: this.#more, last: true });
   }
 
   #groupOf(key: ByteString): ByteString | undefined {
@@ -260,7 +257,7 @@ class Page {
 
   #list(key: ByteString, item: Item): void {
     const isKeyOnly = this.#request.keysOnly ?? false;
-    this.#items.push((isKeyOnly ? keyMessage : entryMessage)(key, item, this.#clock));
+    this.#items.add(key, item);
     this.#bytes += key.length + (isKeyOnly ? 0 : item.value.length) + limits.itemBytes;
   }
 }

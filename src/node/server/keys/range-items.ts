@@ -1,0 +1,65 @@
+import { api } from '../../../api/gen/messages.js';
+import { type ByteString, isText } from '../../../shared/byte-string.ts';
+import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
+import type { Item } from '../../kv/items.ts';
+import type { StoreClock } from '../local-node.ts';
+import { entryMessage, keyMessage } from './response-of-outcome.ts';
+
+/** The tag of mokv.v1.RangeResponse.items, and those of an api.Item. */
+const tags = {
+  items: 0x0a,
+  key: 0x0a,
+  value: 0x12,
+  createRevision: 0x18,
+  modRevision: 0x20,
+  version: 0x28,
+} as const;
+
+/**
+ * Encodes the items of the answer to a Range. Generated code needs an object and a buffer for each, so it gets only
+ * those that expire, or whose key is not UTF-8.
+ */
+export class RangeItems {
+  readonly #keysOnly: boolean;
+  readonly #clock: StoreClock;
+  #writer = new FieldWriter(1024);
+
+  constructor(keysOnly: boolean, clock: StoreClock) {
+    this.#keysOnly = keysOnly;
+    this.#clock = clock;
+  }
+
+  add(key: ByteString, item: Item): void {
+    if (item.expiresAtMs === 0 && item.leaseId === 0 && isText(key)) this.#addPlain(key, item);
+    else {
+      const message = (this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock);
+      this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
+    }
+  }
+
+  /** Those that were added since the last call. */
+  take(): Buffer {
+    const items = this.#writer.finish();
+    this.#writer = new FieldWriter(items.length);
+    return items;
+  }
+
+  #addPlain(key: ByteString, { value, createRevision, modRevision, version }: Item): void {
+    const writer = this.#writer;
+    const numbers =
+      3 + varintBytes(createRevision) + varintBytes(modRevision) + varintBytes(version);
+    const valueBytes = this.#keysOnly ? 0 : lengthDelimitedBytes(value.length);
+    const bytes = lengthDelimitedBytes(key.length) + valueBytes + numbers;
+    writer.reserve(lengthDelimitedBytes(bytes));
+    writer.number(tags.items, bytes);
+    writer.number(tags.key, key.length);
+    writer.text(key, key.length);
+    if (!this.#keysOnly) {
+      writer.number(tags.value, value.length);
+      writer.text(value, value.length);
+    }
+    writer.number(tags.createRevision, createRevision);
+    writer.number(tags.modRevision, modRevision);
+    writer.number(tags.version, version);
+  }
+}
