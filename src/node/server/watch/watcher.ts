@@ -101,7 +101,10 @@ export class Watcher implements GroupMember {
     // No change is missed: nothing runs between the last look at the history and `join`.
     const isBehind = this.#revision < this.#options.context.node.revision;
     const large = isBehind ? await this.#sendPast(slices) : await this.#live();
-    if (large !== undefined) await this.#sendLarge(large, slices);
+    if (large === undefined) return;
+    // A new slice, because the time in which the watcher was live is not its work.
+    await slices.next();
+    await this.#sendLarge(large, slices);
   }
 
   /** Has the hub deliver the changes, until the watch is over or a large revision comes. */
