@@ -23,6 +23,9 @@ const limits = {
  * that.
  */
 export function keepHeapSteady(): void {
+  // On a shared core a scavenge waits for helper threads that are not running. V8 reads this flag
+  // anew for each scavenge; those of the other parallel phases must not change once it runs.
+  setFlagsFromString('--no-parallel-scavenge');
   const flags = new Map<string, number>();
   const set = (name: string, value: number): void => {
     if (flags.get(name) === value) return;
