@@ -29,7 +29,7 @@ describe('the time of batches', () => {
 });
 
 describe('many expired keys', () => {
-  it('go in small commands, which grow with the writes between them', () => {
+  it('go in small commands, which grow while writers replace the keys', () => {
     const harness = new ReplicaHarness(['n1']);
     const write = (prefix: string, count: number, ttlMs: number) => {
       for (let at = 0; at < count; at += 1) {
@@ -46,9 +46,10 @@ describe('many expired keys', () => {
     expiredAtTick();
     write('short', 1000, 1);
     expect(expiredAtTick()).toBe(100);
-    write('long', 400, 60_000);
-    expect(expiredAtTick()).toBe(501);
-    expect(expiredAtTick()).toBe(101);
+    write('long', 100, 60_000);
+    expect(expiredAtTick()).toBe(200);
+    write('longer', 200, 60_000);
+    expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([400, 200, 100]);
   });
 });
 

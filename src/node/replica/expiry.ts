@@ -4,7 +4,7 @@ import type { Store } from '../kv/store.ts';
 const limits = {
   /** How many keys one command deletes. In a large store that takes 2 to 4 ms. */
   keysMin: 100,
-  /** While more is due, it deletes one more for each write since the last one, so that it keeps up with writers. */
+  /** While writers replace half of what expires, each command deletes twice as many as the last, up to this. */
   keysMax: 1000,
   /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
   checkpointMs: 2000,
@@ -13,8 +13,8 @@ const limits = {
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
 export class Expiry {
   #isProposed = false;
-  /** That of the store at the last command; undefined when nothing was due since. */
-  #revision: number | undefined;
+  /** The size of the last command, and the keys of the store before it; undefined when nothing was due since. */
+  #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
    * The command to propose if something has expired at the time of the next batch. The caller calls `settled` when
@@ -26,16 +26,25 @@ export class Expiry {
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
       (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
-    if (!isDue) this.#revision = undefined;
+    if (!isDue) this.#last = undefined;
     if (this.#isProposed || !isDue) return undefined;
-    const writes = store.revision - (this.#revision ?? store.revision);
-    this.#revision = store.revision;
+    const keysMax = this.#nextSize(store.keys);
+    this.#last = { keysMax, keys: store.keys };
     this.#isProposed = true;
-    return { type: 'expire', keysMax: Math.min(limits.keysMin + writes, limits.keysMax) };
+    return { type: 'expire', keysMax };
   }
 
   settled(): void {
     this.#isProposed = false;
+  }
+
+  #nextSize(keys: number): number {
+    const last = this.#last;
+    if (last === undefined) return limits.keysMin;
+    const gainsGround = keys <= last.keys - last.keysMax / 2;
+    return gainsGround
+      ? Math.max(Math.floor(last.keysMax / 2), limits.keysMin)
+      : Math.min(2 * last.keysMax, limits.keysMax);
   }
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { Proposals } from './proposals.ts';
 
-it('lets small commands overtake large ones, but none of their own sequence', () => {
+it('lets small commands overtake large ones, but none of their own sequence or key', () => {
   const proposals = new Proposals();
   const [mine, theirs] = [{}, {}];
   const add = (key: string, bytes: number, sequence?: object) => {
@@ -18,7 +18,8 @@ it('lets small commands overtake large ones, but none of their own sequence', ()
   add('large', 1024 * 1024);
   add('theirs', 1, theirs);
   add('alone', 1);
+  add('large', 1);
   expect(nextWrite()).toEqual(['a', 'b', 'theirs', 'alone']);
-  expect(nextWrite()).toEqual(['c', 'mine', 'large']);
+  expect(nextWrite()).toEqual(['c', 'mine', 'large', 'large']);
   expect(proposals.hasWaiting).toBe(false);
 });

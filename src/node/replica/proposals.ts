@@ -172,20 +172,15 @@ export class Proposals {
   #takeWrite(): Waiting[] {
     if (this.#waitingBytes <= limits.turnBytesMax) return this.#takeAll();
     const taken: Waiting[] = [];
-    const heldBack = new Set<object>();
+    const heldBack = new HeldBack();
     let bytes = 0;
     let overtakingBytes = 0;
     for (const waiting of this.#waiting.splice(0)) {
-      const { sequence } = waiting;
       if (bytes < limits.turnBytesMax) bytes += waiting.bytes;
-      else if (
-        waiting.bytes <= limits.smallBytesMax &&
-        overtakingBytes < limits.overtakingBytesMax &&
-        !(sequence && heldBack.has(sequence))
-      ) {
+      else if (overtakingBytes < limits.overtakingBytesMax && heldBack.letsPass(waiting)) {
         overtakingBytes += waiting.bytes;
       } else {
-        if (sequence) heldBack.add(sequence);
+        heldBack.add(waiting);
         this.#waiting.push(waiting);
         continue;
       }
@@ -199,6 +194,25 @@ export class Proposals {
     const earlier = this.#pending.get(index);
     if (earlier === undefined) this.#pending.set(index, [pending]);
     else earlier.push(pending);
+  }
+}
+
+/**
+ * The commands that stay for a later write. A write passes none of its own key: a caller that has given up on a large
+ * value and sets the key again expects the second value in the end.
+ */
+class HeldBack {
+  readonly #sequences = new Set<object | undefined>();
+  readonly #keys = new Set<string>();
+
+  add({ command, sequence }: Waiting): void {
+    if (sequence !== undefined) this.#sequences.add(sequence);
+    if ('key' in command) this.#keys.add(command.key);
+  }
+
+  letsPass({ command, bytes, sequence }: Waiting): boolean {
+    const hasSameKey = 'key' in command && this.#keys.has(command.key);
+    return bytes <= limits.smallBytesMax && !hasSameKey && !this.#sequences.has(sequence);
   }
 }
 

@@ -27,6 +27,8 @@ const limits = {
   commitDelayMs: 3,
   /** A read round that takes this long, or at most twice as long, is sent to all voters. */
   hedgeDelayMs: 2,
+  /** Between two commands that delete expired keys. The next tick would end a longer pause anyway. */
+  expiryPauseMsMax: 20,
 } as const;
 
 export interface ReplicaOptions {
@@ -339,8 +341,9 @@ export class Replica {
     this.propose(command, (error) => {
       this.#expiry.settled();
       if (error !== undefined) return;
-      // Half of the time is left to others, also on the peers, which apply the command only now.
-      this.#ports.later(this.#ports.now() - started, () => this.#guard(() => this.#expire()));
+      // As much time is left to others, also on the peers, which apply the command only now.
+      const pauseMs = Math.min(this.#ports.now() - started, limits.expiryPauseMsMax);
+      this.#ports.later(pauseMs, () => this.#guard(() => this.#expire()));
     });
   }
 

@@ -29,10 +29,10 @@ it('saves a snapshot after 200,000 revisions, however short their entries are', 
 it('saves one after a quarter of them when the writes calm down', () => {
   for (const revision of [40_000, 50_000, 60_000]) {
     restoreAt(revision);
-    harness.tick(250);
+    harness.tick(1000);
     expect(harness.disk.snapshot).toBeUndefined();
   }
-  harness.tick(250);
+  harness.tick(1000);
   harness.settle();
   expect(harness.disk.snapshot?.index).toBe(harness.replica.store.appliedIndex);
 });

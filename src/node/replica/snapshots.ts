@@ -41,8 +41,8 @@ const costs = {
   /** When a burst of writes has ended, this share of them is enough: a snapshot disturbs little then. */
   shareAfterBurst: 0.25,
   /** It has ended when an interval of this length ... */
-  intervalMs: 250,
-  /** ... has less than this share of the writes of the busiest one. */
+  intervalMs: 1000,
+  /** ... has less than this share of the writes of the busiest one. A shorter one could be an election. */
   calmShare: 0.1,
 } as const;
 

@@ -69,7 +69,8 @@ export function replicaDisk(
 ): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
-    saveSnapshot: (meta, chunks, done) => settle(saveSnapshot(storage, meta, chunks), done),
+    saveSnapshot: (meta, chunks, done) =>
+      settle(saveSnapshot(storage, meta, withPauses(chunks, storage)), done),
     loadSnapshot: (meta, done) => {
       const store = received?.get(meta);
       received?.delete(meta);
@@ -102,20 +103,27 @@ function ignored(): void {}
 export async function saveSnapshot(
   storage: Storage,
   meta: SnapshotMeta,
-  chunks: Iterable<Uint8Array>,
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const sink = await storage.createSnapshot(meta);
   try {
-    const slices = new TimeSlices();
-    for (const chunk of chunks) {
-      await sink.write(chunk);
-      // The nodes of a cluster save at about the same time, and a follower does not see who waits for it.
-      await slices.giveWay(true);
-    }
+    for await (const chunk of chunks) await sink.write(chunk);
     await sink.commit();
   } catch (error) {
     await sink.abort();
     throw error;
+  }
+}
+
+/** The nodes of a cluster save at about the same time, and a follower does not see who waits for it. */
+async function* withPauses(
+  chunks: Iterable<Uint8Array>,
+  storage: Storage,
+): AsyncGenerator<Uint8Array> {
+  const slices = new TimeSlices();
+  for (const chunk of chunks) {
+    yield chunk;
+    await slices.giveWay(!storage.isClosed);
   }
 }
 

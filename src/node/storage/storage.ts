@@ -40,6 +40,10 @@ export class Storage {
     this.#failure = failure;
   }
 
+  get isClosed(): boolean {
+    return this.#closed;
+  }
+
   /**
    * The write is durable when this resolves. After a rejection with DISK every later call is
    * rejected, too.

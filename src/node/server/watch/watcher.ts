@@ -26,6 +26,8 @@ import {
 } from './watch-messages.ts';
 
 const limits = {
+  /** A twentieth of what the history holds. */
+  farBehindRevisions: 5000,
   /** The size of the messages that may wait for a slow caller. */
   waitingBytesMax: 4 * 1024 * 1024,
   /** A message of initial keys or past changes is sent when it has reached this size. */
@@ -186,11 +188,17 @@ export class Watcher implements GroupMember {
         bytes = 0;
         await this.#drained();
       }
-      if (slices.isOver()) await slices.giveWay();
+      if (slices.isOver()) await this.#endSlice(slices);
       if (stream.cancelled) return;
     }
     if (items.length > 0) this.#write(initialMessage(view.revision, items));
     this.#write(initialEndMessage(view.revision));
+  }
+
+  /** A watcher that is far behind does not give way, because the history would run away from it. */
+  #endSlice(slices: TimeSlices): Promise<void> {
+    const behind = this.#options.context.node.revision - this.#revision;
+    return behind < limits.farBehindRevisions ? slices.giveWay() : slices.next();
   }
 
   /** Sends changes of the history for one message size or slice of time. Stops at a large revision, and returns it. */
@@ -213,7 +221,7 @@ export class Watcher implements GroupMember {
       if (bytes >= limits.chunkBytesMin || slices.isOver(1 + change.events.length)) break;
     }
     await this.#send(changes);
-    await slices.giveWay();
+    await this.#endSlice(slices);
     return large;
   }
 
@@ -224,7 +232,7 @@ export class Watcher implements GroupMember {
     let events: KeyEvent[] = [];
     let bytes = 0;
     for (const event of all.between(bounds.lo, bounds.hi)) {
-      if (slices.isOver()) await slices.giveWay();
+      if (slices.isOver()) await this.#endSlice(slices);
       if (stream.cancelled) return;
       if (!this.#may(event.key)) continue;
       if (bytes >= limits.chunkBytesMin) {
