@@ -12,13 +12,12 @@ import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { TimeSlices } from '../time-slices.ts';
+import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
   /** The size of the keys and values in one command, which others wait for. */
   batchBytes: 256 * 1024,
-  batchKeys: 256,
   /** A message is read in pieces of this size, after each of which a command may be full. */
   pieceBytes: 4096,
 } as const;
@@ -164,7 +163,7 @@ class Restore {
   async #takeData(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; at += limits.pieceBytes) {
       this.#takePiece(data.subarray(at, at + limits.pieceBytes));
-      if (this.#batchBytes < limits.batchBytes && this.#batch.length < limits.batchKeys) continue;
+      if (this.#batchBytes < limits.batchBytes && this.#batch.length < bulkKeysMax()) continue;
       await this.#stage();
       await this.#slices.giveWay();
     }

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { afterWrites } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
-import { TimeSlices } from '../time-slices.ts';
+import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
 import { checkWrite } from './check-rights.ts';
 import { setWriteOf } from './command-of-request.ts';
 import { executorFor } from './forwarded-operations.ts';
@@ -16,8 +16,7 @@ import { expectOutcome, outcomeResultOf } from './response-of-outcome.ts';
 import type { WriteListener } from './store-writes.ts';
 
 const limits = {
-  /** Keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
-  batchKeysMax: 256,
+  /** Of the keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
   batchBytesMax: 1024 * 1024,
   /** The memory of the new keys that a dry run has seen. */
   newKeysBytesMax: 64 * 1024 * 1024,
@@ -84,7 +83,7 @@ class KeyImport {
     const write = this.#checked(item);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= limits.batchKeysMax || this.#batchBytes >= limits.batchBytesMax;
+    return this.#batch.length >= bulkKeysMax() || this.#batchBytes >= limits.batchBytesMax;
   }
 
   #checked(item: mokv.v1.IImportedItem): SetWrite {
