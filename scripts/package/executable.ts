@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
+import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
 import { entryWith } from '../build/bundle-program.ts';
 import { joinLicenses, licensesOf } from '../build/package-contents.ts';
 
@@ -41,7 +42,13 @@ export async function writeExecutable(
     ...assetsIn(scratch, ['classic-level.cjs']),
     'classic-level.node': resolve(addonOf(architecture)),
   };
-  const config = { main: 'main.cjs', output: 'blob', disableExperimentalSEAWarning: true, assets };
+  const config = {
+    main: 'main.cjs',
+    output: 'blob',
+    disableExperimentalSEAWarning: true,
+    execArgv: nodeFlags,
+    assets,
+  };
   writeFileSync(inScratch('sea.json'), JSON.stringify(config));
   const quiet = { stdio: 'pipe' } as const;
   execFileSync(process.execPath, ['--experimental-sea-config', 'sea.json'], {

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -10,7 +11,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../support/free-port.ts';
@@ -98,6 +99,13 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     });
     return child;
   }
+
+  it('gives V8 a helper thread for each further core', async () => {
+    const { pid } = await serve(installed, ['HOME=/threads'], (await serveFlags()).flags);
+    const names = globSync(`/proc/${pid}/task/*/comm`).map((path) => readFileSync(path, 'utf8'));
+    const helpers = names.filter((name) => name === 'V8Worker\n');
+    expect(helpers).toHaveLength(Math.max(1, availableParallelism() - 1));
+  });
 
   it('serves without a temporary directory, and keeps a key over kill -9', async () => {
     const { flags, endpoint } = await serveFlags();

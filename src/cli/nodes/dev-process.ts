@@ -4,6 +4,7 @@ import { closeSync, openSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { isSea } from 'node:sea';
 import { fileErrorOf } from '../../shared/file-error.ts';
+import { nodeFlags } from './node-flags.ts';
 
 const limits = { stopMs: 10_000 } as const;
 
@@ -27,7 +28,7 @@ export class DevProcess {
     this.name = name;
     this.logFile = logFile;
     const log = openLog(logFile);
-    const script = isSea() ? [] : process.argv.slice(1, 2);
+    const script = isSea() ? [] : [...nodeFlags, ...process.argv.slice(1, 2)];
     // The node has a process group of its own, so that Ctrl-C at the terminal does not reach it
     // directly.
     const args = [...script, 'serve', '--config-file', configFile];

@@ -3,6 +3,7 @@ import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { configFileOf, prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
+import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
 import { version } from '../../../src/cli/version.ts';
 import { connect } from '../../../src/client/index.ts';
 import { clientFilesIn } from './client-files.ts';
@@ -35,7 +36,7 @@ export function mokvContender(options: MokvOptions): Contender {
   return {
     name: 'mokv',
     description:
-      `${options.program ?? version + commitSuffix()} on Node ${process.version}, with its defaults. ` +
+      `${options.program ?? version + commitSuffix()} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as in the packages, and its defaults. ` +
       'A write is answered when a majority has synced it, and reads are linearizable.',
     start: (request) => startMokv({ ...request, ...options }),
   };
@@ -50,7 +51,13 @@ export async function startMokv(request: SystemRequest & MokvOptions): Promise<S
     const configFile = configFileOf(directory, name);
     if (security === 'plain') await dropSecurity(configFile);
     await appendFile(configFile, configuration);
-    const args = [...(await programOf(request, name)), 'serve', '--config-file', configFile];
+    const args = [
+      ...nodeFlags,
+      ...(await programOf(request, name)),
+      'serve',
+      '--config-file',
+      configFile,
+    ];
     programs.push(new NodeProgram(process.execPath, args, join(directory, `${name}.log`)));
   }
   const tls = security === 'TLS' ? clientFilesIn(directory) : undefined;
