@@ -1,4 +1,4 @@
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 const limits = {
   /**
@@ -12,8 +12,6 @@ const limits = {
   busyBytesPerSecond: 3 * 1024 * 1024,
   /** ... a small old space may grow to this size between two of them. */
   busyBytes: 192 * 1024 * 1024,
-  /** Any old space may grow by what it and the buffers take in this time, but at most to twice its size. */
-  secondsBetweenCollections: 4,
   pollMs: 250,
   /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
@@ -41,22 +39,16 @@ export function keepHeapSteady(): void {
   };
   let before = spaceBytes();
   let rate = 0;
-  let rateOfBuffers = 0;
   /** What the old space held after its last collection. */
   let heldBytes = before.old;
   const timer = setInterval(() => {
     const now = spaceBytes();
     const latest = ((now.old - before.old) * 1000) / limits.pollMs;
-    const buffers = (Math.max(now.buffers - before.buffers, 0) * 1000) / limits.pollMs;
-    rateOfBuffers += (buffers - rateOfBuffers) / limits.averagedPolls;
     before = now;
     // A collection hides what was added meanwhile.
     if (latest >= 0) rate += (latest - rate) / limits.averagedPolls;
     else heldBytes = now.old;
-    const garbageBytes = Math.max(
-      rate > limits.busyBytesPerSecond ? limits.busyBytes - heldBytes : 0,
-      Math.min((rate + rateOfBuffers) * limits.secondsBetweenCollections, heldBytes),
-    );
+    const garbageBytes = rate > limits.busyBytesPerSecond ? limits.busyBytes - heldBytes : 0;
     const percent = Math.round((100 * garbageBytes) / heldBytes);
     set('heap-growing-percent', Math.max(percent, limits.garbagePercent));
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
@@ -64,13 +56,12 @@ export function keepHeapSteady(): void {
   timer.unref();
 }
 
-/** The size of the new space, what the old one holds with its large objects, and the buffers outside of both. */
-function spaceBytes(): Readonly<Record<'new' | 'old' | 'buffers', number>> {
+/** The size of the new space, and what the old one holds with its large objects. */
+function spaceBytes(): { readonly new: number; readonly old: number } {
   const spaces = new Map(getHeapSpaceStatistics().map((space) => [space.space_name, space]));
   const used = (name: string): number => spaces.get(name)?.space_used_size ?? 0;
   return {
     new: spaces.get('new_space')?.space_size ?? 0,
     old: used('old_space') + used('large_object_space'),
-    buffers: getHeapStatistics().external_memory,
   };
 }
