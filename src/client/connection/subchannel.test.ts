@@ -62,10 +62,12 @@ it('has room for calls beside more watches than a connection can carry', async (
 });
 
 it('takes renewed certificate files of the same user, and keeps its watches', async () => {
-  vi.useFakeTimers({ toFake: ['performance'] });
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
   await using kv = await connect(`127.0.0.1:${server.port}`, files);
   const nextConnection = async () => {
-    vi.advanceTimersByTime(1000);
+    nowMs += 1000;
     await kv.count({});
     return server.calls.findLast(({ method }) => method.endsWith('Range'))?.peer;
   };

@@ -26,8 +26,8 @@ export interface SegmentBytes {
 }
 
 /**
- * Returns what stands before the records of a frame that begins at `start` of a segment. Format, big-endian: CRC-32 u32, length of
- * the whole frame u32, generation u64, commit index u64, first index u64, awaitsHead u8.
+ * Returns what stands before the records of a frame that begins at `start` of a segment. Format, big-endian:
+ * CRC-32 u32, length of the whole frame u32, generation u64, commit index u64, first index u64, awaitsHead u8.
  *
  * The checksum covers the rest of the frame. Its seed comes from the place, so that a frame is none anywhere else:
  * in a value, or in a block that a removed segment has left.

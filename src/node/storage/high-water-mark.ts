@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { readFully, writeFileAtomically, writeFully } from './directory.ts';
 import { corrupt, diskError, type FailureLatch, isMissing } from './disk-error.ts';
 
-/** The newest batch that is known to be durable, and the end of the log in it. */
+/** The newest write that is known to be durable, and the end of the log in it. */
 export interface Mark {
   readonly generation: number;
   readonly lastIndex: number;
@@ -11,14 +11,14 @@ export interface Mark {
 }
 
 /**
- * Remembers outside of LevelDB how far the log has come, because LevelDB opens without an error
- * when its newest file is cut, damaged or missing. The mark records only batches that LevelDB has
- * synced. A log that ends before the mark has therefore lost acknowledged writes.
+ * Remembers outside of the log how far it has come, because a newest file that is cut, damaged or
+ * missing looks like a write that a crash has interrupted. The mark records only writes that are
+ * durable. A log that ends before the mark has therefore lost acknowledged writes.
  *
- * No batch waits for the mark: after a crash of the process it is some tens of milliseconds old,
+ * No write waits for the mark: after a crash of the process it is some tens of milliseconds old,
  * and after a power failure about a second.
  *
- * The generation of a batch grows even when the batch shortens the log, so the mark never has to be
+ * The generation of a write grows even when the write shortens the log, so the mark never has to be
  * lowered before a truncation.
  *
  * The file has two slots. Between two syncs only one of them is written, so a power failure cannot
@@ -31,7 +31,7 @@ export class HighWaterMark {
   #slot: number;
   #pending: Mark | undefined;
   /**
-   * Delays the write of the pending mark, so that not every batch costs a trip through the thread
+   * Delays the write of the pending mark, so that not every append costs a trip through the thread
    * pool.
    */
   #markTimer: NodeJS.Timeout | undefined;
@@ -63,7 +63,7 @@ export class HighWaterMark {
     return { highWaterMark: new HighWaterMark(found, path, failure), mark: found.mark };
   }
 
-  /** Records a mark that is durable in LevelDB. */
+  /** Records the mark of a write that is durable. */
   advance(mark: Mark): void {
     this.#pending = mark;
     this.#markTimer ??= setTimeout(() => {
