@@ -120,9 +120,10 @@ describe.concurrent('three nodes with one configuration', () => {
       (await readFile(join(home, file), 'utf8').catch(() => '')).split('\n').slice(0, -1);
     for (const node of nodes) node.spawn();
     await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
-    const [, file = ''] = await until('two backups', async () => {
-      const saved = await linesOf('saved');
-      return saved.length >= 2 ? saved : undefined;
+    // Right after the start, a node may save that is not the first in the line.
+    const file = await until('two backups in a row by one node', async () => {
+      const [before, last] = (await linesOf('saved')).slice(-2);
+      return before && last && dirname(before) === dirname(last) ? last : undefined;
     });
     const position = names.findIndex((name) => file.endsWith(`-${name}.snap`));
     const saver = nodes[position] as NodeProcess;

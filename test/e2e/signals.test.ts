@@ -89,7 +89,7 @@ describe('SIGHUP, when a terminal is closed', () => {
       HOME: home,
     });
     shell.child.stdin.write('wait --ready\nset a 1\n');
-    await shell.printed('OK');
+    await shell.printed('OK rev');
     await shell.end('SIGHUP');
     const log = await readFile(join(home, '.mokv', 'data', 'mokv.log'), 'utf8');
     expect(log).toMatch(/"msg":"stopping"}\n.*"msg":"stopped"/);
