@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../api/gen/messages.js';
@@ -39,6 +39,9 @@ describe('Import', () => {
   });
 
   it('takes far more than a batch, in batches of at most 256 keys', async () => {
+    // The calls of other tests are long past, so the import is alone.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
+    onTestFinished(() => clock.mockRestore());
     let underWay = 0;
     let most = 0;
     server.node.proposal = async (command) => {
@@ -53,8 +56,7 @@ describe('Import', () => {
     }));
     const { response } = await importAll(requests);
     expect(response).toMatchObject({ written: 3500 });
-    // It depends on whether another test of this process has just made a call.
-    expect([64, 256]).toContain(most);
+    expect(most).toBe(256);
   });
 
   it('leaves keys as they are when it may only add', async () => {
