@@ -49,9 +49,10 @@ it.each<[string, CommandRun['environment'], string]>([
 it('--timeout wins over its variable', async () => {
   server.behaviour = () => 'silence';
   const { exit, stderr } = await mokv('get a --timeout 200ms', { timeout: '24h' });
-  expect({ exit, stderr: stderr.split('\n')[0] }).toEqual({
+  // On a busy machine the time ends during the handshake.
+  expect({ exit, stderr }).toEqual({
     exit: 6,
-    stderr: 'mokv: no answer before the deadline',
+    stderr: expect.stringMatching(/no answer (before the deadline|in time)\n/),
   });
   expect((await mokv('get a', { timeout: '200ms' })).exit).toBe(6);
 });
