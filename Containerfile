@@ -1,4 +1,4 @@
-# The image of mokv: the executable and its libraries, and no shell. See docs/containers.md.
+# The image of mokv: the executable and its libraries, and no shell. See docs/running/containers.md.
 #   npm run package && podman build --format docker -t mokv .
 #   npm run package && docker build -f Containerfile -t mokv .
 

@@ -1,4 +1,4 @@
-# Recording and alert rules for mokv. docs/monitoring.md has the scrape configuration, docs/alerts.md the remedies.
+# Recording and alert rules for mokv. docs/running/monitoring.md has the scrape configuration, docs/running/alerts.md the remedies.
 #
 # A cluster is all targets with the same labels `job` and `namespace`; the second may be missing. The name of the job
 # must contain "mokv". The rules need a scrape at least once a minute.
@@ -34,7 +34,7 @@ groups:
           severity: critical
         annotations:
           summary: No node of {{ $labels.job }} answers and knows a leader, so nothing is read or written.
-          runbook: docs/alerts.md#mokvquorumlost
+          runbook: docs/running/alerts.md#mokvquorumlost
 
       # One or two voters never tolerate a failure.
       - alert: MokvQuorumAtRisk
@@ -44,7 +44,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} stops if one more voter fails."
-          runbook: docs/alerts.md#mokvquorumatrisk
+          runbook: docs/running/alerts.md#mokvquorumatrisk
 
       - alert: MokvNodeDown
         expr: up{job=~".*mokv.*"} == 0
@@ -53,7 +53,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}.
-          runbook: docs/alerts.md#mokvnodedown
+          runbook: docs/running/alerts.md#mokvnodedown
 
       - alert: MokvMemberUnreachable
         expr: max by (job, namespace, peer) (mokv_raft_peer_reachable) == 0
@@ -62,7 +62,7 @@ groups:
           severity: warning
         annotations:
           summary: The leader of {{ $labels.job }} gets no answer from the member {{ $labels.peer }}.
-          runbook: docs/alerts.md#mokvmemberunreachable
+          runbook: docs/running/alerts.md#mokvmemberunreachable
 
       - alert: MokvNoLeader
         expr: mokv_raft_leader_known == 0 and on (job, namespace) mokv_raft_leader_known == 1
@@ -71,7 +71,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} knows no leader, although {{ $labels.job }} has one."
-          runbook: docs/alerts.md#mokvnoleader
+          runbook: docs/running/alerts.md#mokvnoleader
 
       - alert: MokvFrequentFailovers
         expr: sum by (job, namespace) (increase(mokv_raft_elections_won_total{cause="failover"}[15m])) >= 3
@@ -80,7 +80,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.job }} lost its leader {{ $value | printf "%.0f" }} times in 15 minutes.'
-          runbook: docs/alerts.md#mokvfrequentfailovers
+          runbook: docs/running/alerts.md#mokvfrequentfailovers
 
       # Measured in time, because a number of entries means little without the rate of writes.
       - alert: MokvMemberLagging
@@ -93,7 +93,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has not applied what {{ $labels.job }} committed a minute ago."
-          runbook: docs/alerts.md#mokvmemberlagging
+          runbook: docs/running/alerts.md#mokvmemberlagging
 
   - name: mokv-service
     rules:
@@ -104,7 +104,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value | humanizePercentage }} of the operations of {{ $labels.job }} fail by the fault of the cluster."
-          runbook: docs/alerts.md#mokvoperationsfailing
+          runbook: docs/running/alerts.md#mokvoperationsfailing
 
       - alert: MokvOperationsSlow
         expr: instance:mokv_operation_duration_seconds:p99_5m > 0.5
@@ -113,7 +113,7 @@ groups:
           severity: warning
         annotations:
           summary: One operation in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
-          runbook: docs/alerts.md#mokvoperationsslow
+          runbook: docs/running/alerts.md#mokvoperationsslow
 
       - alert: MokvDiskSlow
         expr: instance:mokv_log_sync_duration_seconds:p99_5m > 0.5
@@ -122,7 +122,7 @@ groups:
           severity: warning
         annotations:
           summary: One write to the log in a hundred takes {{ $value | humanizeDuration }} or more on {{ $labels.instance }}.
-          runbook: docs/alerts.md#mokvdiskslow
+          runbook: docs/running/alerts.md#mokvdiskslow
 
   - name: mokv-limits
     rules:
@@ -133,7 +133,7 @@ groups:
           severity: warning
         annotations:
           summary: The store of {{ $labels.job }} holds {{ $value | humanizePercentage }} of store-bytes-max.
-          runbook: docs/alerts.md#mokvstorenearlyfull
+          runbook: docs/running/alerts.md#mokvstorenearlyfull
 
       - alert: MokvStoreFull
         expr: max by (job, namespace) (mokv_store_bytes / mokv_store_max_bytes) >= 1
@@ -142,7 +142,7 @@ groups:
           severity: critical
         annotations:
           summary: The store of {{ $labels.job }} has reached store-bytes-max, and nothing more can be set.
-          runbook: docs/alerts.md#mokvstorefull
+          runbook: docs/running/alerts.md#mokvstorefull
 
       # The lowest value is the one with the least garbage.
       - alert: MokvHeapNearlyFull
@@ -152,7 +152,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap at which it ends."
-          runbook: docs/alerts.md#mokvheapnearlyfull
+          runbook: docs/running/alerts.md#mokvheapnearlyfull
 
       # Less than a tenth of the disk and less than 5 GiB, or too little for a snapshot and the log until then.
       - alert: MokvDiskNearlyFull
@@ -164,7 +164,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for its data, and stops when a write fails."
-          runbook: docs/alerts.md#mokvdisknearlyfull
+          runbook: docs/running/alerts.md#mokvdisknearlyfull
 
       - alert: MokvConnectionsNearLimit
         expr: mokv_connections / mokv_connections_max > 0.8
@@ -173,7 +173,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of {{ $labels.limit }} open."
-          runbook: docs/alerts.md#mokvconnectionsnearlimit
+          runbook: docs/running/alerts.md#mokvconnectionsnearlimit
 
       - alert: MokvOpenFilesNearLimit
         expr: process_open_fds{job=~".*mokv.*"} / process_max_fds > 0.8
@@ -182,7 +182,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has opened {{ $value | humanizePercentage }} of the files that it may."
-          runbook: docs/alerts.md#mokvopenfilesnearlimit
+          runbook: docs/running/alerts.md#mokvopenfilesnearlimit
 
   - name: mokv-access
     rules:
@@ -194,7 +194,7 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
-          runbook: docs/alerts.md#mokvcertificateexpiring
+          runbook: docs/running/alerts.md#mokvcertificateexpiring
 
       - alert: MokvCertificateAboutToExpire
         expr: mokv_tls_expiry_timestamp_seconds - time() < clamp_max(mokv_tls_lifetime_seconds / 10, 7 * 86400)
@@ -203,7 +203,7 @@ groups:
           severity: critical
         annotations:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}.
-          runbook: docs/alerts.md#mokvcertificateabouttoexpire
+          runbook: docs/running/alerts.md#mokvcertificateabouttoexpire
 
       - alert: MokvCertificateRefused
         expr: mokv_tls_files_refused == 1
@@ -212,7 +212,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} refuses the files of its {{ $labels.certificate }} certificate, and a restart would fail or put them in force."
-          runbook: docs/alerts.md#mokvcertificaterefused
+          runbook: docs/running/alerts.md#mokvcertificaterefused
 
       - alert: MokvRevocationListOverdue
         expr: time() - mokv_crl_expiry_timestamp_seconds > 0
@@ -221,7 +221,7 @@ groups:
           severity: warning
         annotations:
           summary: A new revocation list was due on {{ $labels.instance }} {{ $value | humanizeDuration }} ago.
-          runbook: docs/alerts.md#mokvrevocationlistoverdue
+          runbook: docs/running/alerts.md#mokvrevocationlistoverdue
 
       - alert: MokvAccessRulesDiffer
         expr: max by (job, namespace) (mokv_acl_rules_hash) != min by (job, namespace) (mokv_acl_rules_hash)
@@ -230,7 +230,7 @@ groups:
           severity: warning
         annotations:
           summary: The nodes of {{ $labels.job }} decide by different access rules.
-          runbook: docs/alerts.md#mokvaccessrulesdiffer
+          runbook: docs/running/alerts.md#mokvaccessrulesdiffer
 
       - alert: MokvAccessRulesRefused
         expr: mokv_acl_files_refused == 1
@@ -239,7 +239,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} refuses the access rules on its disk, and a restart would fail or put them in force."
-          runbook: docs/alerts.md#mokvaccessrulesrefused
+          runbook: docs/running/alerts.md#mokvaccessrulesrefused
 
       - alert: MokvAuditRecordsLost
         expr: increase(mokv_audit_records_lost_total[15m]) > 0
@@ -247,7 +247,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} lost about {{ $value | printf "%.0f" }} audit records in 15 minutes.'
-          runbook: docs/alerts.md#mokvauditrecordslost
+          runbook: docs/running/alerts.md#mokvauditrecordslost
 
   # Any node may make the next backup, so the cluster is judged by the newest one.
   - name: mokv-backups
@@ -259,7 +259,7 @@ groups:
           severity: warning
         annotations:
           summary: The last backup of {{ $labels.instance }} has failed.
-          runbook: docs/alerts.md#mokvbackupfailing
+          runbook: docs/running/alerts.md#mokvbackupfailing
 
       - alert: MokvBackupTooOld
         expr: |
@@ -270,7 +270,7 @@ groups:
           severity: critical
         annotations:
           summary: The newest backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old.
-          runbook: docs/alerts.md#mokvbackuptooold
+          runbook: docs/running/alerts.md#mokvbackuptooold
 
       - alert: MokvBackupMissing
         expr: max by (job, namespace) (mokv_backup_last_success_timestamp_seconds) == 0
@@ -279,4 +279,4 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.job }} is set to make backups, and has none."
-          runbook: docs/alerts.md#mokvbackupmissing
+          runbook: docs/running/alerts.md#mokvbackupmissing

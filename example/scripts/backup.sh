@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Saves a snapshot, makes sure that it is whole, and keeps the newest ones:
 #   backup.sh DIRECTORY [HOW-MANY]
-# For a machine outside the cluster. With backup-dir the nodes do this by themselves (docs/backups.md).
+# For a machine outside the cluster. With backup-dir the nodes do this by themselves (docs/running/backups.md).
 set -euo pipefail
 directory=${1:?usage: backup.sh DIRECTORY [HOW-MANY]}
 keep=${2:-7}

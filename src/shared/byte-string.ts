@@ -8,7 +8,7 @@ const limits = {
 /**
  * Bytes as a string with one code unit (0-255) for each byte. Keys and values are stored in this form, because it
  * compares in byte order, takes one byte per character, and gives the garbage collector nothing to trace
- * (docs/decisions.md).
+ * (docs/internals/decisions.md).
  */
 export type ByteString = string & { readonly __bytes: unique symbol };
 

@@ -1,4 +1,4 @@
-/** Every error code of mokv. docs/errors.md describes the cause and the remedy of each. */
+/** Every error code of mokv. docs/reference/errors.md describes the cause and the remedy of each. */
 export const errorCodes = [
   'USAGE',
   'CONFIG',

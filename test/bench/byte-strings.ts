@@ -1,4 +1,4 @@
-// What values cost as Buffers and as strings of one byte a character (docs/decisions.md):
+// What values cost as Buffers and as strings of one byte a character (docs/internals/decisions.md):
 //   for v in buffers strings; do
 //     node --expose-gc --max-semi-space-size=8 test/bench/byte-strings.ts $v
 //   done

@@ -107,13 +107,13 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
 
   const names = ['n1', 'n2', 'n3'];
 
-  /** As docs/containers.md starts it. A file of hosts stands in for the DNS of the network. */
+  /** As docs/running/containers.md starts it. A file of hosts stands in for the DNS of the network. */
   async function startCluster() {
     const file = (name: string): string => join(podman.directory, name);
     const program = join((await packagedRelease()).directory, 'bin/mokv');
     execFileSync(program, ['cert', 'node', ...names, '--dir', file('pki')]);
     execFileSync('chown', ['-R', '65532:65532', file('pki/nodes')]);
-    const page = readFileSync(new URL('../../docs/containers.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../docs/running/containers.md', import.meta.url), 'utf8');
     writeFileSync(file('mokv.env'), /^MOKV_CERT_DIR=[^`]*/m.exec(page)?.[0] ?? '');
     const running = new Map<string, Container>();
     const addresses = new Map<string, string>();

@@ -36,11 +36,11 @@ describe('each alert', () => {
     expect(faults.flatMap(({ stages }) => stages.at(-1)?.firing)).toEqual([]);
   });
 
-  it('points to its section of docs/alerts.md, which has no others', () => {
-    const sections = readFileSync('docs/alerts.md', 'utf8').match(/(?<=^### ).*/gm);
+  it('points to its section of docs/running/alerts.md, which has no others', () => {
+    const sections = readFileSync('docs/running/alerts.md', 'utf8').match(/(?<=^### ).*/gm);
     expect(sections).toEqual(alerts);
     expect(rules.flatMap(({ annotations }) => annotations?.runbook ?? [])).toEqual(
-      alerts.map((alert) => `docs/alerts.md#${alert.toLowerCase()}`),
+      alerts.map((alert) => `docs/running/alerts.md#${alert.toLowerCase()}`),
     );
   });
 });
@@ -76,7 +76,7 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
   it('gets from a node every metric that a rule, a panel or a page names', () => {
     const series = [...samplesOf(page).keys()].join(' ');
     const known = new Set(metricsIn(`${series} ${page.match(/^# TYPE .*/gm)}`));
-    const texts = [rulesFile, 'docs/monitoring.md', 'docs/alerts.md'].map((file) =>
+    const texts = [rulesFile, 'docs/running/monitoring.md', 'docs/running/alerts.md'].map((file) =>
       readFileSync(file, 'utf8'),
     );
     expect(metricsIn([...texts, dashboard].join(' ')).filter((name) => !known.has(name))).toEqual(
@@ -84,8 +84,8 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
     );
   });
 
-  it('gets no metric of mokv that docs/monitoring.md lacks', () => {
-    const listed = metricsIn(readFileSync('docs/monitoring.md', 'utf8'));
+  it('gets no metric of mokv that docs/running/monitoring.md lacks', () => {
+    const listed = metricsIn(readFileSync('docs/running/monitoring.md', 'utf8'));
     const own = page.match(/(?<=^# TYPE )mokv_\w+/gm);
     expect(own?.filter((name) => !listed.includes(name))).toEqual([]);
   });

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the chart. values.schema.json refuses unknown keys.
+# docs/running/kubernetes.md explains the chart. values.schema.json refuses unknown keys.
 
 # 1 to 7; an odd number survives the most failures for its size. 0 pauses the cluster.
 replicas: 3

@@ -32,9 +32,12 @@ function flawOf(advised: string): string | undefined {
   return unknown === undefined ? undefined : `mokv ${path} has no ${unknown}`;
 }
 
-it('every command that a hint or docs/errors.md names can be run', () => {
+it('every command that a hint or docs/reference/errors.md names can be run', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
-  const advised = ['docs/errors.md', ...sources.filter((file) => !file.endsWith('.test.ts'))]
+  const advised = [
+    'docs/reference/errors.md',
+    ...sources.filter((file) => !file.endsWith('.test.ts')),
+  ]
     .flatMap(advisedIn)
     .filter((words) => !/^(COMMAND|help) /.test(words));
   expect(advised.length).toBeGreaterThan(30);

@@ -8,7 +8,7 @@ export type Actor =
   | { readonly node: string }
   | { readonly system_user: string; readonly host: string };
 
-/** One line of the audit log. docs/audit.md describes its fields. */
+/** One line of the audit log. docs/running/audit.md describes its fields. */
 export interface AuditRecord extends Omit<AuditedAct, 'caller' | 'kind'> {
   /** ISO 8601 in UTC, with milliseconds. */
   readonly time: string;

@@ -6,7 +6,7 @@ export interface RevisionChange {
   readonly events: Events;
 }
 
-/** The changes that a store remembers (docs/decisions.md, "The history is replicated state"). */
+/** The changes that a store remembers (docs/internals/decisions.md, "The history is replicated state"). */
 export interface History {
   /** The changes of all revisions above this one are known. */
   readonly compactedRevision: number;

@@ -280,7 +280,7 @@ function lastIndexFor(state: RaftState, peer: Progress): number {
  *
  * An idle cluster would never reach the index of such a snapshot, so the leader appends noops up to
  * it. A request without a previous entry would be accepted at once. But it could put the right
- * entries after stale ones, and as a leader the peer would send both to others (docs/decisions.md,
+ * entries after stale ones, and as a leader the peer would send both to others (docs/internals/decisions.md,
  * "Clusters with nodes of mökv").
  */
 function awaitNewerSnapshot(state: RaftState, peer: Progress, lastLogIndex: number): void {

@@ -5,7 +5,7 @@ import type { Raft } from '../raft/raft.ts';
 
 /**
  * Decides whether the next entries may have batches. Nodes of mökv read only single commands, so batches need a cluster
- * without them (docs/decisions.md, "Clusters with nodes of mökv").
+ * without them (docs/internals/decisions.md, "Clusters with nodes of mökv").
  */
 export class CommandFormats {
   readonly #raft: Raft;

@@ -31,7 +31,7 @@ export interface LogStoreParts {
 }
 
 /**
- * The log and the hard state (docs/decisions.md, "Entries are appended to segments"). The caller makes one change at a
+ * The log and the hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller makes one change at a
  * time, and none after a failure: LevelDB continues after a failed append, but loses what it acknowledges from then on.
  */
 export class LogStore {

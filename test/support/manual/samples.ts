@@ -1,0 +1,70 @@
+// The fenced blocks of the documentation. docs/internals/testing.md explains the words behind a block's language.
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+
+/** Every Markdown file of the repository. */
+export const pages = execFileSync(
+  'git',
+  ['ls-files', '--cached', '--others', '--exclude-standard', '*.md'],
+  { encoding: 'utf8' },
+)
+  .trim()
+  .split('\n')
+  .filter((page) => existsSync(page));
+
+export interface Sample {
+  readonly page: string;
+  /** The nearest heading above it, of any level. */
+  readonly heading: string;
+  /** `page:line`, for messages. */
+  readonly place: string;
+  readonly language: string;
+  /** The words behind the language: `test=debian` is `{ test: 'debian' }`, and `background` is `{ background: '' }`. */
+  readonly marks: Readonly<Record<string, string>>;
+  readonly code: string;
+}
+
+export function samplesOf(page: string): Sample[] {
+  const text = readFileSync(page, 'utf8');
+  const samples: Sample[] = [];
+  let heading = '';
+  for (const match of text.matchAll(/^#+ ([^\n]+)|^( *)```([^\n]*)\n(.*?)^ *```$/gms)) {
+    const [, title, indent = '', info = '', code = ''] = match;
+    if (title !== undefined) {
+      heading = title;
+      continue;
+    }
+    const [language = '', ...words] = info.split(' ');
+    samples.push({
+      page,
+      heading,
+      place: `${page}:${text.slice(0, match.index).split('\n').length}`,
+      language,
+      marks: Object.fromEntries(words.map((word) => `${word}=`.split('=', 2))),
+      code: code.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
+    });
+  }
+  return samples;
+}
+
+/** The samples that are marked `test=NAME`. That test takes them, and shows at its end that it has left none. */
+export class MarkedSamples {
+  readonly #all: readonly Sample[];
+  readonly #taken = new Set<Sample>();
+
+  constructor(test: string) {
+    this.#all = pages.flatMap(samplesOf).filter(({ marks }) => marks.test === test);
+  }
+
+  /** The code of each sample under a heading, in order. */
+  take(page: string, heading: string): string[] {
+    const samples = this.#all.filter((one) => one.page === page && one.heading === heading);
+    if (samples.length === 0) throw new Error(`${page} has no marked sample under "${heading}"`);
+    for (const sample of samples) this.#taken.add(sample);
+    return samples.map(({ code }) => code);
+  }
+
+  get left(): string[] {
+    return this.#all.filter((sample) => !this.#taken.has(sample)).map(({ place }) => place);
+  }
+}
