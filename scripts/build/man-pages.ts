@@ -1,12 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Argument, Command, Option } from 'commander';
-import type { CommandContext } from '../../src/cli/command-context.ts';
-import { shownCommands } from '../../src/cli/command-context.ts';
-import { commandTable } from '../../src/cli/command-table.ts';
-import { readEnvironment } from '../../src/cli/environment.ts';
 import { topicNames } from '../../src/cli/help/global-help.ts';
 import { topicText } from '../../src/cli/help/topic-text.ts';
-import { commandPaths, loadProgram } from '../../src/cli/program.ts';
+import { commandPaths } from '../../src/cli/program.ts';
+import { loadCommands, shownEntries } from './load-commands.ts';
 
 /**
  * Writes dist/man: a manual page for mokv and one for each command with its subcommands, made of their help. `man` in
@@ -19,24 +16,15 @@ export async function writeManPages(): Promise<void> {
 
 /** The pages by their names, such as "mokv-get". */
 export async function manPages(): Promise<ReadonlyMap<string, string>> {
-  const context: CommandContext = {
-    argv: [],
-    commands: commandTable,
-    environment: readEnvironment(),
-    stdin: process.stdin,
-    stdout: process.stdout,
-    stderr: process.stderr,
-    signal: new AbortController().signal,
-  };
-  const { commands } = await loadProgram(context, shownCommands(context));
+  const commands = await loadCommands();
   return new Map([
-    ['mokv', mainPage(context)],
+    ['mokv', mainPage()],
     ...commands.map((command) => [`mokv-${command.name()}`, commandPage(command)] as const),
   ]);
 }
 
-function mainPage(context: CommandContext): string {
-  const commands = shownCommands(context).map(
+function mainPage(): string {
+  const commands = shownEntries.map(
     ({ name, summary }) => `.TP\n.BR mokv-${text(name)} (1)\n${text(summary)}\n`,
   );
   const topics = topicNames().map((name) => {

@@ -1,0 +1,43 @@
+import type { Command } from 'commander';
+import type { CommandEntry } from '../../src/cli/command-context.ts';
+import { topics } from '../../src/cli/help/global-help.ts';
+import { commandPaths } from '../../src/cli/program.ts';
+import { loadCommands, shownEntries } from '../build/load-commands.ts';
+import { code, inline, table } from './markdown.ts';
+
+export async function commandsPage(): Promise<string> {
+  const commands = await loadCommands();
+  const sections = [...Map.groupBy(shownEntries, ({ group }) => group)].map(([group, entries]) => {
+    const rows = entries.flatMap((entry) => rowsOf(entry, commands));
+    return `## ${group}\n\n${table(['Command', 'What it does'], rows)}`;
+  });
+  const topicRows = Object.entries(topics).map(([name, text]) => [code(`mokv help ${name}`), text]);
+  return `# Commands
+
+This page lists every command of \`mokv\`. Run \`mokv COMMAND --help\` for the flags, examples and
+[exit codes](exit-codes.md) of one command.
+
+${sections.join('\n\n')}
+
+## Help topics
+
+${table(['Command', 'What it explains'], topicRows)}
+`;
+}
+
+/** The row of a command, and those of its subcommands. */
+function rowsOf(entry: CommandEntry, commands: readonly Command[]): string[][] {
+  const command = commands.find((one) => one.name() === entry.name);
+  if (command === undefined) throw new Error(`${entry.name} registers no command of its name`);
+  return [
+    row(entry.name, entry.summary, entry.aliases ?? []),
+    ...commandPaths(command).map(([path, below]) =>
+      row(`${entry.name} ${path}`, below.summary(), below.aliases()),
+    ),
+  ];
+}
+
+function row(path: string, summary: string, aliases: readonly string[]): string[] {
+  const also = aliases.length === 0 ? '' : ` (also ${aliases.map(code).join(', ')})`;
+  return [code(`mokv ${path}`) + also, inline(summary.replace(/\.$/, ''))];
+}
