@@ -21,7 +21,7 @@ export function code(text: string): string {
 /** What is typed as it stands: quoted commands, flags, variables, paths, addresses and the names of keys. */
 const literal = new RegExp(
   [
-    "['`]mokv [^'`]+['`]",
+    "`[^`]+`|'mokv [^']+'",
     '--[a-z-]+',
     String.raw`\b(?:LC_\w+|VISUAL)\b`,
     String.raw`(?:~|\bmokv|/dev)/[\w./]+`,
