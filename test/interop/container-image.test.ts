@@ -1,23 +1,27 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { version } from '../../src/cli/version.ts';
 import { connect } from '../../src/client/index.ts';
-import { answers, type Container, Podman, runsContainers } from '../support/containers/podman.ts';
+import { ContainerHost } from '../support/containers/container-host.ts';
+import { answers, Podman, runsContainers } from '../support/containers/podman.ts';
+import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
-import { packagedRelease } from '../support/processes/packaged-release.ts';
 import { PortForward } from '../support/processes/port-forward.ts';
 import { SteadyWriter } from '../support/processes/steady-writer.ts';
 
-const confined = ['--read-only', '--cap-drop=all', '--security-opt=no-new-privileges'];
+const names = ['n1', 'n2', 'n3'];
 const patienceMs = 90_000;
+
+const samples = new MarkedSamples('podman');
+const blocks = (heading: string): string[] => samples.take('docs/running/containers.md', heading);
 
 describe.skipIf(!runsContainers('the tests of the container image'))('the image', () => {
   let podman: Podman;
 
   beforeAll(async () => {
-    podman = await Podman.start();
+    podman = await Podman.start(samples);
   });
 
   afterAll(() => podman.close());
@@ -36,27 +40,34 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
   });
 
   it('is a node with one volume, which reloads, stops in order and keeps its keys', async () => {
-    const words = [...confined, '--hostname=n1', '--volume=single:/var/lib/mokv', Podman.image];
-    const first = await ready(podman.run(words));
-    await podman.call('healthcheck', 'run', first.name);
-    expect(await mokv(first, 'set greeting hello')).toBe('OK rev 1\n');
-    await first.signal('SIGHUP');
-    await until('the reload', () => first.log.includes('reloaded') || undefined);
-    await mokv(first, 'node drain n1');
-    await expect(podman.call('healthcheck', 'run', first.name)).rejects.toMatchObject({ code: 1 });
-    await first.signal('SIGTERM');
-    expect(await first.ended).toBe(0);
-    expect(first.log).toContain('"msg":"stopped"');
+    const host = await startHost();
+    const [start, useOutside] = blocks('Run one node');
+    expect(await host.shell(start)).toMatch(/^OK rev 1$/m);
+    // The forward stands in for the published port.
+    const port = await PortForward.to(await host.addressOf('mokv'));
+    onTestFinished(() => port.close());
+    expect(await host.shell(`export MOKV_ENDPOINTS=${port.endpoint}\n${useOutside}`)).toBe('hello');
 
-    const second = await ready(podman.run(words));
-    expect((await mokv(second, 'get greeting')).trim()).toBe('hello');
-    await second.signal('SIGKILL');
-    await second.ended;
+    await podman.call('healthcheck', 'run', 'mokv');
+    await podman.call('kill', '--signal=SIGHUP', 'mokv');
+    await logs('mokv', '"msg":"reloaded"');
+    await host.shell(blocks('Renew the certificates')[1]);
+    await logs('mokv', 'server certificate reloaded');
+    await host.shell('podman exec mokv mokv node drain n1');
+    await expect(podman.call('healthcheck', 'run', 'mokv')).rejects.toMatchObject({ code: 1 });
+    await podman.call('kill', '--signal=SIGTERM', 'mokv');
+    expect(await podman.call('wait', 'mokv')).toBe('0\n');
+    await logs('mokv', '"msg":"stopped"');
+
+    // A new container finds the key in the volume, so this is the second write.
+    await podman.call('rm', 'mokv');
+    expect(await host.shell(start)).toMatch(/^OK rev 2$/m);
   });
 
   it('gives the heap three quarters of the memory limit', async () => {
     const tooMuch = ['serve', '--store-bytes-max=4000000000'];
-    const node = await ready(podman.run([...confined, '--memory=2000m', Podman.image, ...tooMuch]));
+    const node = podman.run(['--read-only', '--memory=2000m', Podman.image, ...tooMuch]);
+    await ready(node.address);
     await node.signal('SIGKILL');
     // V8 adds the space for new objects. By itself it would take half of the limit.
     const heapMebibytes = Number(/this process has (\d+)/.exec(node.log)?.[1]);
@@ -65,9 +76,15 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
   });
 
   it('loses no write in a cluster of three whose addresses change at every start', async () => {
-    const nodes = await startCluster();
-    const pem = (name: string): string => join(podman.directory, 'pki', `${name}.pem`);
-    const seed = await PortForward.to(nodes.addressOf('n1'));
+    const host = await startHost();
+    const [certify, variables = '', start, check] = blocks('Run three nodes');
+    await host.shell(certify);
+    writeFileSync(join(host.directory, 'mokv.env'), variables);
+    await host.shell(start);
+    await host.shell(check);
+
+    const pem = (name: string): string => join(host.directory, 'pki', `${name}.pem`);
+    const seed = await PortForward.to(await host.addressOf('n1'));
     const client = await connect(seed.endpoint, {
       ca: pem('ca'),
       cert: pem('root-client'),
@@ -75,10 +92,7 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     });
     const writer = new SteadyWriter(
       'w',
-      async (key) => {
-        seed.target = nodes.addressOf('n1');
-        await client.set(key, Buffer.from(key), { timeoutMs: 2000 });
-      },
+      (key) => client.set(key, Buffer.from(key), { timeoutMs: 2000 }),
       50,
     );
     onTestFinished(() => {
@@ -86,81 +100,63 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
       client.close();
       seed.close();
     });
-    await writer.goOn(20);
-    for (const name of names) {
-      await nodes.restart([name], 'SIGTERM');
+    const restart = async (some: readonly string[], how: 'stop' | 'kill'): Promise<void> => {
+      const before = await Promise.all(some.map((name) => host.addressOf(name)));
+      const words = some.join(' ');
+      await host.shell(`podman ${how} ${words}; podman wait ${words}; podman start ${words}`);
+      seed.target = await host.addressOf('n1');
+      for (const name of some) {
+        const address = await host.addressOf(name);
+        expect(before).not.toContainEqual(address);
+        await ready(address.host);
+      }
       await writer.goOn(20);
-    }
-    await nodes.restart(names, 'SIGKILL');
+    };
     await writer.goOn(20);
+    await host.shell(blocks('Renew the certificates')[0]);
+    await Promise.all(names.map((name) => logs(name, 'server certificate reloaded')));
+    for (const name of names) await restart([name], 'stop');
+
+    await host.shell(blocks('Replace a lost volume')[0]);
+    await ready((await host.addressOf('n2')).host);
+    await areVoters();
+    await restart(names, 'kill');
     await writer.end();
 
     const kept = new Set<string>();
     for await (const { key } of client.list()) kept.add(key);
     expect(writer.acknowledged.filter((key) => !kept.has(key))).toEqual([]);
-    const wanted = names.map((name) => `${nodes.addressOf(name).host}:8400`).join();
-    await until('the configuration to have the new addresses', async () => {
-      const { servers } = await client.cluster.leaderStatus({});
-      return servers.map(({ addr }) => addr).join() === wanted || undefined;
-    });
+    await areVoters();
+
+    async function areVoters(): Promise<void> {
+      const addresses = await Promise.all(names.map((name) => host.addressOf(name)));
+      const wanted = addresses.map(({ host, port }) => `${host}:${port}`).toSorted();
+      const look = async () => {
+        const status = await client.cluster.leaderStatus({}).catch(() => undefined);
+        const voters = status?.servers.map(({ addr, voter }) => (voter ? addr : 'non-voter'));
+        return voters?.toSorted().join() === wanted.join() || undefined;
+      };
+      await until('all nodes to vote, at their new addresses', look, patienceMs);
+    }
   });
 
-  const names = ['n1', 'n2', 'n3'];
+  it('has used every block of the page', () => {
+    expect(samples.left).toEqual([]);
+  });
 
-  /** As docs/running/containers.md starts it. A file of hosts stands in for the DNS of the network. */
-  async function startCluster() {
-    const file = (name: string): string => join(podman.directory, name);
-    const program = join((await packagedRelease()).directory, 'bin/mokv');
-    execFileSync(program, ['cert', 'node', ...names, '--dir', file('pki')]);
-    execFileSync('chown', ['-R', '65532:65532', file('pki/nodes')]);
-    const page = readFileSync(new URL('../../docs/running/containers.md', import.meta.url), 'utf8');
-    writeFileSync(file('mokv.env'), /^MOKV_CERT_DIR=[^`]*/m.exec(page)?.[0] ?? '');
-    const running = new Map<string, Container>();
-    const addresses = new Map<string, string>();
-    const start = async (some: readonly string[]): Promise<void> => {
-      for (const name of some) addresses.set(name, podman.nextAddress());
-      writeFileSync(
-        file('hosts'),
-        [...addresses].map(([name, address]) => `${address} ${name}\n`).join(''),
-      );
-      const started = some.map((name) => {
-        const volumes = [
-          `${name}:/var/lib/mokv`,
-          `${file('pki')}/nodes/${name}:/etc/mokv:ro`,
-          `${file('hosts')}:/etc/hosts:ro`,
-        ];
-        const own = [
-          `--hostname=${name}`,
-          `--env-file=${file('mokv.env')}`,
-          ...volumes.map((volume) => `--volume=${volume}`),
-        ];
-        const container = podman.run([...confined, ...own, Podman.image], addresses.get(name));
-        running.set(name, container);
-        return ready(container);
-      });
-      await Promise.all(started);
-    };
-    await start(names);
-    return {
-      addressOf: (name: string) => ({ host: addresses.get(name) ?? '', port: 8400 }),
-      restart: async (some: readonly string[], signal: NodeJS.Signals): Promise<void> => {
-        await Promise.all(some.map((name) => running.get(name)?.signal(signal)));
-        await Promise.all(some.map((name) => running.get(name)?.ended));
-        await start(some);
-      },
-    };
+  async function startHost(): Promise<ContainerHost> {
+    const host = await ContainerHost.start(podman);
+    onTestFinished(() => host.close(), patienceMs);
+    return host;
   }
 
-  async function ready(container: Container): Promise<Container> {
-    const look = async () => {
-      if (container.exitCode !== undefined) throw new Error(`it has ended: ${container.log}`);
-      return (await answers(`http://${container.address}:4000/readyz`, 500)) || undefined;
-    };
-    await until(`${container.name} to be ready`, look, patienceMs);
-    return container;
+  async function ready(address: string): Promise<void> {
+    const look = async () => (await answers(`http://${address}:4000/readyz`, 500)) || undefined;
+    await until(`${address} to be ready`, look, patienceMs);
   }
 
-  function mokv({ name }: Container, words: string): Promise<string> {
-    return podman.call('exec', name, 'mokv', ...words.split(' '));
+  async function logs(container: string, text: string): Promise<void> {
+    const look = async () => (await podman.logOf(container)).includes(text) || undefined;
+    await until(`${container} to log ${text}`, look, patienceMs);
   }
 });

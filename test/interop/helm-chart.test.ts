@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -8,6 +10,7 @@ import { version } from '../../src/cli/version.ts';
 import { connect, type KvClient } from '../../src/client/index.ts';
 import { modelText, policyText } from '../../src/pki/default-acl.ts';
 import { Podman, runsContainers } from '../support/containers/podman.ts';
+import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { PortForward } from '../support/processes/port-forward.ts';
@@ -28,27 +31,25 @@ const chart = fileURLToPath(new URL('../../deploy/helm/mokv', import.meta.url));
 const image = `--set=image.repository=${Podman.image}`;
 const patienceMs = 100_000;
 
+const samples = new MarkedSamples('helm');
+const blocks = (heading: string): string[] => samples.take('docs/running/kubernetes.md', heading);
+
 describe.skipIf(!hasHelm)('the chart', () => {
-  const helm = (words: string) => spawnSync(program, words.split(' '), { encoding: 'utf8' });
+  const helm = (words: string, input = '') =>
+    spawnSync(program, words.split(' '), { encoding: 'utf8', input });
   const everything = [
-    ...[
-      'certificates.issuedBy=cert-manager',
-      'certificates.issuerRef.name=ca',
-      'antiAffinity=required',
-    ],
-    ...[
-      'monitoring.podMonitor=true',
-      'monitoring.rules=true',
-      'backup.enabled=true',
-      'backup.volume.nfs.server=nas',
-    ],
+    'antiAffinity=required',
+    'monitoring.podMonitor=true',
+    'monitoring.rules=true',
+    'backup.enabled=true',
+    'backup.volume.nfs.server=nas',
   ];
 
   it('passes the linter with all that can be turned on, and has the version and the model of mokv', () => {
-    expect(helm(`lint --strict ${chart} ${image} --set=${everything}`)).toMatchObject({
-      status: 0,
-    });
-    const { stdout } = helm(`template kv ${chart} ${image} --set=${everything}`);
+    const [certManager] = blocks('Use cert-manager');
+    const values = `${image} --values=- --set=${everything}`;
+    expect(helm(`lint --strict ${chart} ${values}`, certManager)).toMatchObject({ status: 0 });
+    const { stdout } = helm(`template kv ${chart} ${values}`, certManager);
     const objects = parseAllDocuments(stdout).map((document) => document.toJS());
     const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted);
     expect(stdout).toContain(`image: "${Podman.image}:${version}"`);
@@ -87,7 +88,6 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
 
   beforeAll(async () => {
     cluster = await startTestCluster(ending);
-    await cluster.podman.call('tag', Podman.image, `${Podman.image}:${version}`);
   });
 
   afterEach(({ task }) => {
@@ -103,18 +103,33 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
   });
 
   it('is installed with the name of its image alone, and passes its test', async () => {
-    const notes = await cluster.helm(`install mokv ${chart} ${image}`);
+    const [install, check] = blocks('Install');
+    const notes = await cluster.shell(install);
     expect(notes).toContain('kubectl -n store exec mokv-0 -- mokv set greeting hello');
-    await cluster.kubectl('rollout status statefulset/mokv --timeout=100s');
-    expect(await execute('mokv-0', 'set greeting hello')).toMatch(/^OK/);
+    expect(await cluster.shell(check)).toMatch(/^OK.*Phase: +Succeeded/s);
     await startWriter();
     await hasVoters(3);
-    await cluster.helm('test mokv');
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
+  it('gets a user who may write only its own keys', async () => {
+    const [values = '', apply] = blocks('Connect a program');
+    writeFileSync(join(cluster.directory, 'users.yaml'), values);
+    await cluster.shell(apply);
+    await until(
+      'the Secret of the user',
+      () => secret('user-shop').catch(() => undefined),
+      patienceMs,
+    );
+    const shop = await connectAs('shop');
+    const write = (key: string) => shop.set(key, Buffer.from(key));
+    await until('the new rules', () => write('shop/a').catch(() => undefined), patienceMs);
+    await expect(write('other')).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
+    shop.close();
+  });
+
   it('grows to five without a restart', async () => {
-    await cluster.kubectl('scale statefulset/mokv --replicas=5');
+    await cluster.shell(blocks('Scale')[0]);
     await hasVoters(5);
     expect(startsOfNodes()).toBe(5);
   });
@@ -130,7 +145,9 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
 
   it('renews certificates without a restart, and keeps the CA and the gossip key', async () => {
     const before = await Promise.all(['ca', 'gossip', 'server'].map(secret));
-    await cluster.helm(`upgrade mokv ${chart} ${image} --set=certificates.hosts={kv.example.com}`);
+    await cluster.helm(
+      `upgrade mokv ${chart} --reuse-values --set=replicas=3,certificates.hosts={kv.example.com}`,
+    );
     const hasReloaded = () =>
       cluster.kubelet
         .nodes()
@@ -148,7 +165,16 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     expect(startsOfNodes()).toBe(5);
   });
 
+  it('renews a certificate on demand, with the job of the CronJob', async () => {
+    const before = await secret('user-shop');
+    await cluster.shell(blocks('Renew a certificate')[0]);
+    const after = await secret('user-shop');
+    expect(after['tls.key']).not.toBe(before['tls.key']);
+    expect(after['ca.crt']).toBe(before['ca.crt']);
+  });
+
   it('holds an upgrade while a member is down, and then restarts one pod after the other', async () => {
+    const [upgrade, rollout] = blocks('Upgrade');
     await cluster.kubelet.fail('mokv-0');
     const running = new Set<number>();
     const counting = setInterval(() => running.add(cluster.kubelet.nodes().length), 20).unref();
@@ -158,9 +184,7 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
       );
       return allowed === '0' || undefined;
     });
-    await cluster.helm(
-      `upgrade mokv ${chart} --reuse-values --set=memory=512Mi,backup.enabled=true`,
-    );
+    await cluster.shell(upgrade);
     await until(
       'mokv-2 to wait',
       () => logOf('mokv-2').includes('1 of 3 voters would be up') || undefined,
@@ -170,13 +194,23 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     cluster.kubelet.mend('mokv-0');
     // As if an operator were impatient: now two pods want to stop.
     await cluster.kubectl('delete pod/mokv-1 --wait=false');
-    await cluster.kubectl('rollout status statefulset/mokv --timeout=100s');
+    await cluster.shell(rollout);
     clearInterval(counting);
     expect(Math.min(...running)).toBe(2);
     await hasVoters(3);
     expect(
       cluster.kubelet.nodes().map(({ pod }) => pod.spec.containers[0].resources.limits.memory),
     ).toEqual(['512Mi', '512Mi', '512Mi']);
+    expect(cluster.kubelet.problems).toEqual([]);
+  });
+
+  it('replaces a volume', async () => {
+    const claim = () => cluster.kubectl('get pvc/data-mokv-1 -o=jsonpath={.metadata.uid}');
+    const before = await claim();
+    await cluster.shell(blocks('Replace a lost volume')[0]);
+    await hasVoters(3);
+    expect(await claim()).not.toBe(before);
+    expect(await execute('mokv-1', 'get greeting --consistency=stale')).toBe('hello');
     expect(cluster.kubelet.problems).toEqual([]);
   });
 
@@ -189,7 +223,10 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
 
     await cluster.kubectl('delete pvc data-mokv-1 data-mokv-2');
     await cluster.kubelet.fail('mokv-0');
-    await cluster.kubectl('scale statefulset/mokv --replicas=5');
+    // Since `kubectl scale`, the number of replicas is no longer Helm's alone.
+    const grow = `upgrade mokv ${chart} --reuse-values --set=replicas=5`;
+    await expect(cluster.helm(grow)).rejects.toThrow(/conflict.*\.spec\.replicas/s);
+    await cluster.helm(`${grow} --force-conflicts`);
     await until(
       'the empty pods to meet',
       () => /"member":"mokv-2".*gossip member joined/.test(logOf('mokv-1')) || undefined,
@@ -210,31 +247,53 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
     await execute('mokv-4', 'hash --all --timeout=20s');
   });
 
-  it('stops at once when it is uninstalled', async () => {
-    await cluster.helm('uninstall mokv');
+  it('restores a backup that was saved outside', async () => {
+    const [save, restore] = blocks('Back up and restore');
+    await cluster.shell(save);
+    await client.set('greeting', Buffer.from('changed'));
+    await cluster.shell(restore);
+    expect(await execute('mokv-0', 'get greeting')).toBe('hello');
+  });
+
+  it('stops at once when it is uninstalled, and keeps its data until they are deleted', async () => {
+    const [uninstall, purge] = blocks('Uninstall');
+    await cluster.shell(uninstall);
     await until(
       'all pods to end',
       () => cluster.kubelet.nodes().length === 0 || undefined,
       patienceMs,
     );
     expect(cluster.kubelet.problems).toEqual([]);
+    const kept = () => cluster.kubectl('get pvc,secret -o=name');
+    expect(await kept()).toMatch(/data-mokv-0.*mokv-ca/s);
+    await cluster.shell(purge);
+    expect(await kept()).toBe('');
+  });
+
+  it('has used every block of the page', () => {
+    expect(samples.left).toEqual([]);
   });
 
   /** Connects as a program in the cluster would: through the Service, with the Secret of a user. */
-  async function startWriter(): Promise<void> {
+  async function connectAs(name: string): Promise<KvClient> {
     const target = () => ({
       host: cluster.kubelet.endpointsOf('mokv')[0] ?? cluster.podman.gateway,
       port: 8400,
     });
     const service = await PortForward.to(target());
     Object.defineProperty(service, 'target', { get: target });
-    const user = await secret('user-root');
+    ending.push(() => service.close());
+    const user = await secret(`user-${name}`);
     const pem = (key: string) => Buffer.from(user[key] ?? '');
-    client = await connect(service.endpoint, {
+    return connect(service.endpoint, {
       ca: pem('ca.crt'),
       cert: pem('tls.crt'),
       key: pem('tls.key'),
     });
+  }
+
+  async function startWriter(): Promise<void> {
+    client = await connectAs('root');
     clusterId = (await client.cluster.leaderStatus({})).clusterId;
     writer = new SteadyWriter(
       'w',
@@ -242,7 +301,6 @@ describe.skipIf(!isPossible)('a release of the chart', { retry: 0 }, () => {
       50,
     );
     ending.push(
-      () => service.close(),
       () => writer.end(),
       () => client.close(),
     );

@@ -108,7 +108,7 @@ export class Kubelet {
     this.#services = services;
     const claimed = claims.map(({ metadata }) => metadata);
     for (const pod of pods) {
-      const running = this.pods.get(pod.metadata.uid) ?? (await this.#admit(pod));
+      const running = this.pods.get(pod.metadata.uid) ?? (await this.#admit(pod, claimed));
       if (running === undefined) continue;
       const mounts = this.#mount(pod, claimed, { secrets, configMaps, token: running.token });
       const mayStart = running.container === undefined && !this.#down.has(pod.metadata.name);
@@ -124,8 +124,14 @@ export class Kubelet {
       .items;
   }
 
-  /** Undefined if the pod is gone again. */
-  async #admit(pod: Pod): Promise<RunningPod | undefined> {
+  /** Undefined if the pod is gone again, or if it must wait: the scheduler places no pod without its claims. */
+  async #admit(pod: Pod, claims: readonly Metadata[]): Promise<RunningPod | undefined> {
+    const usable = claims.filter((one) => one.deletionTimestamp === undefined);
+    const lacksClaim = pod.spec.volumes.some(
+      ({ persistentVolumeClaim: wanted }) =>
+        wanted !== undefined && !usable.some((one) => one.name === wanted.claimName),
+    );
+    if (lacksClaim) return undefined;
     const { api } = this.#options;
     const { name, uid } = pod.metadata;
     const binding = { metadata: { name }, target: { name: 'machine' } };

@@ -1,8 +1,11 @@
 import { execFile } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parseEndpoint } from '../../../src/shared/host-port.ts';
+import { type PageShell, pageShell } from '../../support/containers/page-shell.ts';
 import { Podman } from '../../support/containers/podman.ts';
 import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
@@ -26,6 +29,9 @@ export interface TestCluster {
   /** Both work in a namespace that admits only restricted pods. They resolve with the output, and reject on failure. */
   helm(words: string): Promise<string>;
   kubectl(words: string): Promise<string>;
+  /** Runs a block of docs/running/kubernetes.md in `directory`, which has the chart where a clone has it. */
+  readonly shell: PageShell;
+  readonly directory: string;
 }
 
 /** `ending` gets what must be ended, also when the start fails. */
@@ -66,5 +72,29 @@ export async function startTestCluster(ending: (() => unknown)[]): Promise<TestC
   const tool = (name: string) => async (words: string) =>
     (await promisify(execFile)(name, [`--namespace=${namespace}`, ...words.split(' ')], { env }))
       .stdout;
-  return { podman, kubelet, helm: tool('helm'), kubectl: tool('kubectl') };
+  const directory = join(podman.directory, 'clone');
+  mkdirSync(directory);
+  symlinkSync(
+    fileURLToPath(new URL('../../../deploy', import.meta.url)),
+    join(directory, 'deploy'),
+  );
+  const shell = pageShell(standIns(podman), directory, env);
+  return { podman, kubelet, helm: tool('helm'), kubectl: tool('kubectl'), shell, directory };
+}
+
+/**
+ * There is no registry: the pods run from podman's store, so a push only gives the image its new name. There is no
+ * kubelet that could serve `kubectl exec` either, so podman runs the command in the container of the pod.
+ */
+function standIns(podman: Podman): string {
+  return `
+    podman() { [ "$1" = push ] && ${podman.command} tag "$2" "$3"; }
+    helm() { command helm --namespace=${namespace} "$@"; }
+    kubectl() {
+      if [ "$1" != exec ]; then command kubectl --namespace=${namespace} "$@"; return; fi
+      local input= address
+      if [ "$2" = -i ]; then input=-i; shift; fi
+      address=$(kubectl get pod "$2" -o 'jsonpath={.status.podIP}')
+      [ "$3" = -- ] && ${podman.command} exec $input "mokv-$address" "\${@:4}"
+    }`;
 }

@@ -5,9 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { MarkedSamples } from '../manual/samples.ts';
 import { until } from '../poll.ts';
 import { hasProgram } from '../prerequisites.ts';
 import { packagedRelease, runsPackages } from '../processes/packaged-release.ts';
+import { pageShell } from './page-shell.ts';
 
 const execute = promisify(execFile);
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -17,6 +19,12 @@ const limits = {
   /** A container of a test that was killed ends by itself after this time. */
   lifeSeconds: 1200,
 } as const;
+
+/** What every container of a test needs. podman's own limits are above those that some machines allow. */
+export const runFlags = [
+  ...['--pull=never', `--timeout=${limits.lifeSeconds}`, '--read-only-tmpfs=false'],
+  ...['--ulimit=nofile=4096:4096', '--ulimit=nproc=1024:1024'],
+];
 
 /** What the Containerfile takes from Debian's image. The tests pull nothing, and take it from this machine. */
 const libraries = [
@@ -48,7 +56,7 @@ export class Podman {
   /** The address of this machine in the network. */
   readonly gateway: string;
   readonly #prefix = `10.213.${randomInt(256)}`;
-  readonly #network = `mokv-test-${this.#prefix}`;
+  readonly network = `mokv-test-${this.#prefix}`;
   #lastHost = 1;
 
   private constructor(directory: string) {
@@ -56,11 +64,12 @@ export class Podman {
     this.gateway = `${this.#prefix}.1`;
   }
 
-  static async start(): Promise<Podman> {
+  /** Builds the image with the command of docs/running/containers.md, which it takes from `samples`. */
+  static async start(samples = new MarkedSamples('podman')): Promise<Podman> {
     await packagedRelease();
     const podman = new Podman(await mkdtemp(join(tmpdir(), 'mokv-podman-')));
     try {
-      await podman.#build();
+      await podman.#build(samples);
       const addresses = [`--subnet=${podman.#prefix}.0/24`, `--gateway=${podman.gateway}`];
       await podman.call(
         'network',
@@ -68,7 +77,7 @@ export class Podman {
         '--internal',
         '--disable-dns',
         ...addresses,
-        podman.#network,
+        podman.network,
       );
       return podman;
     } catch (error) {
@@ -77,9 +86,20 @@ export class Podman {
     }
   }
 
+  /** The beginning of a shell command that calls this podman. */
+  get command(): string {
+    return ['command', program, ...this.#flags()].join(' ');
+  }
+
   /** Resolves with the output, and rejects unless the exit code is 0. */
   async call(...words: readonly string[]): Promise<string> {
     return (await execute(program, [...this.#flags(), ...words], { cwd: root })).stdout;
+  }
+
+  /** What a container has written to stdout and stderr. */
+  async logOf(container: string): Promise<string> {
+    const { stdout, stderr } = await execute(program, [...this.#flags(), 'logs', container]);
+    return stdout + stderr;
   }
 
   /** An address that no container has had. */
@@ -92,10 +112,8 @@ export class Podman {
   run(words: readonly string[], address = this.nextAddress()): Container {
     const name = `mokv-${address}`;
     const child = spawn(program, [
-      ...[...this.#flags(), 'run', '--rm', '--pull=never', `--timeout=${limits.lifeSeconds}`],
-      ...[`--name=${name}`, `--network=${this.#network}`, `--ip=${address}`],
-      // podman's own limits are above those that some machines allow.
-      ...['--ulimit=nofile=4096:4096', '--ulimit=nproc=1024:1024', '--read-only-tmpfs=false'],
+      ...[...this.#flags(), 'run', '--rm', ...runFlags],
+      ...[`--name=${name}`, `--network=${this.network}`, `--ip=${address}`],
       ...words,
     ]);
     const container: Container = {
@@ -118,7 +136,7 @@ export class Podman {
 
   async close(): Promise<void> {
     await this.call('rm', '--all', '--force', '--time=0');
-    await this.call('network', 'rm', '--force', this.#network);
+    await this.call('network', 'rm', '--force', this.network);
     // The store stays mounted after the last container, and podman may still be cleaning up in it.
     const store = join(this.directory, 'store/overlay');
     await until('the store of podman to be removed', async () => {
@@ -130,14 +148,16 @@ export class Podman {
     });
   }
 
-  async #build(): Promise<void> {
+  async #build(samples: MarkedSamples): Promise<void> {
     const archive = join(this.directory, 'libraries.tar');
     const gcc = (await readdir('/usr/share/doc')).filter((name) => /^gcc-\d+-base$/.test(name));
     const files = [...libraries, `usr/share/doc/${gcc.at(-1)}/copyright`];
     await execute('tar', ['-C', '/', '--no-recursion', '-chf', archive, ...files]);
     await this.call('import', archive, 'localhost/libraries');
-    const offline = ['--pull=never', '--build-arg=LIBRARIES=localhost/libraries', '--layers=false'];
-    await this.call('build', '--format=docker', ...offline, `--tag=${Podman.image}`, '.');
+    const offline = '--pull=never --build-arg=LIBRARIES=localhost/libraries --layers=false';
+    const functions = `podman() { ${this.command} "$1" ${offline} "\${@:2}"; }`;
+    const [build] = samples.take('docs/running/containers.md', 'Build the image');
+    await pageShell(functions, root, process.env)(build);
   }
 
   #flags(): string[] {
