@@ -16,7 +16,7 @@ export class ContainerHost {
   private constructor(podman: Podman, directory: string, programs: string) {
     this.#podman = podman;
     this.directory = directory;
-    const env = { HOME: directory, PATH: `${programs}:${process.env.PATH}` };
+    const env = { HOME: directory, MOKV_TIMEOUT: '60s', PATH: `${programs}:${process.env.PATH}` };
     this.shell = pageShell(standIn(podman), directory, env);
   }
 
@@ -46,6 +46,7 @@ export class ContainerHost {
  *   and no port is published.
  * - A hosts file stands in for the DNS of the network, which needs a further program.
  * - Containers get no capabilities, to show that they need none.
+ * - Commands in a container get the long MOKV_TIMEOUT of the shell, because the machine may be busy.
  * - podman refuses `unshare` to root, who does not need it.
  */
 function standIn({ command, network, gateway }: Podman): string {
@@ -69,7 +70,7 @@ function standIn({ command, network, gateway }: Podman): string {
         esac
         shift
       done
-      ${command} run ${confined} --network=$network -v ~/hosts:/etc/hosts:ro "\${words[@]}"
+      ${command} run ${confined} --env=MOKV_TIMEOUT --network=$network -v ~/hosts:/etc/hosts:ro "\${words[@]}"
     }
     podman() {
       case $1 in

@@ -8,8 +8,8 @@ export type PageShell = (block: string | undefined) => Promise<string>;
 export function pageShell(functions: string, cwd: string, env: NodeJS.ProcessEnv): PageShell {
   return async (block) => {
     if (block === undefined) throw new Error('the page has fewer blocks than the test runs');
-    const script = `${functions}\n${block}`;
-    return (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd, env }))
-      .stdout;
+    // bash would read its startup files, because it takes the socket on its stdin for a remote login.
+    const words = ['--norc', '-euo', 'pipefail', '-c', `${functions}\n${block}`];
+    return (await promisify(execFile)('bash', words, { cwd, env })).stdout;
   };
 }
