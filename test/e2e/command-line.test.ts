@@ -4,10 +4,10 @@ import { globSync, statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { FakeServer, makeIdentities } from '../support/cli/fake-server.ts';
 import { until } from '../support/poll.ts';
-import { mokv } from '../support/processes/mokv-process.ts';
+import { mokv, NodeProcess } from '../support/processes/mokv-process.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 let home: string;
@@ -51,6 +51,22 @@ it('finds all its code in the cache at the second run', async () => {
   const saved = await filesAfterRun();
   expect(saved).not.toEqual([]);
   expect(await filesAfterRun()).toEqual(saved);
+});
+
+it('finds the code of a node in the cache at its second start', async () => {
+  const cache = join(home, 'cache-of-node');
+  const node = await NodeProcess.create(join(home, 'node'));
+  node.prefix = ['env', `NODE_COMPILE_CACHE=${cache}`];
+  onTestFinished(async () => void (await node.end('SIGKILL')));
+  const filesAfterStart = async () => {
+    await node.start();
+    await node.end('SIGKILL');
+    const files = globSync(join(cache, 'mokv/*/serve-*'));
+    return files.map((file) => `${file} ${statSync(file).mtimeMs}`);
+  };
+  const saved = await filesAfterStart();
+  expect(saved).not.toEqual([]);
+  expect(await filesAfterStart()).toEqual(saved);
 });
 
 it('ends quietly when nobody reads its output any more', async () => {

@@ -14,7 +14,7 @@ import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 const limits = {
-  /** A process that lasts saves this long after a miss: a node may be killed, and soon changes V8's flags. */
+  /** A process that lasts saves this long after a miss: it may be killed. */
   saveAfterMs: 200,
   checksumBytes: 4,
   /** The start of what V8 writes names its version and its flags. */

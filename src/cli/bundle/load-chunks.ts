@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path';
 import { Script } from 'node:vm';
 import { CodeCache } from './code-cache.ts';
+import { flagChange } from './flag-change.ts';
 
 /** Where the built program is: in the package or in the executable. */
 export interface Chunks {
@@ -60,5 +61,6 @@ function openCodeCache(): CodeCache | undefined {
   if (!cacheHome || NODE_DISABLE_COMPILE_CACHE) return undefined;
   const cache = new CodeCache(join(cacheHome, 'mokv'));
   process.once('exit', () => cache.save());
+  flagChange.subscribe(() => cache.save());
   return cache;
 }

@@ -1,4 +1,5 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { flagChange } from '../bundle/flag-change.ts';
 
 const limits = {
   /**
@@ -23,6 +24,7 @@ const limits = {
  * that.
  */
 export function keepHeapSteady(): void {
+  flagChange.publish(undefined);
   // On a shared core a scavenge waits for helper threads that are not running. V8 reads this flag
   // anew for each scavenge; those of the other parallel phases must not change once it runs.
   setFlagsFromString('--no-parallel-scavenge');
