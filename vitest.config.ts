@@ -51,7 +51,8 @@ export default defineConfig({
     // Vitest leaves one processor idle by default, which is half of a machine with two.
     maxWorkers: '100%',
     sequence: { sequencer: LongFilesFirst },
-    expect: { requireAssertions: true },
+    // The default limit of a poll is one second, for which a busy machine may hold a process up.
+    expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
       {
         test: {

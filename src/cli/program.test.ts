@@ -2,6 +2,9 @@ import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CommandRun, runCommand } from '../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../test/support/patient-clock.ts';
+
+patientClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -7,8 +7,11 @@ import {
 } from '../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../test/support/free-port.ts';
+import { patientClockForFile } from '../../test/support/patient-clock.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { Environment } from './environment.ts';
+
+patientClockForFile();
 
 let home: string;
 let server: FakeServer;

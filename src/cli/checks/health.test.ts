@@ -4,8 +4,11 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { listenOn } from '../../shared/listen.ts';
+
+patientClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -2,8 +2,11 @@ import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { raftRecord, raftScreen } from './raft.ts';
+
+patientClockForFile();
 
 let home: string;
 let first: FakeServer;

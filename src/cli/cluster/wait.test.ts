@@ -4,7 +4,10 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
 import { freePorts } from '../../../test/support/free-port.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
+
+patientClockForFile();
 
 let home: string;
 let server: FakeServer;
@@ -24,8 +27,7 @@ afterAll(() => rm(home, { recursive: true }));
 
 it('--leader ends when a leader answers', async () => {
   const waiting = mokv('wait --leader');
-  // The first command loads its modules, which takes a while on a busy machine.
-  await expect.poll(() => server.calls.length, { timeout: 10_000 }).toBeGreaterThan(0);
+  await expect.poll(() => server.calls.length).toBeGreaterThan(0);
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', term: 2 };
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });

@@ -2,10 +2,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { readCredentials } from '../connection/credentials.ts';
 import { KvClient } from '../kv-client.ts';
+
+patientClockForFile();
 
 let home: string;
 let a: FakeServer;

@@ -1,10 +1,13 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { TestServer } from '../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../api/services.ts';
 import { errorOfCall, readErrorOf } from '../routing/call-errors.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';
 import { credentialsOf } from './credentials.ts';
+
+patientClockForFile();
 
 const first = '0123456789abcdef';
 const second = 'fedcba9876543210';

@@ -11,11 +11,14 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { frameOf } from '../../api/message-frame.ts';
 import { keysService, kvService } from '../../api/services.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';
 import { type Credentials, readCredentials } from './credentials.ts';
+
+patientClockForFile();
 
 let home: string;
 let credentials: Credentials;

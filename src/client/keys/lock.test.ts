@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import type { KvClient } from '../kv-client.ts';
 import { campaign, observe } from './election.ts';
 import { lock } from './lock.ts';
+
+patientClockForFile();
 
 const context = clusterForEachTest(2);
 
@@ -33,7 +36,7 @@ describe('lock', () => {
     await using first = await lock(client, 'l');
     const end = new AbortController();
     const second = lock(client, 'l', { signal: end.signal });
-    await waiters(2);
+    await untilWatched();
     end.abort();
     await expect(second).rejects.toMatchObject({ code: 'CANCELLED' });
     expect([...context.cluster.store.items.keys()]).toEqual([first.key]);
@@ -71,10 +74,7 @@ describe('lock', () => {
     const client = context.client([0, 1]);
     const first = await lock(client, 'l');
     const second = lock(client, 'l');
-    await waiters(2);
-    await expect
-      .poll(() => context.cluster.servers.some(({ calls }) => calls.includes('watch')))
-      .toBe(true);
+    await untilWatched();
     context.cluster.successor = context.server(1);
     context.server(0).stop();
     await first.release();
@@ -114,6 +114,12 @@ async function observeAll(
   for await (const leader of observe(client, 'e', { signal })) {
     seen.push(leader && Buffer.from(leader.value).toString());
   }
+}
+
+/** Its key is in the queue a moment earlier, before a waiter has the answer to its write. */
+async function untilWatched(): Promise<void> {
+  await waiters(2);
+  await expect.poll(() => context.cluster.servers.flatMap(({ calls }) => calls)).toContain('watch');
 }
 
 function waiters(count: number): Promise<void> {

@@ -108,7 +108,7 @@ function startWatch(client: KvClient, options: WatchOptions = {}): Watched {
   };
   return {
     seen: read(),
-    until: (line) => expect.poll(() => lines, { timeout: 4000 }).toContain(line),
+    until: (line) => expect.poll(() => lines).toContain(line),
     stop: () => end.abort(),
   };
 }

@@ -4,10 +4,13 @@ import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
 import type { ClientState } from './client-state.ts';
 import type { AttemptTrace } from './routed-calls.ts';
+
+patientClockForFile();
 
 const context = clusterForEachTest(3);
 
@@ -148,9 +151,7 @@ async function knowingClient(): Promise<KvClient> {
   const client = context.client([0], { pipeline: false });
   await client.set('k', Buffer.from('1'));
   await expect
-    .poll(() => context.cluster.servers.every(({ calls }) => calls.includes('getServers')), {
-      timeout: 4000,
-    })
+    .poll(() => context.cluster.servers.every(({ calls }) => calls.includes('getServers')))
     .toBe(true);
   await client.get('k', { consistency: 'stale' });
   return client;

@@ -8,7 +8,10 @@ import {
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { MokvError } from '../../../shared/errors.ts';
+
+patientClockForFile();
 
 let home: string;
 let first: FakeServer;

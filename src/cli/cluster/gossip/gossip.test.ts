@@ -6,6 +6,9 @@ import {
   runCommand,
 } from '../../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../../test/support/cli/fake-server.ts';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+
+patientClockForFile();
 
 let home: string;
 let server: FakeServer;

@@ -1,5 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { fourServersForEachTest } from '../../../../test/support/cli/four-servers.ts';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+
+patientClockForFile();
 
 const cluster = fourServersForEachTest();
 const { run: mokv } = cluster;

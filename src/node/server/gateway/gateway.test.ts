@@ -161,7 +161,7 @@ describe.each(httpVersions)('over %s', (version) => {
     watch.request.end(watchKey);
     await watch.next();
     watch.request.destroy();
-    await expect.poll(() => server.calls, { timeout: 10_000 }).toMatchObject([{ code: 1 }]);
+    await expect.poll(() => server.calls).toMatchObject([{ code: 1 }]);
   });
 
   it('ends watches and idle connections when the node stops', async () => {

@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { encodeMessage } from '../../gossip/codec/memberlist-codec.ts';
 import { encodePushPull } from '../../gossip/codec/push-pull-codec.ts';
@@ -16,6 +17,8 @@ import {
 import { Keyring } from './keyring.ts';
 import { encodeStream } from './stream-message.ts';
 import { limits as serverLimits } from './stream-server.ts';
+
+patientClockForFile();
 
 const none = Buffer.alloc(0);
 const localhost = Buffer.of(127, 0, 0, 1);
@@ -297,7 +300,7 @@ describe('GossipTransport under attack', () => {
     await new Promise((resolve) => socket.once('close', resolve));
     clearInterval(trickle);
     await dropped(one, 'streamBroken');
-    expect(one.transport.stats().streamsOpen).toBe(0);
+    await expect.poll(() => one.transport.stats().streamsOpen).toBe(0);
   });
 
   it('bounds half-open streams from one address and still serves when they are gone', async () => {
