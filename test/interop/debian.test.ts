@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { follow } from '../support/manual/reader.ts';
+import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
 import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
 import {
@@ -32,6 +34,9 @@ describe.skipIf(!isPossible)(
     let writer: ChildProcessWithoutNullStreams | undefined;
     const acknowledged: string[] = [];
     const failures: string[] = [];
+    /** A fourth machine, which is a member only for a while. */
+    let spare: DebianMachine;
+    const samples = new MarkedSamples('debian');
 
     const at = (path: string): string => join(directory, path);
     const first = (): DebianMachine => machines[0] as DebianMachine;
@@ -45,26 +50,27 @@ describe.skipIf(!isPossible)(
       for (const [index, name] of names.entries()) {
         machines.push(new DebianMachine(name, await lab.machine(`10.78.0.1${index}`), directory));
       }
+      spare = new DebianMachine('n4', await lab.machine('10.78.0.3'), directory);
       publishNames();
-      await Promise.all(machines.map((machine) => machine.boot()));
+      await Promise.all([...machines, spare].map((machine) => machine.boot()));
     }, 400_000);
 
     afterAll(async () => {
       writer?.kill('SIGKILL');
-      for (const machine of machines) machine.kill();
+      for (const machine of [...machines, spare]) machine?.kill();
       await lab?.close();
       rmSync(directory, { recursive: true });
     });
 
     /** All machines share this file, which stands in for DNS. */
     function publishNames(): void {
-      const lines = machines.map(({ name, network }) => `${network.address} ${name}\n`);
+      const lines = [...machines, spare].map(({ name, network }) => `${network.address} ${name}\n`);
       writeFileSync(at('hosts'), `127.0.0.1 localhost\n${lines.join('')}`);
     }
 
     /** The command line of a script on the operator's machine. Its `ssh` and `scp` enter the containers. */
     function onWorkstation(script: string): string[] {
-      const entries = machines.map(
+      const entries = [...machines, spare].map(
         ({ name, prefix }) => `${name}) ${prefix.join(' ')} sh -c "\${*:2}";;`,
       );
       const setting = `
@@ -88,11 +94,32 @@ describe.skipIf(!isPossible)(
 
     async function operate(script: string): Promise<string> {
       const { code, stdout, stderr } = await run(onWorkstation(script));
-      if (code === 0) return stdout;
-      const logs = await Promise.all(machines.map((one) => one.run('journalctl -u mokv -n 15')));
-      throw new Error(
-        [`exit code ${code}`, stdout, stderr, ...logs.map((log) => log.stdout)].join('\n'),
+      return code === 0 ? stdout : fail([`exit code ${code}`, stdout, stderr]);
+    }
+
+    /** Follows a page, or one of its sections, on the operator's machine or on a node's. */
+    async function read(section: string, machine?: DebianMachine): Promise<void> {
+      const [page, heading] = section.split('#');
+      const flaws = await follow(samples.under(`docs/${page}`, heading), (script) =>
+        run(machine ? [...machine.prefix, 'bash', '-c', script] : onWorkstation(script)),
       );
+      if (flaws.length > 0) await fail(flaws);
+    }
+
+    async function fail(lines: readonly string[]): Promise<never> {
+      const logs = await Promise.all(machines.map((one) => one.run('journalctl -u mokv -n 15')));
+      throw new Error([...lines, ...logs.map((log) => log.stdout)].join('\n'));
+    }
+
+    async function lostKeys(): Promise<string[]> {
+      const kept = new Set((await operate('mokv list load/ --keys-only')).split('\n'));
+      return acknowledged.filter((key) => !kept.has(key));
+    }
+
+    /** Stops nodes, and takes their data away. */
+    async function loseDisks(lost: readonly DebianMachine[]): Promise<void> {
+      const script = 'systemctl stop mokv; find /var/lib/mokv -mindepth 1 -delete';
+      await Promise.all(lost.map((machine) => machine.run(script)));
     }
 
     async function moreWrites(): Promise<void> {
@@ -110,7 +137,7 @@ describe.skipIf(!isPossible)(
 
     it('form a cluster from one configuration', async () => {
       writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
-      await operate(commandsOf('docs/install.md', 'Three machines'));
+      await read('first-cluster.md');
       expect(await onAll('command -v node nodejs || systemctl is-active mokv')).toEqual(
         names.map(() => 'active'),
       );
@@ -126,6 +153,7 @@ describe.skipIf(!isPossible)(
     });
 
     it('run the node in a sandbox, and have its manual', async () => {
+      await read('running/systemd.md', first());
       const { stdout } = await first().run(`
       systemd-analyze verify mokv.service 2>&1
       systemd-analyze security mokv.service --offline=true | tail -1
@@ -160,7 +188,8 @@ describe.skipIf(!isPossible)(
       expect([bad.code, upgrade.code, good.code]).toEqual([1, 1, 0]);
       const log = await until('the reload', async () => {
         const { stdout } = await first().run('journalctl -u mokv');
-        return stdout.includes('"msg":"reloaded"') ? stdout : undefined;
+        // The first one was that of systemd.md.
+        return stdout.split('"msg":"reloaded"').length > 2 ? stdout : undefined;
       });
       expect(log).toContain('/etc/mokv/mokv.yaml:7: log-level');
       expect(await mainPids()).toEqual(before);
@@ -181,10 +210,29 @@ describe.skipIf(!isPossible)(
       failures.length = 0;
     });
 
-    it('get a new CA without a restart or a failed write', async () => {
+    it('take a fourth node in and out without a failed write', async () => {
+      cpSync(at('home/mokv_previous.deb'), join(spare.root, 'root/mokv_previous.deb'));
+      await read('install.md#Debian package', spare);
+      await read('running/members.md');
+      expect(await operate('mokv member list -o name | sort')).toBe('n1\nn2\nn3\n');
+      expect(failures).toEqual([]);
+    });
+
+    it('replace a lost disk without a failed write', async () => {
+      await read('running/recovery.md#One node lost its disk');
+      expect(await operate('mokv -e n2:8400 get greeting --consistency stale')).toBe('hello');
+      await moreWrites();
+      expect(failures).toEqual([]);
+    });
+
+    it('get new certificates and a new CA without a restart or a failed write', async () => {
       const before = await mainPids();
+      const peers = await onAll('cat /etc/mokv/certs/peer.pem');
+      await read('running/certificates.md#Renew the certificates');
+      const renewed = await onAll('cat /etc/mokv/certs/peer.pem');
+      expect(renewed.filter((peer) => peers.includes(peer))).toEqual([]);
       const [oldCa] = await onAll('cat /etc/mokv/certs/ca.pem');
-      await operate(commandsOf('docs/install.md', 'Renewing certificates'));
+      await read('running/certificates.md#Change the CA');
       const newCa = readFileSync(at('home/.mokv/ca.pem'), 'utf8').trim();
       expect(newCa).not.toContain(oldCa);
       expect(await onAll('cat /etc/mokv/certs/ca.pem')).toEqual(names.map(() => newCa));
@@ -196,12 +244,21 @@ describe.skipIf(!isPossible)(
       const before = await mainPids();
       rmSync(at('home/mokv_previous.deb'));
       cpSync(release.deb, at(`home/${basename(release.deb)}`));
-      await operate(commandsOf('docs/install.md', 'Upgrading'));
+      await read('running/upgrades.md#Upgrade');
       await moreWrites();
       expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(
         expect.stringContaining('~'),
       );
       expect((await mainPids()).filter((pid) => pid === '0' || before.includes(pid))).toEqual([]);
+      expect(failures).toEqual([]);
+    });
+
+    it('are restarted and drained without a failed write', async () => {
+      const before = await mainPids();
+      await read('running/upgrades.md#Restart every node');
+      expect((await mainPids()).filter((pid) => pid === '0' || before.includes(pid))).toEqual([]);
+      await read('running/upgrades.md#Take a node out of service');
+      await moreWrites();
       expect(failures).toEqual([]);
     });
 
@@ -227,10 +284,19 @@ describe.skipIf(!isPossible)(
       const ended = once(writer as ChildProcessWithoutNullStreams, 'close');
       writer?.stdin.end();
       await ended;
-      const kept = new Set((await operate('mokv list load/ --keys-only')).split('\n'));
-      expect(acknowledged.filter((key) => !kept.has(key))).toEqual([]);
+      expect(await lostKeys()).toEqual([]);
       await operate('mokv hash --all');
       expect((await onAll('ls /var/backups/mokv')).join('')).not.toBe('');
+    });
+
+    it('come back from one disk, and then from a backup', async () => {
+      await operate('mokv snapshot save backup.snap');
+      await loseDisks(machines.slice(1));
+      await read('running/recovery.md#A majority is lost');
+      expect(await lostKeys()).toEqual([]);
+      await loseDisks(machines);
+      await read('running/recovery.md#All nodes are lost');
+      expect(await lostKeys()).toEqual([]);
     });
 
     it('keep their data when the package is purged, and serve it from the archive', async () => {
@@ -242,25 +308,19 @@ describe.skipIf(!isPossible)(
         stdout: expect.stringContaining('/var/lib/mokv is kept'),
       });
       cpSync(release.archive, join(first().root, 'root', basename(release.archive)));
-      const installed =
-        await first().run(`${commandsOf('docs/install.md', 'Without the Debian package')}
-      cp mokv.yaml /etc/mokv; systemctl enable --now mokv`);
+      await read('install.md#Archive', first());
+      const installed = await first().run('cp mokv.yaml /etc/mokv; systemctl enable --now mokv');
       expect(installed.code).toBe(0);
       expect(
         await operate('mokv wait --nodes 3 -q; mokv -e n1:8400 get greeting --consistency stale'),
       ).toBe('hello');
     });
+
+    it('have run every sample that is meant for them', () => {
+      expect(samples.left).toEqual([]);
+    });
   },
 );
-
-/** The shell commands in a section of a page. */
-function commandsOf(page: string, heading: string): string {
-  const [, rest = ''] = readFileSync(page, 'utf8').split(`## ${heading}\n`);
-  const [section = ''] = rest.split(/^## /m);
-  const blocks = [...section.matchAll(/^```sh\n(.*?)^```/gms)].map(([, commands]) => commands);
-  if (blocks.length === 0) throw new Error(`${page} has no commands under "${heading}"`);
-  return blocks.join('');
-}
 
 /**
  * No release has a package yet, so this is the present one with a lower version. test/e2e/upgrade.test.ts upgrades

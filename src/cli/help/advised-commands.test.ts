@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
+import { pages } from '../../../test/support/manual/samples.ts';
 import { shownCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
@@ -18,7 +19,11 @@ function advisedIn(file: string): string[] {
 
 /** Returns undefined if the command and its flags exist. */
 function flawOf(advised: string): string | undefined {
-  const words = advised.split(/\s+/);
+  // Flags may stand before the command, and --config-file alone means serve.
+  const words = advised
+    .replace(/^-e \S+ /, '')
+    .replace(/^(?=--config-file)/, 'serve ')
+    .split(/\s+/);
   const path = [words.slice(0, 3), words.slice(0, 2), words.slice(0, 1)]
     .map((some) => some.join(' '))
     .find((some) => commands.has(some));
@@ -32,12 +37,9 @@ function flawOf(advised: string): string | undefined {
   return unknown === undefined ? undefined : `mokv ${path} has no ${unknown}`;
 }
 
-it('every command that a hint or docs/reference/errors.md names can be run', () => {
+it('every command that a hint or a page of the manual names can be run', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
-  const advised = [
-    'docs/reference/errors.md',
-    ...sources.filter((file) => !file.endsWith('.test.ts')),
-  ]
+  const advised = [...pages, ...sources.filter((file) => !file.endsWith('.test.ts'))]
     .flatMap(advisedIn)
     .filter((words) => !/^(COMMAND|help) /.test(words));
   expect(advised.length).toBeGreaterThan(30);

@@ -56,12 +56,19 @@ export class MarkedSamples {
     this.#all = pages.flatMap(samplesOf).filter(({ marks }) => marks.test === test);
   }
 
-  /** The code of each sample under a heading, in order. */
-  take(page: string, heading: string): string[] {
-    const samples = this.#all.filter((one) => one.page === page && one.heading === heading);
+  /** The samples under a heading, or those of the whole page, in order. */
+  under(page: string, heading?: string): Sample[] {
+    const samples = this.#all.filter(
+      (one) => one.page === page && (heading === undefined || one.heading === heading),
+    );
     if (samples.length === 0) throw new Error(`${page} has no marked sample under "${heading}"`);
     for (const sample of samples) this.#taken.add(sample);
-    return samples.map(({ code }) => code);
+    return samples;
+  }
+
+  /** The code of each sample under a heading, in order. */
+  take(page: string, heading: string): string[] {
+    return this.under(page, heading).map(({ code }) => code);
   }
 
   get left(): string[] {

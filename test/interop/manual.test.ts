@@ -1,0 +1,169 @@
+// Runs the samples of the documentation that no other test takes. docs/internals/testing.md has the rules.
+import { execFile, spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { follow, inBackground, programOf } from '../support/manual/reader.ts';
+import { MarkedSamples, pages, type Sample, samplesOf } from '../support/manual/samples.ts';
+import { hasProgram } from '../support/prerequisites.ts';
+import type { CommandResult } from '../support/processes/mokv-process.ts';
+import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
+
+const samples = pages
+  .flatMap(samplesOf)
+  .filter(({ marks }) => marks.test === undefined && !('diagram' in marks));
+
+/** The samples of a page are one run, unless `run=NAME` gives some of them a node of their own. */
+const runs = Map.groupBy(samples, ({ page, marks }) => [page, marks.run ?? ''].join(' ').trim());
+
+/** What a page takes for granted, beside a running node. */
+const situations: Readonly<Record<string, string>> = {
+  'docs/from-etcd.md': `
+    etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 &> etcd.log &
+    old() { etcdctl --endpoints 127.0.0.1:2379 "$@"; }
+    old put app/port 8080 --command-timeout 60s; old put app/empty ''
+    old put services/web-1 up --lease "$(old lease grant 600 | cut -d' ' -f2)"`,
+  // A node of mokv and a file with one entry stand in for mökv. raft-replace.test.ts has mökv's own Raft.
+  'docs/from-mokv.md': `
+    mokv set greeting hello; mkdir -p /var/lib/old/raft
+    printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,
+  'docs/running/monitoring.md': `cp ${resolve('deploy/prometheus/rules.yaml')} .`,
+};
+
+/** A machine named n1 with its own loopback, so that the default ports are free. Its processes end with the script. */
+const ownMachine = [
+  ...['unshare', '--map-root-user', '--net', '--uts'],
+  ...['--pid', '--fork', '--kill-child', '--mount-proc'],
+];
+const boot = `ip link set lo up; hostname n1; mount -t tmpfs tmpfs /var
+echo '127.0.0.1 localhost n1 old new' > /var/hosts; mount --bind /var/hosts /etc/hosts`;
+
+describe.runIf(hasOwnMachines())('a reader sees what the page shows', () => {
+  it.for([...runs])('%s', { timeout: buildMs }, async ([name, ofRun], { skip }) => {
+    const home = makeHome();
+    const situation = situations[name] ?? '';
+    const text = [situation, ...ofRun.map(({ code }) => code)].join('\n');
+    const missing = await providePrograms(text, join(home, 'programs'));
+    if (missing !== undefined) skip(`it needs ${missing}`);
+    const flaws = await follow(withNode(ofRun, situation), (script) => onOwnMachine(script, home));
+    expect(flaws.length, flaws.join('\n')).toBe(0);
+  });
+});
+
+it('the samples in TypeScript have the right types', async () => {
+  const home = makeHome();
+  for (const sample of samples.filter(({ language }) => language === 'ts')) {
+    writeFileSync(join(home, `${sample.place.replaceAll(/\W/g, '-')}.ts`), programOf(sample));
+  }
+  const compilerOptions = { noUnusedLocals: false };
+  const config = { extends: resolve('tsconfig.json'), compilerOptions, include: ['docs-*.ts'] };
+  writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(config));
+  expect(await run([resolve('node_modules/.bin/tsc')], home)).toMatchObject({
+    code: 0,
+    stdout: '',
+  });
+});
+
+it('npm installs the command as the page says', async () => {
+  const marked = new MarkedSamples('npm');
+  const home = makeHome();
+  const checkout = join(home, 'checkout');
+  for (const path of ['package.json', 'dist', 'proto']) {
+    cpSync(path, join(checkout, path), { recursive: true });
+  }
+  const prefix = join(home, 'global');
+  // npm keeps the registry and the cache of this machine.
+  const env = {
+    ...process.env,
+    PATH: [join(prefix, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
+    npm_config_prefix: prefix,
+    npm_config_prefer_offline: 'true',
+  };
+  const flaws = await follow(marked.under('docs/install.md'), (script) =>
+    run(['bash', '--norc', '-c', script], checkout, env),
+  );
+  expect({ flaws, left: marked.left }).toEqual({ flaws: [], left: [] });
+  expect(existsSync(join(prefix, 'bin/mokv'))).toBe(true);
+});
+
+/** Unless the page starts its first node itself, one runs before it begins. It has the keys of the samples marked `config`. */
+function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
+  if (ofRun.some(({ marks }) => marks.background === '')) return [...ofRun];
+  const isConfig = ({ marks }: Sample): boolean => 'config' in marks;
+  const config = ofRun.filter(isConfig).map(({ code }) => code);
+  const first = { ...(ofRun[0] as Sample), marks: {} };
+  const start = inBackground('mokv cert init\nmokv serve --config-file .node.yaml');
+  return [
+    { ...first, marks: { file: '.node.yaml' }, code: `bootstrap: true\n${config.join('')}` },
+    { ...first, language: 'sh', code: `${start}\n${situation}` },
+    ...ofRun.filter((sample) => !isConfig(sample)),
+  ];
+}
+
+/** Is the reader's home, their checkout and their project at once. */
+function makeHome(): string {
+  const home = mkdtempSync(join(tmpdir(), 'mokv-manual-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  mkdirSync(join(home, 'node_modules'));
+  mkdirSync(join(home, 'programs'));
+  symlinkSync(resolve('.'), join(home, 'node_modules/mokv'));
+  for (const path of ['bin', 'example', 'node_modules/@grpc', 'node_modules/@types']) {
+    symlinkSync(resolve(path), join(home, path));
+  }
+  writeFileSync(join(home, 'package.json'), '{ "type": "module" }');
+  return home;
+}
+
+/** Returns the name of a program that `text` calls and this machine lacks. */
+async function providePrograms(text: string, directory: string): Promise<string | undefined> {
+  const calls = (name: string): boolean => new RegExp(`(^|[\\s(])${name} `).test(text);
+  for (const name of (['etcd', 'etcdctl'] as const).filter(calls)) {
+    if (!hasEtcdPrograms(`samples with ${name}`)) return name;
+    symlinkSync(await etcdProgram(name), join(directory, name));
+  }
+  return ['curl', 'grpcurl', 'jq', 'openssl', 'promtool']
+    .filter(calls)
+    .find((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
+}
+
+function onOwnMachine(script: string, home: string): Promise<CommandResult> {
+  const path = [join(home, 'programs'), resolve('bin'), dirname(process.execPath)];
+  return run([...ownMachine, 'bash', '--norc', '-c', `${boot}\n${script}`], home, {
+    PATH: [...path, process.env.PATH, '/usr/sbin'].join(':'),
+    HOME: home,
+    LANG: 'C.UTF-8',
+    // All pages share the compiled code of the commands.
+    NODE_COMPILE_CACHE: join(tmpdir(), 'mokv-manual-code'),
+  });
+}
+
+function run(
+  [command = '', ...args]: readonly string[],
+  cwd: string,
+  env = process.env,
+): Promise<CommandResult> {
+  return new Promise((done) => {
+    const options = { cwd, env, timeout: 240_000, killSignal: 'SIGKILL' } as const;
+    const child = execFile(command, args, options, (_error, stdout, stderr) =>
+      done({ code: child.exitCode, stdout, stderr }),
+    );
+  });
+}
+
+function hasOwnMachines(): boolean {
+  const what = 'the samples of the documentation';
+  if (!hasProgram('unshare', what, '--version')) return false;
+  const [command = '', ...args] = ownMachine;
+  const { status, stderr } = spawnSync(command, [...args, 'sh', '-ec', boot], { encoding: 'utf8' });
+  if (status !== 0) process.stderr.write(`${what} are skipped: they need namespaces: ${stderr}`);
+  return status === 0;
+}

@@ -1,0 +1,135 @@
+// Follows samples as a reader does: types them into one shell, and compares what it sees with what the page shows.
+import type { CommandResult } from '../processes/mokv-process.ts';
+import type { Sample } from './samples.ts';
+
+interface Step {
+  readonly place: string;
+  readonly command: string;
+  /** What the page shows as its output; undefined if it shows none. */
+  readonly shown?: string;
+  readonly mayFail?: boolean;
+  /** Whether numbers, times and ids differ from run to run. */
+  readonly varies?: boolean;
+}
+
+/** Ends the output of a step, and is followed by its exit code. */
+const separator = '\x1e';
+
+/** Returns what went otherwise than the pages say. `bash` runs a script. */
+export async function follow(
+  samples: readonly Sample[],
+  bash: (script: string) => Promise<CommandResult>,
+): Promise<string[]> {
+  const steps = samples.flatMap(stepsOf);
+  const { stdout } = await bash(scriptOf(steps));
+  const parts = stdout.split(new RegExp(`${separator}(\\d+)\n`));
+  const flaws: string[] = [];
+  for (const [index, step] of steps.entries()) {
+    const [output = '', code] = parts.slice(2 * index);
+    const flaw = (what: string): string => `${step.place}: ${what}\n$ ${step.command}\n${output}`;
+    if (code === undefined) return [...flaws, flaw('it failed')];
+    if (code !== '0' && step.mayFail !== true) flaws.push(flaw(`exit code ${code}`));
+    else if (!looksAsShown(output, step)) flaws.push(flaw('the page shows another output'));
+  }
+  return flaws;
+}
+
+/** A step whose output is not shown stops the script at its first failure. `$?` lasts from step to step. */
+function scriptOf(steps: readonly Step[]): string {
+  const lines = steps.map(({ command, shown }) =>
+    shown === undefined ? `set -e\n${command}\nended` : `${command}\nended`,
+  );
+  const ended = `ended() { local code=$?; set +e; echo "${separator}$code"; return $code; }`;
+  return ['exec 2>&1 < /dev/null', 'set +e -o pipefail', ended, ...lines].join('\n');
+}
+
+function stepsOf(sample: Sample): Step[] {
+  const { place, language, marks, code } = sample;
+  if (marks.file !== undefined) return [{ place, command: `cat > ${marks.file} ${input(code)}` }];
+  if (marks.background !== undefined) return [{ place, command: inBackground(code) }];
+  if (language === 'sh') return [{ place, command: code.replace(/^(.*)# q quits$/m, inTerminal) }];
+  if (language === 'console') return transcriptSteps(sample);
+  if (language === 'ts') return [programStep(sample)];
+  if (marks.repl !== undefined) return [shellStep(sample)];
+  throw new Error(`${place}: nothing runs this sample`);
+}
+
+function input(text: string): string {
+  return `<< 'END-OF-SAMPLE'\n${text}END-OF-SAMPLE`;
+}
+
+/** As in a second terminal. The reader goes on when the program says that it is ready. */
+export function inBackground(code: string): string {
+  return `log=$(mktemp -p ~)
+( ${code.trim()}
+) > "$log" 2>&1 &
+until grep -qE '^ready|"msg":"ready' "$log"; do kill -0 $! || { cat "$log"; exit 1; }; sleep 0.1; done`;
+}
+
+/** Runs the dashboard in a terminal, and presses q when it shows a leader. */
+function inTerminal(_line: string, command: string): string {
+  return `log=$(mktemp -p ~)
+{ until grep -q leader "$log"; do sleep 0.1; done; printf q; } |
+  TERM=xterm script -qfec 'stty cols 80 rows 24; ${command}' "$log" > /dev/null`;
+}
+
+/** A command begins with `$ `, and goes on after a backslash or to the end of its here-document. */
+function transcriptSteps({ place, marks, code }: Sample): Step[] {
+  const entries = code.split(/^\$ /m).slice(1);
+  return entries.map((entry, index) => {
+    const [command = ''] = entry.match(/^[^\n]*<< END\n.*?\nEND\n|^(?:[^\n]*\\\n)*[^\n]*\n/s) ?? [];
+    const shown = entry.slice(command.length);
+    const mayFail = entries[index + 1]?.startsWith('echo $?') === true || /^hint: /m.test(shown);
+    const step = { place, command: command.trimEnd(), shown, mayFail, varies: 'varies' in marks };
+    return shown.endsWith('^C\n') ? untilShown(step, shown.slice(0, -3)) : step;
+  });
+}
+
+/** Ends the command when it has printed as many lines as the page shows. */
+function untilShown(step: Step, shown: string): Step {
+  const script = `log=$(mktemp -p ~)
+${step.command} > "$log" 2>&1 &
+until [ $(wc -l < "$log") -ge ${shown.split('\n').length - 1} ]; do kill -0 $! || break; sleep 0.1; done
+cat "$log"; kill $!`;
+  return { ...step, command: script, shown };
+}
+
+/** The lines behind the prompts of `mokv repl`. */
+function shellStep({ place, code }: Sample): Step {
+  const prompted = /^n1\*> (.*\n)/gm;
+  const typed = [...code.matchAll(prompted)].map(([, line]) => line).join('');
+  const shown = code.replaceAll(prompted, '');
+  const command = `mokv repl --continue ${input(typed)}`;
+  return { place, command, shown, mayFail: /^hint: /m.test(shown) };
+}
+
+/** The comment behind a `console.log` is what it prints. */
+function programStep(sample: Sample): Step {
+  const printed = [...sample.code.matchAll(/console\.log\(.*; \/\/ (.*)$/gm)];
+  return {
+    place: sample.place,
+    command: `cat > sample.ts ${input(programOf(sample))}\nnode sample.ts`,
+    shown: printed.map(([, line]) => line).join('\n'),
+  };
+}
+
+/** A sample that uses `kv` without declaring it has the client that its page begins with. */
+export function programOf({ code }: Sample): string {
+  if (!/\bkv\b/.test(code) || /\bkv = /.test(code)) return code;
+  return `await using kv = await (await import('mokv')).connect();\n${code}\nexport {};\n`;
+}
+
+/** `…` stands for any text, and runs of blanks are equal. */
+function looksAsShown(output: string, { shown, varies }: Step): boolean {
+  if (shown === undefined) return true;
+  const plain = (text: string): string => {
+    const lines = text
+      .trim()
+      .replaceAll(/[ \t]+/g, ' ')
+      .replaceAll(/ ?\n ?/g, '\n');
+    return varies === true ? lines.replaceAll(/[^\s"]*\d[^\s"]*/g, '0') : lines;
+  };
+  const parts = plain(shown).split('…');
+  const escaped = parts.map((part) => part.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+  return new RegExp(`^${escaped.join('.*')}$`, 's').test(plain(output));
+}
