@@ -35,11 +35,12 @@ export const commands: Readonly<Record<string, Command>> = {
   install: (world, version, ...ids) => {
     for (const id of ids) world.install(id, Number(version));
   },
+  /** `c@there` is c at another address than its own. */
   bootstrap(world, id, ...others) {
-    const servers = [id as string, ...others].map((name) => ({
-      ...{ id: name, address: addressOf(name) },
-      suffrage: 'voter' as const,
-    }));
+    const servers = [id as string, ...others].map((word) => {
+      const [name = '', address = addressOf(name)] = word.split('@');
+      return { id: name, address, suffrage: 'voter' as const };
+    });
     const isBootstrapped = world.run(id as string, (raft, now) => raft.bootstrap({ servers }, now));
     if (!isBootstrapped) world.lines.push(`${id} does not bootstrap`);
   },

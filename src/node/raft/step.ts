@@ -1,9 +1,13 @@
-import { type ClusterIdentity, decodeClusterIdentity } from '../../shared/cluster-identity.ts';
+import {
+  type ClusterIdentity,
+  clusterVersions,
+  decodeClusterIdentity,
+} from '../../shared/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
 import { onAppendEntries } from './append.ts';
 import { onPreVoteResponse, onVoteResponse } from './election.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from './entry.ts';
-import { isForeign, reportForeign, updatePeerVersion } from './membership/cluster.ts';
+import { isForeign, isOutdated, reportForeign } from './membership/cluster.ts';
 import { decodeConfiguration, faultOfConfiguration } from './membership/configuration.ts';
 import {
   isFromRemovedMember,
@@ -149,10 +153,17 @@ function showsNewerTerm(response: RaftResponse, term: number): boolean {
  */
 function withPeer(state: RaftState, response: RaftResponse, take: (peer: Progress) => void): void {
   if (state.role.type !== 'leader' || response.term !== state.persistence.term) return;
-  const peer = state.role.peers.get(response.from);
+  const leadership = state.role;
+  const peer = leadership.peers.get(response.from);
   if (peer === undefined) return;
-  updatePeerVersion(state, state.role, peer, response.clusterVersion);
+  const wasOutdated = isOutdated(leadership, peer);
+  const { clusterVersion: version = clusterVersions.first } = response;
+  peer.clusterVersion = version;
   take(peer);
+  if (!wasOutdated && isOutdated(leadership, peer)) {
+    const needed = leadership.cluster?.version ?? clusterVersions.first;
+    state.outbox.report({ type: 'peerOutdated', peer: peer.id, version, needed });
+  }
 }
 
 /**

@@ -113,17 +113,11 @@ export function raiseClusterVersion(state: RaftState, leadership: Leadership): v
   ]);
 }
 
-/** Notes which version a peer can follow. Reports once when that is too old for the log. */
-export function updatePeerVersion(
-  state: RaftState,
-  { cluster }: Leadership,
-  peer: Progress,
-  version: number = clusterVersions.first,
-): void {
-  if (peer.clusterVersion === version) return;
-  peer.clusterVersion = version;
-  const needed = cluster?.version ?? clusterVersions.first;
-  if (version < needed) {
-    state.outbox.report({ type: 'peerOutdated', peer: peer.id, version, needed });
-  }
+/**
+ * Whether the program of a peer is too old for the log. A displaced node may report a lower version
+ * than it can follow (`responses.ts`), so only a peer that accepts heartbeats is believed.
+ */
+export function isOutdated({ cluster }: Leadership, peer: Progress): boolean {
+  const { acceptsHeartbeats, clusterVersion = clusterVersions.first } = peer;
+  return acceptsHeartbeats && clusterVersion < (cluster?.version ?? clusterVersions.first);
 }
