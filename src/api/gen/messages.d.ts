@@ -3758,6 +3758,9 @@ export namespace mokv {
 
             /** PeerProgress lastContactMs */
             lastContactMs?: (number|null);
+
+            /** PeerProgress withholdsVote */
+            withholdsVote?: (boolean|null);
         }
 
         /** Represents a PeerProgress. */
@@ -3786,6 +3789,9 @@ export namespace mokv {
 
             /** PeerProgress lastContactMs. */
             public lastContactMs?: (number|null);
+
+            /** PeerProgress withholdsVote. */
+            public withholdsVote: boolean;
 
             /**
              * Creates a new PeerProgress instance using the specified properties.

@@ -9954,6 +9954,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [nextIndex] PeerProgress nextIndex
              * @property {number|null} [inFlight] PeerProgress inFlight
              * @property {number|null} [lastContactMs] PeerProgress lastContactMs
+             * @property {boolean|null} [withholdsVote] PeerProgress withholdsVote
              */
 
             /**
@@ -10019,6 +10020,14 @@ export const mokv = $root.mokv = (() => {
              */
             PeerProgress.prototype.lastContactMs = null;
 
+            /**
+             * PeerProgress withholdsVote.
+             * @member {boolean} withholdsVote
+             * @memberof mokv.v1.PeerProgress
+             * @instance
+             */
+            PeerProgress.prototype.withholdsVote = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -10068,6 +10077,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.inFlight);
                 if (message.lastContactMs != null && Object.hasOwnProperty.call(message, "lastContactMs"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.lastContactMs);
+                if (message.withholdsVote != null && Object.hasOwnProperty.call(message, "withholdsVote"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.withholdsVote);
                 return writer;
             };
 
@@ -10127,6 +10138,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 6: {
                             message.lastContactMs = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.withholdsVote = reader.bool();
                             break;
                         }
                     default:

@@ -83,6 +83,16 @@ it('--nodes ends when so many voters are in contact and alive in gossip', async 
   expect(await waiting).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
 });
 
+it('--nodes does not count a voter that answers but cannot vote yet', async () => {
+  const servers = ['n1', 'n2'].map((id) => ({ id, addr: '127.0.0.1:9', voter: true }));
+  const peers = [{ id: 'n2', state: 'pipeline', lastContactMs: 5, withholdsVote: true }];
+  server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', servers, peers };
+  server.pool = { members: servers.map(({ id }) => ({ name: id, status: 'alive' })) };
+  expect(await mokv('wait --nodes 2 --timeout 300ms')).toMatchObject({ exit: 8 });
+  server.status = { ...server.status, peers: [{ ...peers[0], withholdsVote: false }] };
+  expect(await mokv('wait --nodes 2')).toMatchObject({ exit: 0 });
+});
+
 it('--applied ends when each endpoint has applied the revision', async () => {
   server.status = { nodeId: 'n1', revision: 4 };
   expect((await mokv('wait --applied 5 --timeout 300ms')).stderr).toBe(

@@ -1,7 +1,11 @@
 import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
-import { isSilent, memberRecords } from '../../client/administration/member-records.ts';
+import {
+  isSilent,
+  type MemberRecord,
+  memberRecords,
+} from '../../client/administration/member-records.ts';
 import {
   type ResolvedSecurity,
   resolveConnection,
@@ -45,7 +49,7 @@ const conditions: readonly Condition[] = [
   {
     name: 'nodes',
     argument: 'n',
-    text: 'n voters are in contact and alive in gossip',
+    text: 'n voters are in contact, can vote, and are alive in gossip',
     parse: parseWholeNumber,
   },
   {
@@ -166,8 +170,8 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 }
 
 /**
- * Rejects with UNAVAILABLE unless so many voters are in contact with the leader and alive in
- * gossip.
+ * Rejects with UNAVAILABLE unless so many voters are in contact with the leader, can vote, and are
+ * alive in gossip. A voter that started empty cannot vote until the leader has added it anew.
  */
 async function checkNodes(
   { cluster, gossip }: KvClient,
@@ -177,8 +181,10 @@ async function checkNodes(
   const status = await cluster.leaderStatus(call);
   const pool = await gossip.members(call);
   const members = memberRecords({ status, pool, nodes: new Map(), now: Date.now() });
+  const canVote = (member: MemberRecord): boolean =>
+    isVoter(member) && !status.peers.some((peer) => peer.id === member.id && peer.withholdsVote);
   const alive = members.filter(
-    (member) => isVoter(member) && member.gossip === 'alive' && !isSilent(member),
+    (member) => canVote(member) && member.gossip === 'alive' && !isSilent(member),
   );
   if (alive.length >= nodes) return;
   const names = alive.map(({ id }) => id).join(', ');

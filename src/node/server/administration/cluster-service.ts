@@ -185,9 +185,10 @@ function operationsIn(buckets: readonly StatisticsBucket[]): number {
 }
 
 function peerProgress(peer: PeerStatus): mokv.v1.IPeerProgress {
-  const { id, state, matchIndex, nextIndex, inflight, lastContactMs } = peer;
+  const { id, state, matchIndex, nextIndex, inflight, lastContactMs, acceptsHeartbeats } = peer;
   const contact = lastContactMs === undefined ? {} : { lastContactMs: Math.round(lastContactMs) };
-  return { id, state, matchIndex, nextIndex, inFlight: inflight, ...contact };
+  const withholdsVote = !acceptsHeartbeats;
+  return { id, state, matchIndex, nextIndex, inFlight: inflight, withholdsVote, ...contact };
 }
 
 /** The methods of mokv.v1.Cluster that change one node. */
