@@ -57,6 +57,15 @@ describe('the gRPC server', () => {
     ]);
   });
 
+  it('does not warn of a client that hangs up in its handshake', async () => {
+    const startOfHello = Buffer.from([0x16, 3, 1, 2, 0, 1]);
+    createConnection(server.port, '127.0.0.1').end(startOfHello).resume();
+    const line = await until('the log line', () =>
+      server.log.lines.find(({ facts }) => 'reason' in facts),
+    );
+    expect(line).toMatchObject({ level: 'debug', message: 'connection failed' });
+  });
+
   it('speaks HTTP/1.1 with a client that names no protocol', async () => {
     const root = await server.authority.client('root');
     const socket = await handshake({ ...root, ALPNProtocols: [] });

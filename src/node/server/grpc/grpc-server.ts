@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { createServer, type PeerCertificate, type TLSSocket, type TlsOptions } from 'node:tls';
 import { defectOf } from '../../../shared/certificate-validity.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
+import { errnoCodeOf } from '../../../shared/file-error.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
@@ -83,6 +84,9 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     const code = socket.authorizationError;
     if (code)
       warnOfCertificate({ peer, reason: defectOf(certificate, `${code}`, Date.now()) }, refused);
+    // A command that has its answer from another node hangs up in the middle of this handshake.
+    else if (errnoCodeOf(error) === 'ECONNRESET')
+      log.debug({ peer, reason: messageOf(error) }, 'connection failed');
     else warn({ peer, reason: messageOf(error) }, refused);
     socket.destroy();
   });
