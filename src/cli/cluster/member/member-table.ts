@@ -45,6 +45,11 @@ function contactText({ raft, match_index, contact_ms }: MemberRecord): string {
 }
 
 /** The line below the table. */
+export function membersFooter(view: ClusterView): string {
+  const hasProblem = memberRecords(view).some(({ problem }) => problem !== null);
+  return `${membersSummary(view)}${hasProblem ? '; next: mokv doctor' : ''}`;
+}
+
 export function membersSummary(view: ClusterView): string {
   const { status } = view;
   const members = memberRecords(view);
@@ -53,7 +58,6 @@ export function membersSummary(view: ClusterView): string {
     votersText(members),
     ...(status.leaderId === '' ? ['there is no leader'] : []),
     ...(silent.length === 0 ? [] : [`without contact: ${silent.join(', ')}`]),
-    ...(members.some(({ problem }) => problem !== null) ? ['next: mokv doctor'] : []),
   ].join('; ');
 }
 

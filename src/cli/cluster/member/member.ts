@@ -25,7 +25,7 @@ import {
   removeMember,
   replaceMember,
 } from './change-member.ts';
-import { memberCells, memberColumns, membersSummary } from './member-table.ts';
+import { memberCells, memberColumns, membersFooter } from './member-table.ts';
 import type { ChangeOptions } from './preview-change.ts';
 
 /** `mokv member`: shows and changes who belongs to the cluster. */
@@ -221,6 +221,6 @@ export async function listMembers(
       quorum: quorumRecord(countVoters(servers)),
       members,
     }),
-    footer: membersSummary(view),
+    footer: membersFooter(view),
   });
 }
