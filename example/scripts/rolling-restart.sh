@@ -7,13 +7,14 @@ set -euo pipefail
 restart=${1:?usage: rolling-restart.sh COMMAND}
 
 mapfile -t nodes < <(mokv member list -o name)
+voters=$(mokv member list -o plain | cut -f2 | grep -cxE 'leader|voter')
 leader=$(mokv leader show | cut -f1)
 
 restart_node() {
   # Fails, and says why, when the others would be no quorum.
   mokv node ok-to-stop "$1"
   "$restart" "$1"
-  mokv wait --nodes "${#nodes[@]}" --timeout 2m -q
+  mokv wait --nodes "$voters" --timeout 2m -q
   echo "restarted $1"
 }
 
