@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { bundledProgram } from '../../support/processes/bundled-program.ts';
 import { ControlledProcess } from '../controlled-process.ts';
 import type {
   ControlCommand,
@@ -11,7 +11,7 @@ import type {
   Tags,
 } from './control-protocol.ts';
 
-const program = fileURLToPath(new URL('./mokv-member.ts', import.meta.url));
+const program = await bundledProgram(new URL('./mokv-member.ts', import.meta.url));
 
 export interface MemberOptions {
   readonly name: string;

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import { freePorts } from '../../support/free-port.ts';
+import { pauseAfter } from '../../support/poll.ts';
 import type { MemberState } from './control-protocol.ts';
 import { GossipProcess } from './gossip-process.ts';
 import { SerfAgent } from './serf-agent.ts';
@@ -167,13 +168,15 @@ export async function untilEqual<Value>(
   probe: () => Promise<Value>,
   expected: Value,
 ): Promise<void> {
-  const deadline = performance.now() + 30_000;
+  const start = performance.now();
   for (;;) {
+    const begun = performance.now();
     const found = await probe();
-    if (isDeepStrictEqual(found, expected) || performance.now() > deadline) {
+    const now = performance.now();
+    if (isDeepStrictEqual(found, expected) || now - start > 30_000) {
       expect(found, what).toEqual(expected);
       return;
     }
-    await delay(100);
+    await delay(Math.max(pauseAfter(now - begun, now - start), 100));
   }
 }
