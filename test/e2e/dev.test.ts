@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../support/poll.ts';
-import { mokv } from '../support/processes/mokv-process.ts';
+import { compileCache, mokv } from '../support/processes/mokv-process.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 
@@ -154,7 +154,12 @@ async function start(flags: readonly string[]): Promise<DevRun> {
 }
 
 function spawnDev(flags: readonly string[]): ChildProcessWithoutNullStreams {
-  const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home };
+  const env = {
+    PATH: process.env.PATH,
+    HOME: home,
+    TMPDIR: home,
+    NODE_COMPILE_CACHE: compileCache,
+  };
   return spawn(process.execPath, [binary, 'dev', ...flags], { env });
 }
 

@@ -7,7 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { type CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
+import {
+  type CommandResult,
+  compileCache,
+  NodeProcess,
+} from '../support/processes/mokv-process.ts';
 import { startThreeNodes } from '../support/processes/node-clusters.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -48,6 +52,7 @@ async function script(
     env: {
       PATH: `${join(home, 'bin')}:${process.env.PATH}`,
       HOME: home,
+      NODE_COMPILE_CACHE: compileCache,
       MOKV_ENDPOINTS: nodes.map(({ endpoint }) => endpoint).join(','),
       ...variables,
     },

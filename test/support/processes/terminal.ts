@@ -2,6 +2,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
+import { compileCache } from './mokv-process.ts';
 
 const run = promisify(execFile);
 
@@ -22,7 +23,9 @@ export class Terminal {
   /** Runs a shell command; the terminal stays when it has ended. */
   static async start(command: string, { columns, rows, env }: TerminalOptions): Promise<Terminal> {
     const terminal = new Terminal(`mokv-test-${randomBytes(6).toString('hex')}`);
-    const variables = Object.entries(env).map(([name, value]) => `${name}='${value}'`);
+    const variables = Object.entries({ NODE_COMPILE_CACHE: compileCache, ...env }).map(
+      ([name, value]) => `${name}='${value}'`,
+    );
     const kept = `env -i PATH='${process.env.PATH}' TERM=tmux-256color LANG=C.UTF-8 ${variables.join(' ')}`;
     await terminal.#tmux(
       ...['-f', '/dev/null', '-u', 'new-session', '-d', '-x', `${columns}`, '-y', `${rows}`],
