@@ -142,7 +142,7 @@ describe('a cluster that loses nodes', () => {
     const stale = ['get', 'k', '--consistency', 'stale'];
     expect(await last.run(stale)).toEqual({ code: 0, stdout: 'v', stderr: '' });
     const first = JSON.parse((await last.run([...stale, '-j'])).stdout);
-    expect(await last.run(['get', 'k'])).toMatchObject({ code: 6, stdout: '' });
+    expect(await last.run(['get', 'k', '--timeout', '2s'])).toMatchObject({ code: 6, stdout: '' });
     const later = JSON.parse((await last.run([...stale, '-j'])).stdout);
     expect(later.age_ms).toBeGreaterThan(first.age_ms);
     const listed = await last.run(['list', '--consistency', 'stale']);

@@ -169,7 +169,7 @@ describe('the operator of three nodes that gossip', () => {
         ),
       },
     });
-    expect(await nodes[0].run(['leave', '-y'])).toMatchObject({ code: 6 });
+    expect(await nodes[0].run(['leave', '-y', '--timeout', '2s'])).toMatchObject({ code: 6 });
   });
 
   /** The same node, but for the file of the gossip keys: each node rewrites its own. */

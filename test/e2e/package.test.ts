@@ -176,9 +176,7 @@ describe('the installed package beside grpc-js', () => {
 });
 
 describe('the types of the installed package', () => {
-  beforeAll(async () => {
-    await declareTypes();
-    writeChecksums();
+  beforeAll(() => {
     provide('@types/node');
     const program = `
       import { connect, type KvClient, lock, MokvError } from 'mokv';

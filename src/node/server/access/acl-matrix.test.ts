@@ -1,5 +1,6 @@
 import { type Client, type ServiceError, status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
@@ -22,6 +23,8 @@ import { lockMethods } from '../etcd/lock-service.ts';
 import { maintenanceMethods } from '../etcd/maintenance-service.ts';
 import { watchMethod } from '../etcd/watch-service.ts';
 import { reflectionRpcs } from '../grpc/reflection.ts';
+
+patientClockForFile();
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -361,7 +364,7 @@ describe('access control', () => {
     if (method.requestStream && !method.responseStream)
       return (await sendAll(client, method, [request])).code;
     const answer = method.responseStream
-      ? await readAll(client, method, request, endless.has(method.path) ? 2500 : 5000)
+      ? await readAll(client, method, request, endless.has(method.path) ? 500 : 5000)
       : await call(client, method, request);
     return answer.code;
   }
