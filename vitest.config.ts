@@ -9,6 +9,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const realProcesses = {
   retry: 1,
   testTimeout: 120_000,
+  hookTimeout: 180_000,
   globalSetup: 'test/support/processes/build-once.ts',
 };
 
@@ -16,7 +17,7 @@ const realProcesses = {
  * The files of a worker share its modules: to load these anew for every file takes longer than the tests. The time
  * limit is for a busy machine.
  */
-const oneProcess = { isolate: false, testTimeout: 30_000, hookTimeout: 30_000 };
+const oneProcess = { isolate: false, testTimeout: 50_000, hookTimeout: 50_000 };
 
 /**
  * Long files begin first, so that no worker is alone at the end. The others of test/interop come last, because their
@@ -76,7 +77,6 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
-          hookTimeout: 60_000,
           ...realProcesses,
         },
       },
@@ -84,7 +84,6 @@ export default defineConfig({
         test: {
           name: 'interop',
           include: ['test/interop/**/*.test.ts'],
-          hookTimeout: 180_000,
           ...realProcesses,
         },
       },

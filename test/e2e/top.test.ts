@@ -60,7 +60,9 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
   }
 
   async function leader(): Promise<NodeProcess> {
-    const { stdout } = await nodes[1].run(['leader', 'show', '-j']);
+    // Any one of them may be the leader that a test has killed.
+    const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
+    const { stdout } = await nodes[1].run(['leader', 'show', '-j', '-e', endpoints]);
     const { id } = JSON.parse(stdout) as { id: string };
     const node = nodes[Number(id.slice(1)) - 1];
     if (node === undefined) throw new Error(`${id} is none of ours`);

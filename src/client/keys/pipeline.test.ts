@@ -213,7 +213,7 @@ describe('a pipeline', () => {
     await setAll(client, 24_000);
     expect(performance.now() - begun).toBeGreaterThan(1000);
     expect(context.cluster.store.items.size).toBe(24_000);
-  }, 20_000);
+  });
 
   it('ends with its client', async () => {
     const client = context.client();

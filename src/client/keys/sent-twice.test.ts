@@ -10,7 +10,7 @@ describe('a delete that is sent twice under one request id', () => {
   beforeAll(async () => {
     node = await startNode();
     client = await node.connect();
-  }, 30_000);
+  });
 
   afterAll(() => node.stop());
 

@@ -152,7 +152,7 @@ describe('without TLS', () => {
     expect(two.events).toEqual([
       expect.objectContaining({ reason: 'it ended before its first request' }),
     ]);
-  }, 10_000);
+  });
 });
 
 describe('a node with TLS and one without', () => {

@@ -23,6 +23,9 @@ const flags = [
   ...['--trailing-logs', '8'],
 ];
 
+/** With the default of half a second, a Go leader steps down whenever a busy machine holds up its follower. */
+const longestLease = ['--lease-timeout', '1000ms'];
+
 interface Member {
   readonly kind: NodeKind;
   readonly node: RaftProcess;
@@ -153,6 +156,6 @@ export class MixedCluster {
 function programOf(kind: NodeKind, goBinary: string, own: readonly string[]): Program {
   const args = [...own, ...flags];
   return kind === 'go'
-    ? { command: goBinary, args: [...args, '--snapshot-interval', '100ms'] }
+    ? { command: goBinary, args: [...args, '--snapshot-interval', '100ms', ...longestLease] }
     : { command: process.execPath, args: [mokvProgram, ...args] };
 }

@@ -84,7 +84,7 @@ it('closes what begins as HTTP/2 and does not go on, and keeps who did, after 5 
     { message: 'connection closed: no handshake in time' },
   ]);
   expect(client.getChannel().getConnectivityState(false)).toBe(2);
-}, 10_000);
+});
 
 async function closed(socket: Socket): Promise<void> {
   socket.on('error', () => {}); // being reset is one way to be closed

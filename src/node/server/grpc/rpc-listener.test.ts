@@ -116,7 +116,7 @@ describe('listenRpc', () => {
     }
     expect(server.log.lines.filter(({ message }) => message.includes('too many'))).toEqual([]);
     await server.stop();
-  }, 20_000);
+  });
 });
 
 describe.concurrent('the handshake deadline', () => {
@@ -144,7 +144,7 @@ describe.concurrent('the handshake deadline', () => {
     expect(proven.readyState).toBe('open');
     proven.destroy();
     await listener.close();
-  }, 10_000);
+  });
 
   it('closes 3000 idle connections and serves others meanwhile', async () => {
     const server = await TestServer.start({ policy: 'p, root, *, consume\n', host: '0.0.0.0' });
@@ -157,7 +157,7 @@ describe.concurrent('the handshake deadline', () => {
     expect(answer.code).toBe('NOT_FOUND');
     await allClosed;
     await server.stop();
-  }, 20_000);
+  });
 });
 
 async function closed(socket: Socket, text?: string): Promise<void> {
