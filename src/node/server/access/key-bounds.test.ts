@@ -61,8 +61,11 @@ describe('bounds of keys', () => {
   it('cover others only when they have every key of them', () => {
     fc.assert(
       fc.property(bounds, bounds, key, (outer, inner, one: ByteString) => {
-        if (covers(outer, inner) && contains(inner, one)) expect(contains(outer, one)).toBe(true);
+        // A run may draw no such case by chance; this way it goes on until it has a hundred.
+        fc.pre(covers(outer, inner) && contains(inner, one));
+        expect(contains(outer, one)).toBe(true);
       }),
+      { maxSkipsPerRun: 1000 },
     );
   });
 });
