@@ -76,16 +76,19 @@ describe.skipIf(!hasPromtool())('Prometheus', () => {
   it('gets from a node every metric that a rule, a panel or a page names', () => {
     const series = [...samplesOf(page).keys()].join(' ');
     const known = new Set(metricsIn(`${series} ${page.match(/^# TYPE .*/gm)}`));
-    const texts = [rulesFile, 'docs/running/monitoring.md', 'docs/running/alerts.md'].map((file) =>
-      readFileSync(file, 'utf8'),
-    );
+    const texts = [
+      rulesFile,
+      'docs/running/monitoring.md',
+      'docs/running/alerts.md',
+      'docs/reference/metrics.md',
+    ].map((file) => readFileSync(file, 'utf8'));
     expect(metricsIn([...texts, dashboard].join(' ')).filter((name) => !known.has(name))).toEqual(
       [],
     );
   });
 
-  it('gets no metric of mokv that docs/running/monitoring.md lacks', () => {
-    const listed = metricsIn(readFileSync('docs/running/monitoring.md', 'utf8'));
+  it('gets no metric of mokv that docs/reference/metrics.md lacks', () => {
+    const listed = metricsIn(readFileSync('docs/reference/metrics.md', 'utf8'));
     const own = page.match(/(?<=^# TYPE )mokv_\w+/gm);
     expect(own?.filter((name) => !listed.includes(name))).toEqual([]);
   });
