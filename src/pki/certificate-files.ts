@@ -49,6 +49,11 @@ export async function writeKeyedCertificate(
 /** Reads `ca.pem` and `ca-key.pem` of a directory. Of several CAs in `ca.pem`, the one with that key signs. */
 export async function readAuthority(directory: string): Promise<LoadedAuthority> {
   const { certificate, key } = certificatePaths({ directory, base: authorityBase });
+  if (!(await isPresent(certificate))) {
+    throw new MokvError('CONFIG', `${certificate} does not exist`, {
+      hint: "name the directory of your cluster's CA with --dir, or make a new CA with 'mokv cert init'",
+    });
+  }
   return loadAuthority(await readPemFile(certificate), await readPemFile(key));
 }
 

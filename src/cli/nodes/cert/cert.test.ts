@@ -27,6 +27,13 @@ async function inspected(name: string) {
 
 const ofAllServers = { type: 'dns', value: 'server.mokv.internal' };
 
+it('mokv cert client names --dir when the directory has no CA', async () => {
+  expect(await cert(['client', 'shop'])).toMatchObject({
+    exit: 2,
+    stderr: expect.stringMatching(/ca\.pem does not exist\nhint: .*--dir/),
+  });
+});
+
 describe('mokv cert init', () => {
   it("makes mökv's files, a peer identity and a gossip key, and keeps them the next time", async () => {
     const names = [
