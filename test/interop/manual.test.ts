@@ -87,6 +87,8 @@ it('npm installs the command as the page says', async () => {
     PATH: [join(prefix, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
     npm_config_prefix: prefix,
     npm_config_prefer_offline: 'true',
+    // The copy is built already, and has no sources.
+    npm_config_ignore_scripts: 'true',
   };
   const flaws = await follow(marked.under('docs/install.md'), (script) =>
     run(['bash', '--norc', '-c', script], checkout, env),
