@@ -2,6 +2,7 @@ import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'n
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
 import { freePorts } from '../free-port.ts';
 import { until } from '../poll.ts';
 
@@ -148,7 +149,7 @@ export class NodeProcess {
     const { rpc, gossip, metrics } = this.ports;
     const ports = ['--rpc-port', `${rpc}`, '--bind-addr', `127.0.0.1:${gossip}`];
     const flags = [...ports, '--metrics-port', `${metrics}`, ...this.#flags];
-    const [command = '', ...words] = [...this.prefix, process.execPath, this.program];
+    const [command = '', ...words] = [...this.prefix, process.execPath, ...nodeFlags, this.program];
     const child = spawn(command, [...words, 'serve', ...lastOfEach(flags)], {
       env: baseEnv({ HOME: this.home }),
       stdio: ['ignore', 'pipe', 'pipe'],
