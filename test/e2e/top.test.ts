@@ -214,10 +214,9 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     const pid = follower?.pid;
     if (pid === undefined) throw new Error('the follower does not run');
     const lagOf = async (): Promise<number> => {
-      const row = (await at.screen())
-        .split('\n')
-        .find((line) => line.includes(`n${position + 1} `));
-      return Number(/(?:alive|suspect|failed) +\d+ +(\d+) /.exec(row ?? '')?.[1] ?? Number.NaN);
+      // The header names the node, too, when the dashboard asks that one.
+      const row = new RegExp(`n${position + 1} .*(?:alive|suspect|failed) +\\d+ +(\\d+) `);
+      return Number(row.exec(await at.screen())?.[1] ?? Number.NaN);
     };
     process.kill(pid, 'SIGSTOP');
     try {
