@@ -102,7 +102,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     { status: { ...status, peers: [peer(2), peer(3, { lastContactMs: 9400 })] } },
     [
       'critical|one more failure stops the cluster|2 of 3 voters vote, 2 are needed; silent: n3|start n3 again, with --bootstrap=false',
-      'warning|n3, a voter, is unreachable|silent for 9.4s at 10.0.0.3:8400, though gossip reaches the node|start n3 again, with --bootstrap=false; if it is gone for good: mokv member remove n3',
+      'warning|n3, a voter, is unreachable|silent for 9.4s at 10.0.0.3:8400, though gossip reaches the node|start n3 again, with --bootstrap=false; if its machine is gone for good: mokv member remove n3',
     ],
   ],
   [

@@ -74,7 +74,7 @@ export function raftFindings({ status, nodes }: ClusterView, member: MemberRecor
         severity: 'warning',
         what: `${id}, a ${raft}, is unreachable`,
         evidence: `${contact} at ${addr}${alive}`,
-        remedy: `${startAgain([id])}; if it is gone for good: mokv member remove ${id}`,
+        remedy: `${startAgain([id])}; if its machine is gone for good: mokv member remove ${id}`,
       },
     ];
   }

@@ -53,7 +53,7 @@ async function makeNodes(
   const folders = [...new Set(nodeIds)].map((nodeId) => nodeFolder(directory, nodeId));
   const lines = [
     ...[directory, ...folders].map((folder) => folderText(folder, files)),
-    `next: copy the files of ${nodeFolder(directory, 'NAME')} to the cert-dir of that node, and start it with node-name NAME`,
+    `next: copy the files of ${nodeFolder(directory, 'NAME')} to the cert-dir of that node; its node-name, by default its host name, must be NAME`,
     `      keep ${join(directory, 'ca-key.pem')} off the nodes; clients need ca.pem, root-client.pem and root-client-key.pem`,
   ];
   await printResult(context, options, { text: lines.join('\n'), record: files });
