@@ -28,7 +28,7 @@ const runs = Map.groupBy(samples, ({ page, marks }) => [page, marks.run ?? ''].j
 /** What a page takes for granted, beside a running node. */
 const situations: Readonly<Record<string, string>> = {
   'docs/from-etcd.md': `
-    etcd --data-dir etcd --listen-client-urls http://127.0.0.1:2379 --advertise-client-urls http://127.0.0.1:2379 &> etcd.log &
+    etcd --data-dir etcd &> etcd.log &
     old() { etcdctl --endpoints 127.0.0.1:2379 "$@"; }
     old put app/port 8080 --command-timeout 60s; old put app/empty ''
     old put services/web-1 up --lease "$(old lease grant 600 | cut -d' ' -f2)"`,
@@ -97,7 +97,7 @@ it('npm installs the command as the page says', async () => {
   expect(existsSync(join(prefix, 'bin/mokv'))).toBe(true);
 });
 
-/** Unless the page starts its first node itself, one runs before it begins. It has the keys of the samples marked `config`. */
+/** Unless the page starts its first node itself, one runs already, with the settings of the samples marked `config`. */
 function withNode(ofRun: readonly Sample[], situation: string): Sample[] {
   if (ofRun.some(({ marks }) => marks.background === '')) return [...ofRun];
   const isConfig = ({ marks }: Sample): boolean => 'config' in marks;

@@ -68,8 +68,8 @@ interface RoutedCall<Result> extends NamedMethod {
 
 /**
  * Calls to one cluster. Each goes to the server that answers it best and follows a NOT_LEADER. As long as it failed
- * without effect, it goes on to other servers until its deadline (docs/internals/decisions.md, "The client routes calls itself,
- * on node:http2"). All errors are MokvErrors.
+ * without effect, it goes on to other servers until its deadline (docs/internals/decisions.md, "The client routes calls
+ * itself, on node:http2"). All errors are MokvErrors.
  */
 export class RoutedCalls {
   readonly state: StateReport;

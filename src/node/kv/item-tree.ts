@@ -28,8 +28,8 @@ import {
   tidyChild,
 } from './tree-node.ts';
 
-// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of strings"). The functions that
-// change it take a root that its owner may change.
+// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of strings"). The
+// functions that change it take a root that its owner may change.
 
 /** The leaf that has the key, or would have it. */
 export function leafFor(root: TreeNode, key: ByteString): TreeNode {

@@ -31,8 +31,9 @@ export interface LogStoreParts {
 }
 
 /**
- * The log and the hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller makes one change at a
- * time, and none after a failure: LevelDB continues after a failed append, but loses what it acknowledges from then on.
+ * The log and the hard state (docs/internals/decisions.md, "Entries are appended to segments"). The caller makes one
+ * change at a time, and none after a failure: LevelDB continues after a failed append, but loses what it acknowledges
+ * from then on.
  */
 export class LogStore {
   readonly #database: LogDatabase;
