@@ -135,6 +135,12 @@ describe.skipIf(!isPossible)(
 
     const mainPids = (): Promise<string[]> => onAll('systemctl show -P MainPID mokv');
 
+    /** Each machine numbers its own processes, so an id says nothing about another machine. */
+    async function notRestarted(pidsBefore: readonly string[]): Promise<string[]> {
+      const pids = await mainPids();
+      return names.filter((_, index) => ['0', pidsBefore[index]].includes(pids[index]));
+    }
+
     it('form a cluster from one configuration', async () => {
       writePreviousPackage(release.deb, at('home/mokv_previous.deb'));
       await read('first-cluster.md');
@@ -249,14 +255,14 @@ describe.skipIf(!isPossible)(
       expect(await onAll('dpkg-query --show mokv')).not.toContainEqual(
         expect.stringContaining('~'),
       );
-      expect((await mainPids()).filter((pid) => pid === '0' || before.includes(pid))).toEqual([]);
+      expect(await notRestarted(before)).toEqual([]);
       expect(failures).toEqual([]);
     });
 
     it('are restarted and drained without a failed write', async () => {
       const before = await mainPids();
       await read('running/upgrades.md#Restart every node');
-      expect((await mainPids()).filter((pid) => pid === '0' || before.includes(pid))).toEqual([]);
+      expect(await notRestarted(before)).toEqual([]);
       await read('running/upgrades.md#Take a node out of service');
       await moreWrites();
       expect(failures).toEqual([]);
