@@ -15,7 +15,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { follow, inBackground, programOf } from '../support/manual/reader.ts';
 import { MarkedSamples, pages, type Sample, samplesOf } from '../support/manual/samples.ts';
 import { hasProgram } from '../support/prerequisites.ts';
-import type { CommandResult } from '../support/processes/mokv-process.ts';
+import { type CommandResult, compileCache } from '../support/processes/mokv-process.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
 
 const samples = pages
@@ -143,8 +143,7 @@ function onOwnMachine(script: string, home: string): Promise<CommandResult> {
     PATH: [...path, process.env.PATH, '/usr/sbin'].join(':'),
     HOME: home,
     LANG: 'C.UTF-8',
-    // All pages share the compiled code of the commands.
-    NODE_COMPILE_CACHE: join(tmpdir(), 'mokv-manual-code'),
+    NODE_COMPILE_CACHE: compileCache,
   });
 }
 
