@@ -62,6 +62,7 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     // A new container finds the key in the volume, so this is the second write.
     await podman.call('rm', 'mokv');
     expect(await host.shell(start)).toMatch(/^OK rev 2$/m);
+    expect(await host.shell('podman exec mokv mokv get greeting --rev 1')).toBe('hello');
   });
 
   it('gives the heap three quarters of the memory limit', async () => {
