@@ -33,6 +33,11 @@ export function bytesOf(byteString: ByteString): Buffer {
   return Buffer.from(byteString, 'latin1');
 }
 
+/** A part of a string keeps the whole of it in memory, and this copy does not. */
+export function copyOf(part: ByteString): ByteString {
+  return byteStringOf(bytesOf(part));
+}
+
 export function isText(byteString: ByteString): boolean {
   return isShortAscii(byteString) || isUtf8(bytesOf(byteString));
 }

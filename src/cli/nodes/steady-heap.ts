@@ -1,4 +1,4 @@
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { flagChange } from '../bundle/flag-change.ts';
 
 const limits = {
@@ -7,15 +7,19 @@ const limits = {
    * being faster.
    */
   newSpaceBytesMax: 16 * 1024 * 1024,
-  /** How much garbage may wait in the old space, as a share of what it holds. */
+  /** How much garbage may wait for a full collection, as a share of what the heap and the buffers hold. */
   garbagePercent: 15,
-  /** Collections cost time in proportion to how fast the old space fills. Above this rate ... */
+  /** Collections cost time in proportion to how fast these fill. Above this rate ... */
   busyBytesPerSecond: 3 * 1024 * 1024,
-  /** ... a small old space may grow to this size between two of them. */
-  busyBytes: 192 * 1024 * 1024,
+  /** ... so much garbage may wait, ... */
+  busyGarbageBytes: 128 * 1024 * 1024,
+  /** ... as far as the heap and the buffers stay below this size with it. */
+  busyBytes: 320 * 1024 * 1024,
   pollMs: 250,
   /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
+  /** The least that so many polls have seen counts as held. */
+  heldPolls: 12,
 } as const;
 
 /**
@@ -41,16 +45,17 @@ export function keepHeapSteady(): void {
   };
   let before = spaceBytes();
   let rate = 0;
-  /** What the old space held after its last collection. */
-  let heldBytes = before.old;
+  let seen = [before.all];
   const timer = setInterval(() => {
     const now = spaceBytes();
-    const latest = ((now.old - before.old) * 1000) / limits.pollMs;
+    const latest = ((now.all - before.all) * 1000) / limits.pollMs;
+    // A full collection hides what was added meanwhile.
+    if (now.old >= before.old) rate += (latest - rate) / limits.averagedPolls;
     before = now;
-    // A collection hides what was added meanwhile.
-    if (latest >= 0) rate += (latest - rate) / limits.averagedPolls;
-    else heldBytes = now.old;
-    const garbageBytes = rate > limits.busyBytesPerSecond ? limits.busyBytes - heldBytes : 0;
+    seen = [...seen.slice(1 - limits.heldPolls), now.all];
+    const heldBytes = Math.min(...seen);
+    const busyBytes = Math.min(limits.busyGarbageBytes, limits.busyBytes - heldBytes);
+    const garbageBytes = rate > limits.busyBytesPerSecond ? busyBytes : 0;
     const percent = Math.round((100 * garbageBytes) / heldBytes);
     set('heap-growing-percent', Math.max(percent, limits.garbagePercent));
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
@@ -58,12 +63,11 @@ export function keepHeapSteady(): void {
   timer.unref();
 }
 
-/** The size of the new space, and what the old one holds with its large objects. */
-function spaceBytes(): { readonly new: number; readonly old: number } {
+/** The size of the new space, what the old one holds with its large objects, and that together with all buffers. */
+function spaceBytes(): Readonly<Record<'new' | 'old' | 'all', number>> {
   const spaces = new Map(getHeapSpaceStatistics().map((space) => [space.space_name, space]));
   const used = (name: string): number => spaces.get(name)?.space_used_size ?? 0;
-  return {
-    new: spaces.get('new_space')?.space_size ?? 0,
-    old: used('old_space') + used('large_object_space'),
-  };
+  const old = used('old_space') + used('large_object_space');
+  const all = old + getHeapStatistics().external_memory;
+  return { new: spaces.get('new_space')?.space_size ?? 0, old, all };
 }

@@ -12,7 +12,7 @@ const grant: Command = { type: 'grantLease', ttlMs: 1000, owner: byteStringOfTex
 
 describe('leases with hundreds of keys', () => {
   const keyAt = (at: number) => byteStringOfText(`k${1000 + at}`);
-  const span = fc.tuple(fc.nat(900), fc.oneof(fc.nat(3), fc.integer({ min: 200, max: 900 })));
+  const span = fc.tuple(fc.nat(1500), fc.oneof(fc.nat(3), fc.integer({ min: 200, max: 1500 })));
   const sets = (from: number, count: number, leaseIds: number[]) =>
     Array.from({ length: count }, (_, at): Command => {
       return {
@@ -41,7 +41,7 @@ describe('leases with hundreds of keys', () => {
           store.apply({ index: store.appliedIndex + 1, data: encodeBatch(0, commands) });
         const keysOf = (id: number) =>
           [...store.view().entries()].flatMap(([key, item]) => (item.leaseId === id ? [key] : []));
-        apply([grant, grant, grant, ...sets(0, 300, [1]), ...sets(300, 600, [2, 3])]);
+        apply([grant, grant, grant, ...sets(0, 300, [1]), ...sets(300, 1200, [2, 3])]);
         for (const commands of batches) apply(commands);
         for (const id of [1, 2, 3]) {
           const expected = keysOf(id);

@@ -19,7 +19,7 @@ export interface KeyEvent {
   readonly expired: boolean;
 }
 
-/** An event as it is kept. It shares its items with the store and with other events, and has one at least. */
+/** An event with its items packed. It has one at least. */
 export interface PackedEvent {
   readonly item: PackedItem | undefined;
   readonly previous: PackedItem | undefined;
@@ -91,7 +91,7 @@ export class Events implements Iterable<KeyEvent> {
       if (!('removed' in part)) yield part;
       else {
         const { removed, expired } = part;
-        for (const previous of removed.allPacked(true))
+        for (const previous of removed.packedReversed())
           yield { item: undefined, previous, expired };
       }
     }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
-import { Events } from './events.ts';
+import { seededRandom } from '../../shared/random.ts';
+import { Events, type PackedEvent } from './events.ts';
 import { noHistory, RecentChanges, type RevisionChange } from './history.ts';
 import { pack } from './packed-item.ts';
 
@@ -15,7 +16,7 @@ describe('recent changes', () => {
     expect(revisionsOf(changes, 11)).toEqual([]);
   });
 
-  it('are those of the last 100,000 revisions, however often the ring goes round', () => {
+  it('are those of the last 100,000 revisions', () => {
     const changes = new RecentChanges(noHistory(7));
     for (let revision = 8; revision <= 250_007; revision += 1) changes.add(change(revision, 1));
     expect(changes.compactedRevision).toBe(150_007);
@@ -38,6 +39,31 @@ describe('recent changes', () => {
     }
     expect(revisionsOf(changes, 0)).toEqual(Array.from({ length: 64 }, (_, at) => at + 2));
     expect(changes.compactedRevision).toBe(1);
+  });
+
+  it('are told as they were added, whatever their sizes, also by a state from before they were forgotten', () => {
+    const random = seededRandom(1);
+    const bytes = () => Math.floor(random() < 0.9 ? random() * 300 : 1900 + random() * 300);
+    const partOf = (revision: number): PackedEvent => {
+      const [event] = change(revision, bytes(), bytes()).events.parts as [PackedEvent];
+      if (random() < 0.2) return { ...event, item: undefined, expired: random() < 0.5 };
+      return random() < 0.2 ? { ...event, previous: undefined } : event;
+    };
+    // One revision has more than a page can hold.
+    const added = Array.from({ length: 600 }, (_, at) => {
+      const length = at === 300 ? 3000 : Math.floor(random() * 3);
+      return Array.from({ length }, () => partOf(at + 1));
+    });
+    const changes = new RecentChanges(noHistory(0));
+    for (const [at, parts] of added.entries()) {
+      changes.add({ revision: at + 1, events: new Events(parts) });
+    }
+    const state = changes.state(100);
+    changes.compact(500);
+    expect([...changes.since(0)].map(({ events }) => events.parts)).toEqual(added.slice(499));
+    const kept = added.slice(100);
+    expect(kept.map((_, at) => state.eventsAt(101 + at).parts)).toEqual(kept);
+    expect(state.events).toBe(kept.flat().length);
   });
 
   it('forget even the last one when it is larger than all may be', () => {

@@ -1,4 +1,6 @@
+import { invariant } from '../../shared/invariant.ts';
 import { Events, type PackedEvent } from './events.ts';
+import { HistoryBlock } from './history-block.ts';
 
 /** Everything that one revision changed. */
 export interface RevisionChange {
@@ -16,14 +18,19 @@ export interface History {
   since(revision: number): Iterable<RevisionChange>;
 }
 
-/** The part of the history that all nodes have, at one moment. */
+/** The changes of a history at one moment, unaffected by later ones. */
 export interface HistoryState extends Omit<History, 'since'> {
-  /** One for each revision above `compactedRevision`. */
-  readonly changes: readonly KeptEvents[];
+  /** The last one. */
+  readonly revision: number;
+  /** How many all of its revisions have together. */
+  readonly events: number;
+  /** For a revision above `compactedRevision`. */
+  eventsAt(revision: number): Events;
 }
 
 export function noHistory(revision: number): HistoryState {
-  return { compactedRevision: revision, compaction: 0, changes: [] };
+  const eventsAt = () => new Events([]);
+  return { compactedRevision: revision, compaction: 0, revision, events: 0, eventsAt };
 }
 
 /** These are rules of the state machine: other numbers need another cluster version. */
@@ -37,15 +44,10 @@ const limits = {
 
 export const { revisionsMax } = limits;
 
-/**
- * The changes of the last revisions, as many as the limits allow, in a ring: revisions are consecutive, so each
- * has its place in it.
- */
+/** The changes of the last revisions, as many as the limits allow. */
 export class RecentChanges implements History {
-  #ring: KeptEvents[] = [];
-  #bytesOfRing: number[] = [];
-  /** The revision before the one at place 0. */
-  #origin: number;
+  /** Oldest first. The first may begin with revisions that are forgotten. */
+  #blocks: HistoryBlock[] = [];
   #compactedRevision: number;
   #revision: number;
   #bytes = 0;
@@ -53,13 +55,13 @@ export class RecentChanges implements History {
   /** Other nodes may not know the changes up to this revision. */
   #unsharedRevision = 0;
 
-  constructor({ compactedRevision, compaction, changes }: HistoryState) {
-    this.#origin = compactedRevision;
+  constructor({ compactedRevision, compaction, revision: last, eventsAt }: HistoryState) {
     this.#compactedRevision = compactedRevision;
     this.#revision = compactedRevision;
     this.#compaction = compaction;
-    for (const events of changes)
-      this.add({ revision: this.#revision + 1, events: eventsOf(events) });
+    for (let revision = compactedRevision + 1; revision <= last; revision += 1) {
+      this.add({ revision, events: eventsAt(revision) });
+    }
   }
 
   get compaction(): number {
@@ -85,24 +87,23 @@ export class RecentChanges implements History {
   *since(revision: number): Generator<RevisionChange, void, undefined> {
     const last = this.#revision;
     for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
-      const events = this.#ring[this.#placeOf(at)] ?? forgotten;
-      yield { revision: at, events: eventsOf(events) };
+      yield { revision: at, events: eventsIn(this.#blocks, at) };
     }
   }
 
   /** Adds the change of the next revision. */
-  add(change: RevisionChange): void {
-    const bytes = change.events.length * limits.eventBytes + change.events.bytes;
+  add({ revision, events }: RevisionChange): void {
+    const bytes = events.length * limits.eventBytes + events.bytes;
+    this.#revision = revision;
     if (bytes > limits.bytesMax) {
-      this.#forgetAll(change.revision);
+      this.#forgetAll();
       return;
     }
-    if (change.revision - this.#compactedRevision > limits.revisionsMax) this.#forgetOldest();
-    const place = this.#placeOf(change.revision);
-    this.#revision = change.revision;
-    this.#ring[place] = leanest(change.events);
-    this.#bytesOfRing[place] = bytes;
+    if (!this.#blocks.at(-1)?.add(events, bytes)) {
+      this.#blocks.push(new HistoryBlock(revision, events, bytes));
+    }
     this.#bytes += bytes;
+    if (revision - this.#compactedRevision > limits.revisionsMax) this.#forgetOldest();
     while (this.#bytes > limits.bytesMax) this.#forgetOldest();
   }
 
@@ -117,50 +118,43 @@ export class RecentChanges implements History {
     this.#unsharedRevision = this.#revision;
   }
 
-  /** The changes after a revision that it knows. Copies one reference for each. */
+  /** The changes after a revision that it knows. */
   state(compactedRevision = this.sharedRevision): HistoryState {
-    const changes: KeptEvents[] = [];
-    for (let at = compactedRevision + 1; at <= this.#revision; at += 1) {
-      changes.push(this.#ring[this.#placeOf(at)] ?? forgotten);
-    }
-    return { compactedRevision, compaction: this.#compaction, changes };
+    const blocks = this.#blocks.filter(({ last }) => last > compactedRevision);
+    return {
+      compactedRevision,
+      compaction: this.#compaction,
+      revision: this.#revision,
+      events: blocks.reduce((sum, block) => sum + block.eventsAfter(compactedRevision), 0),
+      eventsAt: (revision) => eventsIn(blocks, revision),
+    };
   }
 
   /** For a change that alone is too large. */
-  #forgetAll(revision: number): void {
-    this.#ring = [];
-    this.#bytesOfRing = [];
+  #forgetAll(): void {
+    this.#blocks = [];
     this.#bytes = 0;
-    this.#origin = revision;
-    this.#compactedRevision = revision;
-    this.#revision = revision;
+    this.#compactedRevision = this.#revision;
   }
 
   #forgetOldest(): void {
+    const [oldest] = this.#blocks;
+    invariant(oldest !== undefined, 'only a revision that is known is forgotten');
     this.#compactedRevision += 1;
-    const place = this.#placeOf(this.#compactedRevision);
-    this.#bytes -= this.#bytesOfRing[place] ?? 0;
-    this.#ring[place] = forgotten;
-  }
-
-  #placeOf(revision: number): number {
-    return (revision - this.#origin - 1) % limits.revisionsMax;
+    this.#bytes -= oldest.bytesAt(this.#compactedRevision);
+    if (oldest.last === this.#compactedRevision) this.#blocks.shift();
   }
 }
 
-/** The events of a revision. Most revisions have one, which is kept alone: its list would take twice as much. */
-export type KeptEvents = PackedEvent | Events;
-
-/** Takes the place of events that are forgotten. */
-const forgotten = new Events([]);
-
-export function eventsOf(events: KeptEvents): Events {
-  return events instanceof Events ? events : new Events([events]);
-}
-
-export function leanest(events: Events): KeptEvents {
-  const [first] = events.parts;
-  return first === undefined || events.parts.length > 1 || 'removed' in first ? events : first;
+function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
+  let low = 0;
+  let high = blocks.length - 1;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((blocks[middle] as HistoryBlock).last < revision) low = middle + 1;
+    else high = middle;
+  }
+  return (blocks[low] as HistoryBlock).eventsAt(revision);
 }
 
 export interface Undo {
@@ -169,15 +163,8 @@ export interface Undo {
 }
 
 /** The events from the last to the first. */
-export function* undoLogOf({ compactedRevision, changes }: HistoryState): Generator<Undo> {
-  for (let at = changes.length; at > 0; at -= 1) {
-    const revision = compactedRevision + at;
-    const events = changes[at - 1] ?? forgotten;
-    if (events instanceof Events) for (const event of events.reversed()) yield { revision, event };
-    else yield { revision, event: events };
+export function* undoLogOf(history: HistoryState): Generator<Undo> {
+  for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
+    for (const event of history.eventsAt(revision).reversed()) yield { revision, event };
   }
-}
-
-export function countEvents({ changes }: HistoryState): number {
-  return changes.reduce((sum, events) => sum + (events instanceof Events ? events.length : 1), 0);
 }

@@ -1,19 +1,19 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import {
-  compareKey,
-  expiryOf,
-  fingerprintOf,
-  fingerprintOfItem,
-  hasKey,
-  keyOf,
-  leaseIdOf,
-  type PackedItem,
-  precedes,
-} from './packed-item.ts';
+  insertItem,
+  itemAt,
+  placeFrom,
+  placeOfItem,
+  removeItem,
+  replaceItem,
+  takeItems,
+} from './leaf-items.ts';
+import { expiryOf, fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import {
   add,
   branchOf,
   childAt,
+  emptyLeaf,
   insertChild,
   isLeaf,
   isTooWide,
@@ -28,7 +28,7 @@ import {
   tidyChild,
 } from './tree-node.ts';
 
-// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of strings"). The
+// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of packed items"). The
 // functions that change it take a root that its owner may change.
 
 /** The leaf that has the key, or would have it. */
@@ -36,19 +36,6 @@ export function leafFor(root: TreeNode, key: ByteString): TreeNode {
   let node = root;
   while (!isLeaf(node)) node = childAt(node, placeOfChild(node, key));
   return node;
-}
-
-/** -1 when the leaf does not have the key. */
-export function placeOfItem(
-  leaf: TreeNode,
-  key: ByteString,
-  fingerprint = fingerprintOf(key),
-): number {
-  let place = leaf.fingerprints.indexOf(fingerprint);
-  while (place !== -1 && !hasKey(leaf.items[place] as PackedItem, key)) {
-    place = leaf.fingerprints.indexOf(fingerprint, place + 1);
-  }
-  return place;
 }
 
 /** Counts that the value of a key has changed its length. The nodes on its way must be ready to be changed. */
@@ -66,43 +53,48 @@ export function rank(node: TreeNode, key: ByteString): number {
   return before;
 }
 
-/** The items from `start` on, a leaf at a time. */
-export function* runsFrom(node: TreeNode, start?: ByteString): Generator<readonly PackedItem[]> {
-  if (isLeaf(node)) {
-    yield start === undefined ? node.items : node.items.slice(placeFrom(node, start));
-    return;
-  }
+/** The leaves from that of `start` on. */
+export function* leavesFrom(node: TreeNode, start?: ByteString): Generator<TreeNode> {
+  if (isLeaf(node)) yield node;
   const first = start === undefined ? 0 : placeOfChild(node, start);
   for (let place = first; place < node.children.length; place += 1) {
-    yield* runsFrom(childAt(node, place), place === first ? start : undefined);
+    yield* leavesFrom(childAt(node, place), place === first ? start : undefined);
   }
 }
 
-/** The items before `end` against their order, a leaf at a time. */
-export function* runsBefore(node: TreeNode, end?: ByteString): Generator<readonly PackedItem[]> {
+/** The leaves from that of `end` back to the first. */
+export function* leavesBefore(node: TreeNode, end?: ByteString): Generator<TreeNode> {
   if (isLeaf(node)) {
-    yield node.items.slice(0, end === undefined ? undefined : placeFrom(node, end)).reverse();
+    yield node;
     return;
   }
   const last = end === undefined ? node.children.length - 1 : placeOfChild(node, end);
   for (let place = last; place >= 0; place -= 1) {
-    yield* runsBefore(childAt(node, place), place === last ? end : undefined);
+    yield* leavesBefore(childAt(node, place), place === last ? end : undefined);
   }
 }
 
-/** The items of the leaves in which some have a lease. */
-export function* runsWithLeases(node: TreeNode): Generator<readonly PackedItem[]> {
+/** A key before which there are up to so many others, but a leaf at least. Undefined when that is all of them. */
+export function keyAfter(node: TreeNode, count: number): ByteString | undefined {
+  if (isLeaf(node) || node.size <= count) return undefined;
+  return keyAfter(childAt(node, 0), count) ?? node.separators[0];
+}
+
+/** The leaves in which some items have a lease. */
+export function* leavesWithLeases(node: TreeNode): Generator<TreeNode> {
   if (node.leased === 0) return;
-  if (isLeaf(node)) yield node.items;
-  for (const child of node.children) yield* runsWithLeases(child);
+  if (isLeaf(node)) yield node;
+  for (const child of node.children) yield* leavesWithLeases(child);
 }
 
 /** Of those that expire at the same time, the one with the lowest key. */
 export function firstExpiring(node: TreeNode): PackedItem | undefined {
   const { firstExpiryMs } = node;
+  if (firstExpiryMs === nothing.firstExpiryMs) return undefined;
   const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
   if (child !== undefined) return firstExpiring(child);
-  return node.items.find((packed) => expiryOf(packed) === firstExpiryMs);
+  const place = node.slots.findIndex((slot) => expiryOf(node.page.at(slot)) === firstExpiryMs);
+  return itemAt(node, place);
 }
 
 /** One change on its way down to its leaf, and what the nodes above have to know of it. */
@@ -130,14 +122,11 @@ function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
   return higher;
 }
 
-/** Adds a leaf of items whose keys are in order and after all others. Returns the root. */
-export function append(root: TreeNode, items: PackedItem[]): TreeNode {
-  const [first] = items;
-  if (first === undefined) return root;
-  const leaf = leafOf(root.owner, items, items.map(fingerprintOfItem));
+/** Adds a leaf whose keys come after all others. Returns the root. */
+export function append(root: TreeNode, leaf: TreeNode): TreeNode {
   if (root.size === 0) return leaf;
   const branch = isLeaf(root) ? branchOf(root.owner, [root], []) : root;
-  appendBelow(branch, keyOf(first), leaf);
+  appendBelow(branch, keyOf(itemAt(leaf, 0)), leaf);
   return balanced(branch, true);
 }
 
@@ -167,22 +156,16 @@ function writeBelow(node: TreeNode, change: Write): void {
 
 function writeToLeaf(leaf: TreeNode, change: Write): void {
   const { key, packed } = change;
-  const { items, fingerprints } = leaf;
   const fingerprint = fingerprintOf(key);
   const place = placeOfItem(leaf, key, fingerprint);
-  const previous = place === -1 ? undefined : items[place];
-  if (previous !== undefined) {
-    change.removed = summaryOf(previous);
-    if (packed !== undefined) items[place] = packed;
-    else {
-      items.splice(place, 1);
-      fingerprints.splice(place, 1);
-    }
+  if (place !== -1) {
+    change.removed = summaryOf(itemAt(leaf, place));
+    if (packed === undefined) removeItem(leaf, place);
+    else replaceItem(leaf, place, packed);
   } else if (packed !== undefined) {
-    const at = placeFor(leaf, packed);
-    change.isLast = at === items.length;
-    items.splice(at, 0, packed);
-    fingerprints.splice(at, 0, fingerprint);
+    const at = placeFrom(leaf, key);
+    change.isLast = at === leaf.slots.length;
+    insertItem(leaf, at, packed, fingerprint);
   }
 }
 
@@ -197,9 +180,8 @@ export function cut(node: TreeNode, start: ByteString, end: ByteString | undefin
 }
 
 function cutLeaf(leaf: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
-  const from = placeFrom(leaf, start);
-  const count = (end === undefined ? leaf.items.length : placeFrom(leaf, end)) - from;
-  return leafOf(leaf.owner, leaf.items.splice(from, count), leaf.fingerprints.splice(from, count));
+  const to = end === undefined ? leaf.slots.length : placeFrom(leaf, end);
+  return leafOf(takeItems(leaf, placeFrom(leaf, start), to));
 }
 
 function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
@@ -218,61 +200,10 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
   return branchOf(branch.owner, children, separators);
 }
 
-/** Like `cut`, for the keys of one lease among others. It looks at every item of the range's leaves that have leases. */
-export function sift(node: TreeNode, lease: LeaseRange): TreeNode {
-  const taken = isLeaf(node) ? siftLeaf(node, lease.id) : siftBranch(node, lease);
-  subtract(node, taken);
-  return taken;
-}
-
-/** All keys of a lease are from `start` to before `end`. */
-export interface LeaseRange {
-  readonly id: number;
-  readonly start: ByteString;
-  readonly end: ByteString;
-}
-
-function siftLeaf({ owner, items, fingerprints }: TreeNode, leaseId: number): TreeNode {
-  const taken: PackedItem[] = [];
-  const takenFingerprints: number[] = [];
-  let kept = 0;
-  for (let place = 0; place < items.length; place += 1) {
-    const packed = items[place] as PackedItem;
-    const fingerprint = fingerprints[place] as number;
-    if (leaseIdOf(packed) === leaseId) {
-      taken.push(packed);
-      takenFingerprints.push(fingerprint);
-    } else {
-      items[kept] = packed;
-      fingerprints[kept] = fingerprint;
-      kept += 1;
-    }
-  }
-  items.length = kept;
-  fingerprints.length = kept;
-  return leafOf(owner, taken, takenFingerprints);
-}
-
-function siftBranch(branch: TreeNode, lease: LeaseRange): TreeNode {
-  const first = placeOfChild(branch, lease.start);
-  const children: TreeNode[] = [];
-  const separators: ByteString[] = [];
-  // From the last child to the first, because tidying one moves those behind it.
-  for (let place = placeOfChild(branch, lease.end); place >= first; place -= 1) {
-    if (childAt(branch, place).leased === 0) continue;
-    const taken = sift(ownedChild(branch, place), lease);
-    if (taken.size === 0) continue;
-    children.unshift(taken);
-    separators.unshift(branch.separators[place - 1] ?? lease.start);
-    tidyChild(branch, place);
-  }
-  return branchOf(branch.owner, children, separators.slice(1));
-}
-
 /** Skips the branches with a single child. */
 export function lowestRoot(root: TreeNode): TreeNode {
   if (isLeaf(root) || root.children.length > 1) return root;
-  return root.size === 0 ? leafOf(root.owner) : lowestRoot(childAt(root, 0));
+  return root.size === 0 ? emptyLeaf(root.owner) : lowestRoot(childAt(root, 0));
 }
 
 /** The child that has the key, or would have it. */
@@ -283,29 +214,6 @@ function placeOfChild({ separators }: TreeNode, key: ByteString): number {
     const middle = (low + high) >>> 1;
     if (key < (separators[middle] as ByteString)) high = middle;
     else low = middle + 1;
-  }
-  return low;
-}
-
-/** Where a new item belongs. The end is tried first, for keys that come in order. */
-function placeFor({ items }: TreeNode, packed: PackedItem): number {
-  let low = 0;
-  let high = items.length;
-  for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
-    if (precedes(items[middle] as PackedItem, packed)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** The first item at or after the key. */
-function placeFrom({ items }: TreeNode, key: ByteString): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareKey(items[middle] as PackedItem, key) < 0) low = middle + 1;
-    else high = middle;
   }
   return low;
 }

@@ -1,19 +1,30 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { type Item, type ItemEntry, Items } from './items.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
-import { widthInOrder } from './tree-node.ts';
+import { ItemsReader, KeyRecord } from './snapshot-items.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;
-/** No item has this lease by chance. */
+/** Items have one of so many leases by chance, and never the next one. */
+const leases = 3;
 const leaseId = 5000;
 const place = fc.nat(places);
 const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
 const arbitraryStep = fc.record({
-  type: fc.constantFrom('set', 'set', 'setDown', 'thin', 'removeRange', 'removeRest', 'clone'),
+  type: fc.constantFrom(
+    'set',
+    'set',
+    'setDown',
+    'thin',
+    'removeRange',
+    'removeRest',
+    'clone',
+    'hide',
+    'sweep',
+  ),
   span,
 });
 type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
@@ -41,6 +52,31 @@ describe('items', () => {
     );
   });
 
+  it('come out whole and in order when a clone is drained, and stay as they are', () => {
+    const items = new Items();
+    const keys = Array.from({ length: 3 * places }, (_, at) => keyAt(at));
+    for (const key of keys) items.put(key, itemOf(Math.random), undefined);
+    const clone = items.clone();
+    const left = new Set<number>();
+    const drained = Array.from(clone.drain(), (packed) => left.add(clone.size) && keyOf(packed));
+    expectSame(drained, keys);
+    expectSame([...items.allPacked()].map(keyOf), keys);
+    expect([left.size > 3, clone.size]).toEqual([true, 0]);
+  });
+
+  it('tell a key that has a lease anew from those of an ended lease with the same id', () => {
+    const random = seededRandom(2);
+    const all = loaded(random, () => true);
+    hide(all, leaseId);
+    for (const at of [1, 2, 4001]) {
+      all.model[at] = { ...itemOf(random), leaseId };
+      all.items.put(keyAt(at), all.model[at], all.items.lookUp(keyAt(at)));
+    }
+    expectContent(all, random);
+    hide(all, leaseId);
+    expectContent(all, random);
+  });
+
   it('lose nothing to a range that ends before it begins', () => {
     const items = new Items();
     items.write(keyAt(1), pack(keyAt(1), itemOf(Math.random)));
@@ -53,12 +89,12 @@ describe('items', () => {
     const [from, to] = [700, places - 500];
     const before = loaded(random, (at) => from <= at && at < to && random() < share);
     const items = before.items.clone();
-    const removed = items.removeLeased({ id: leaseId, start: keyAt(from), end: keyAt(to) });
-    const where = (isLeased: boolean) =>
-      before.model.map((item) => ((item?.leaseId === leaseId) === isLeased ? item : undefined));
-    expectContent({ items, model: where(false) }, random);
-    expectContent({ items: removed, model: where(true) }, random);
-    expectContent(before, random);
+    const after = { items, model: [...before.model] };
+    const removed = hide(after, leaseId);
+    for (const count of [0, 1000, places]) {
+      items.sweep(count);
+      for (const each of [after, removed, before]) expectContent(each, random);
+    }
   });
 
   it('of a restore have its revision wherever they are seen, and those before it none', () => {
@@ -80,13 +116,27 @@ describe('items', () => {
 
 /** Half of the places, as a snapshot brings them. */
 function loaded(random: () => number, isLeased = (_at: number) => false): Modelled {
-  const items = new Items();
   const model = Array.from({ length: places }, (_, at) =>
     at % 2 ? { ...itemOf(random), ...(isLeased(at) && { leaseId }) } : undefined,
   );
-  const packed = model.flatMap((item, at) => (item ? [pack(keyAt(at), item)] : []));
-  while (packed.length > 0) items.append(packed.splice(0, widthInOrder));
-  return { items, model };
+  const [reader, record] = [new ItemsReader(), new KeyRecord()];
+  for (const bytes of model.flatMap((item, at) => (item ? [bytesOf(pack(keyAt(at), item))] : []))) {
+    expect(record.read(bytes, 0, bytes.length) && reader.add(record)).toBe(true);
+  }
+  return { items: reader.items, model };
+}
+
+/** Returns the items of the lease. */
+function hide({ items, model }: Modelled, id: number): Modelled {
+  const ofLease = model.map((item) => (item?.leaseId === id ? item : undefined));
+  const leased = new Items();
+  for (const [at, item] of ofLease.entries()) {
+    if (item === undefined) continue;
+    leased.put(keyAt(at), item, undefined);
+    model[at] = undefined;
+  }
+  items.hide(id, leased);
+  return { items: leased, model: ofLease };
 }
 
 /** Returns the items that the step has made. */
@@ -95,6 +145,11 @@ function take({ type, span }: Step, target: Modelled, random: () => number): Mod
   const [from, count] = span;
   const to = type === 'removeRest' ? Number.POSITIVE_INFINITY : from + count;
   if (type === 'clone') return { items: items.clone(), model: [...model] };
+  if (type === 'hide') return hide(target, 1 + (from % leases));
+  if (type === 'sweep') {
+    items.sweep(count);
+    return undefined;
+  }
   if (type === 'removeRange' || type === 'removeRest') {
     const removed = model.map((item, at) => (from <= at && at < to ? item : undefined));
     model.fill(undefined, from, to);
@@ -127,7 +182,7 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
     entries.map(([key]) => [key, items.get(key)]),
     entries,
   );
-  expectSame([...items.allPacked(true)].map(keyOf), entries.map(([key]) => key).reverse());
+  expectSame([...items.packedReversed()].map(keyOf), entries.map(([key]) => key).reverse());
   const leased = entries.map(([key, item]) => [key, item.leaseId]);
   expectSame(
     items.leased(),
@@ -162,11 +217,13 @@ function keyAt(at: number): ByteString {
 function itemOf(random: () => number): Item {
   const revision = 1 + Math.floor(random() * 1000);
   return {
-    value: byteStringOfText(`value ${revision}`),
+    value: byteStringOfText(
+      `value ${revision}`.padEnd(random() < 0.02 ? 2000 + (revision % 40) : 0),
+    ),
     createRevision: revision,
     modRevision: revision,
     version: 1,
     expiresAtMs: random() < 0.2 ? 1.8e12 + Math.floor(random() * 2000) : 0,
-    leaseId: random() < 0.01 ? revision : 0,
+    leaseId: random() < 0.2 ? 1 + (revision % leases) : 0,
   };
 }

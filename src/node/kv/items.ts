@@ -4,27 +4,21 @@ import {
   append,
   cut,
   firstExpiring,
-  type LeaseRange,
+  keyAfter,
   leafFor,
+  leavesBefore,
+  leavesFrom,
+  leavesWithLeases,
   lowestRoot,
-  placeOfItem,
   rank,
-  runsBefore,
-  runsFrom,
-  runsWithLeases,
-  sift,
   write,
 } from './item-tree.ts';
-import {
-  compareKey,
-  type Item,
-  keyOf,
-  leaseIdOf,
-  type PackedItem,
-  pack,
-  unpack,
-} from './packed-item.ts';
-import { leafOf, type Owner, owned, type TreeNode } from './tree-node.ts';
+import { itemAt, type LeafItems, placeFrom, placeOfItem, replaceItem } from './leaf-items.ts';
+import { type Item, keyOf, leaseIdOf, type PackedItem, pack, unpack } from './packed-item.ts';
+import type { Owner } from './page.ts';
+import { emptyLeaf, leafOf, owned, type Summary, type TreeNode } from './tree-node.ts';
+
+const limits = { drainedAtOnce: 8192 } as const;
 
 export type { Item };
 export type ItemEntry = readonly [ByteString, Item];
@@ -49,30 +43,36 @@ export interface Stored {
   readonly place: number;
 }
 
+/** By lease. */
+type Hidden = Map<number, Items>;
+
 /** Every key with its item. It must not change while somebody goes through it: that is what a clone is for. */
 export class Items implements ItemsView {
   #owner: Owner = Symbol();
   #root: TreeNode;
   /** The revision of the items that have none of their own, because a restore brought them; 0: there are none. */
   readonly #restoredRevision: number;
+  /** The items of ended leases that are still in the tree, and count as absent. */
+  #hidden: Hidden | undefined;
 
-  constructor(root?: TreeNode, restoredRevision = 0) {
-    this.#root = root ?? leafOf(this.#owner);
+  constructor(root?: TreeNode, restoredRevision = 0, hidden?: Hidden) {
+    this.#root = root ?? emptyLeaf(this.#owner);
     this.#restoredRevision = restoredRevision;
+    this.#hidden = hidden;
   }
 
   get size(): number {
-    return this.#root.size;
+    return this.#root.size - this.#sumOfHidden(sizeOf);
   }
 
   /** Of all keys and values, without what it costs to hold them. */
   get bytes(): number {
-    return this.#root.bytes;
+    return this.#root.bytes - this.#sumOfHidden(bytesOf);
   }
 
   /** How many keys have a lease. */
   get leasedKeys(): number {
-    return this.#root.leased;
+    return this.#root.leased - this.#sumOfHidden(sizeOf);
   }
 
   /** When the first key expires by a time of its own; infinite when none does. */
@@ -100,12 +100,12 @@ export class Items implements ItemsView {
   lookUp(key: ByteString): Stored | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
-    if (place === -1) return undefined;
-    const packed = this.#complete(leaf.items[place] as PackedItem);
-    return { item: unpack(packed), packed, leaf, place };
+    const found = place === -1 ? undefined : this.#visibleAt(leaf, place);
+    const packed = found && this.#complete(found);
+    return packed && { item: unpack(packed), packed, leaf, place };
   }
 
-  /** Sets the item of a key that was looked up, and returns it as it is kept. */
+  /** Sets the item of a key that was looked up, and returns it packed. */
   put(key: ByteString, item: Item, before: Stored | undefined): PackedItem {
     const packed = pack(key, item);
     // The branches above a leaf of this owner are this owner's, too.
@@ -115,7 +115,7 @@ export class Items implements ItemsView {
       before.item.leaseId === item.leaseId;
     if (!isInPlace) this.write(key, packed);
     else {
-      before.leaf.items[before.place] = packed;
+      replaceItem(before.leaf, before.place, packed);
       const bytes = item.value.length - before.item.value.length;
       if (bytes !== 0) addBytes(this.#root, key, bytes);
     }
@@ -123,63 +123,103 @@ export class Items implements ItemsView {
   }
 
   count(start: ByteString, end: ByteString | undefined): number {
-    const before = end === undefined ? this.size : rank(this.#root, end);
-    return Math.max(before - rank(this.#root, start), 0);
+    const before = end === undefined ? this.#root.size : rank(this.#root, end);
+    const inTree = Math.max(before - rank(this.#root, start), 0);
+    return inTree - this.#sumOfHidden((hidden) => hidden.count(start, end));
   }
 
   *entries(start?: ByteString, end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const run of runsFrom(this.#root, start)) {
-      const last = run.at(-1);
-      const isLast = end !== undefined && last !== undefined && compareKey(last, end) >= 0;
-      for (const packed of run) {
-        if (isLast && compareKey(packed, end) >= 0) return;
-        yield [keyOf(packed), this.#itemOf(packed)];
+    for (const leaf of leavesFrom(this.#root, start)) {
+      const from = start === undefined ? 0 : placeFrom(leaf, start);
+      const to = end === undefined ? leaf.size : placeFrom(leaf, end);
+      for (let place = this.#isAllHidden(leaf) ? to : from; place < to; place += 1) {
+        const packed = this.#visibleAt(leaf, place);
+        if (packed !== undefined) yield [keyOf(packed), this.#itemOf(packed)];
       }
+      if (to < leaf.size) return;
     }
   }
 
   *entriesReversed(end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const run of runsBefore(this.#root, end)) {
-      for (const packed of run) yield [keyOf(packed), this.#itemOf(packed)];
+    for (const packed of this.packedReversed(end)) yield [keyOf(packed), unpack(packed)];
+  }
+
+  /** In byte order of the keys. */
+  allPacked(): Generator<PackedItem, void, undefined> {
+    return this.#packedIn(leavesFrom(this.#root));
+  }
+
+  /** Like `allPacked`, but removes them. A clone that is read this way does not keep the pages that it has passed. */
+  *drain(): Generator<PackedItem, void, undefined> {
+    while (this.#root.size > 0) {
+      const end = keyAfter(this.#root, limits.drainedAtOnce);
+      yield* this.removeRange('' as ByteString, end).allPacked();
     }
   }
 
-  /** In byte order of the keys, or against it. */
-  *allPacked(isReversed = false): Generator<PackedItem, void, undefined> {
-    for (const run of (isReversed ? runsBefore : runsFrom)(this.#root)) {
-      for (const packed of run) yield this.#complete(packed);
+  /** Against byte order, from the last key before `end` when given. */
+  *packedReversed(end?: ByteString): Generator<PackedItem, void, undefined> {
+    for (const leaf of leavesBefore(this.#root, end)) {
+      if (this.#isAllHidden(leaf)) continue;
+      const to = end === undefined ? leaf.size : placeFrom(leaf, end);
+      for (let place = to - 1; place >= 0; place -= 1) {
+        const packed = this.#visibleAt(leaf, place);
+        if (packed !== undefined) yield this.#complete(packed);
+      }
     }
   }
 
   /** The keys that have a lease, each with its id. */
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
-    for (const run of runsWithLeases(this.#root)) {
-      for (const packed of run) {
-        const leaseId = leaseIdOf(packed);
-        if (leaseId !== 0) yield [keyOf(packed), leaseId];
-      }
+    for (const packed of this.#packedIn(leavesWithLeases(this.#root))) {
+      const leaseId = leaseIdOf(packed);
+      if (leaseId !== 0) yield [keyOf(packed), leaseId];
     }
   }
 
   /** Sets the item of a key, or removes the key. */
   write(key: ByteString, packed: PackedItem | undefined): void {
+    if (this.#hidden !== undefined) this.#unhide(key, this.#hidden);
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
 
-  /** Adds up to `widthInOrder` items whose keys are in order and after all others, and keeps their array. */
-  append(items: PackedItem[]): void {
-    this.#root = append(owned(this.#root, this.#owner), items);
+  /** Adds the items of a leaf, whose keys come after all others. */
+  append(itemsFor: (owner: Owner) => LeafItems, summary: Summary): void {
+    this.#root = append(owned(this.#root, this.#owner), leafOf(itemsFor(this.#owner), summary));
   }
 
   /** Removes the keys from `start` to before `end`, or to the last one, and returns them. O(log n). */
   removeRange(start: ByteString, end: ByteString | undefined): Items {
     if (end !== undefined && end <= start) return new Items();
-    return this.#remove((root) => cut(root, start, end));
+    const root = owned(this.#root, this.#owner);
+    const removed = lowestRoot(cut(root, start, end));
+    this.#root = lowestRoot(root);
+    const hidden = mapHidden(this.#hidden, (each) => each.removeRange(start, end));
+    this.#hidden = mapHidden(this.#hidden, (each) => each);
+    return new Items(removed, this.#restoredRevision, hidden);
   }
 
-  /** Removes the keys of a lease, and returns them. One pass over its range. */
-  removeLeased(lease: LeaseRange): Items {
-    return this.#remove((root) => sift(root, lease));
+  /**
+   * Removes all items of a lease in O(1), wherever their keys lie. `items` must be these, as they are in the tree.
+   * They take memory until `sweep` has met them.
+   */
+  hide(leaseId: number, items: Items): void {
+    if (items.size === 0) return;
+    // An ended lease may have had the same id.
+    while (this.#hidden?.has(leaseId)) this.sweep(1);
+    const hidden = items.clone();
+    this.#hidden = (this.#hidden ?? new Map()).set(leaseId, hidden);
+    // The sums of the tree would show their times.
+    for (let key = hidden.firstExpiring; key; key = hidden.firstExpiring)
+      this.write(key, undefined);
+  }
+
+  /** Takes up to so many hidden items out of the tree. Nothing that can be read changes. */
+  sweep(count: number): void {
+    for (let left = count; left > 0 && this.#hidden !== undefined; left -= 1) {
+      const [first] = this.#hidden.values().next().value?.packedReversed() ?? [];
+      if (first !== undefined) this.write(keyOf(first), undefined);
+    }
   }
 
   /** The items as they are. A change of either leaves the other as it is. O(1). */
@@ -190,20 +230,55 @@ export class Items implements ItemsView {
   /** A clone in which the items of revision 0 have this one. There may be millions, so they stay as they are. */
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
-    return new Items(this.#root, revision);
+    return new Items(
+      this.#root,
+      revision,
+      mapHidden(this.#hidden, (each) => each.clone()),
+    );
   }
 
-  #remove(take: (root: TreeNode) => TreeNode): Items {
-    const root = owned(this.#root, this.#owner);
-    const removed = take(root);
-    this.#root = lowestRoot(root);
-    return new Items(lowestRoot(removed), this.#restoredRevision);
+  *#packedIn(leaves: Iterable<TreeNode>): Generator<PackedItem, void, undefined> {
+    for (const leaf of leaves) {
+      for (let place = this.#isAllHidden(leaf) ? leaf.size : 0; place < leaf.size; place += 1) {
+        const packed = this.#visibleAt(leaf, place);
+        if (packed !== undefined) yield this.#complete(packed);
+      }
+    }
   }
 
   #find(key: ByteString): PackedItem | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
-    return place === -1 ? undefined : leaf.items[place];
+    return place === -1 ? undefined : this.#visibleAt(leaf, place);
+  }
+
+  #visibleAt(leaf: TreeNode, place: number): PackedItem | undefined {
+    const packed = itemAt(leaf, place);
+    return this.#hidden?.get(leaseIdOf(packed))?.packed(keyOf(packed)) ? undefined : packed;
+  }
+
+  /** A reader passes such a leaf in one step, or else it could take very many between two keys. */
+  #isAllHidden(leaf: TreeNode): boolean {
+    if (this.#hidden === undefined || leaf.size === 0 || leaf.leased < leaf.size) return false;
+    const first = itemAt(leaf, 0);
+    const end = `${keyOf(itemAt(leaf, leaf.size - 1))}\0` as ByteString;
+    return this.#hidden.get(leaseIdOf(first))?.count(keyOf(first), end) === leaf.size;
+  }
+
+  /** Forgets that the key is hidden, if it is. The caller replaces or removes its item in the tree. */
+  #unhide(key: ByteString, all: Hidden): void {
+    const leaf = leafFor(this.#root, key);
+    const place = placeOfItem(leaf, key);
+    const leaseId = place === -1 ? 0 : leaseIdOf(itemAt(leaf, place));
+    const hidden = all.get(leaseId);
+    hidden?.write(key, undefined);
+    if (hidden?.size === 0) all.delete(leaseId);
+    if (all.size === 0) this.#hidden = undefined;
+  }
+
+  #sumOfHidden(of: (hidden: Items) => number): number {
+    if (this.#hidden === undefined) return 0;
+    return [...this.#hidden.values()].reduce((sum, hidden) => sum + of(hidden), 0);
   }
 
   #itemOf(packed: PackedItem): Item {
@@ -220,4 +295,20 @@ export class Items implements ItemsView {
     if (this.#restoredRevision === 0 || unpack(packed).modRevision !== 0) return packed;
     return pack(keyOf(packed), this.#itemOf(packed));
   }
+}
+
+/** Leaves out the leases of which nothing is left. */
+function mapHidden(all: Hidden | undefined, change: (hidden: Items) => Items): Hidden | undefined {
+  if (all === undefined) return undefined;
+  const changed = [...all].map(([leaseId, hidden]) => [leaseId, change(hidden)] as const);
+  const left = changed.filter(([, hidden]) => hidden.size > 0);
+  return left.length === 0 ? undefined : new Map(left);
+}
+
+function sizeOf({ size }: Items): number {
+  return size;
+}
+
+function bytesOf({ bytes }: Items): number {
+  return bytes;
 }

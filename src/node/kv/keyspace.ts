@@ -1,4 +1,4 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import { type ByteString, copyOf } from '../../shared/byte-string.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './command.ts';
 import { conditionHolds } from './condition.ts';
 import { type EventPart, Events, mergeEvents } from './events.ts';
@@ -10,8 +10,6 @@ import type { StateView, StoreState } from './store-state.ts';
 const limits = {
   /** The keys with a lease of a deleted range. Every lease has to look at a range with more. */
   detachedAtOnceMax: 256,
-  /** A pass over so many items costs as much as the search for one key of a lease. */
-  passedPerKeyMax: 32,
 } as const;
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
@@ -38,7 +36,9 @@ export class Keyspace {
     this.#revision = state.revision;
     this.#timeMs = state.timeMs;
     this.#leaseClockMs = state.leaseClockMs;
-    for (const [key, leaseId] of this.#items.leased()) this.leases.attach(leaseId, key);
+    for (const [key, leaseId] of this.#items.leased()) {
+      this.leases.attach(leaseId, copyOf(key), this.#items);
+    }
   }
 
   get size(): number {
@@ -148,6 +148,11 @@ export class Keyspace {
     }
   }
 
+  /** Frees the memory of up to so many keys whose lease has ended. */
+  sweep(count: number): void {
+    this.#items.sweep(count);
+  }
+
   /** Deletes the key that expires first by a time of its own. */
   expireFirst(): void {
     const key = this.#items.firstExpiring;
@@ -164,14 +169,15 @@ export class Keyspace {
   }
 
   #takeKeysOf({ id, keys }: Lease): Items {
-    const { first: start, last, size } = keys;
+    const { first: start, last, size, items } = keys;
     if (start && size > 1) {
       const end = `${last}\0` as ByteString;
-      const inRange = this.#items.count(start, end);
       // The keys of a large lease mostly have a prefix of their own.
-      if (inRange === size) return this.#items.removeRange(start, end);
-      if (inRange <= size * limits.passedPerKeyMax)
-        return this.#items.removeLeased({ id, start, end });
+      if (this.#items.count(start, end) === size) return this.#items.removeRange(start, end);
+    }
+    if (items !== undefined) {
+      this.#items.hide(id, items);
+      return items;
     }
     const removed = new Items();
     for (const key of [...keys].sort()) {
@@ -269,8 +275,8 @@ export class Keyspace {
     if (leaseAlias !== undefined) item = { ...item, leaseAlias };
     const packed = this.#items.put(key, item, stored);
     const leaseBefore = previous?.leaseId ?? 0;
-    if (leaseBefore !== 0) this.leases.detach(leaseBefore, key);
-    if (leaseId !== 0) this.leases.attach(leaseId, key);
+    if (leaseBefore !== 0 && leaseBefore !== leaseId) this.leases.detach(leaseBefore, key);
+    if (leaseId !== 0) this.leases.attach(leaseId, key, this.#items);
     this.#addEvent({ item: packed, previous: stored?.packed, expired: false });
   }
 

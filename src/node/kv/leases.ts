@@ -1,4 +1,6 @@
 import type { ByteString } from '../../shared/byte-string.ts';
+import type { Items } from './items.ts';
+import { KeysOfLease, type ReadonlyKeysOfLease } from './keys-of-lease.ts';
 import { numberOrder, type OrderedMap, orderedMap, TimeOrder } from './ordered-map.ts';
 
 /** Keys that expire together unless somebody keeps them alive. */
@@ -144,13 +146,14 @@ export class Leases {
     this.#bytes -= leaseBytes + owner.length;
   }
 
-  attach(id: number, key: ByteString): void {
+  /** To be called whenever the item of a key with this lease has changed in `items`. */
+  attach(id: number, key: ByteString, items: Items): void {
     let keys = this.#keysOf(id);
     if (keys === undefined) {
       keys = new KeysOfLease();
       this.#keys.set(id, { keys, seen: this.#lastDeleted });
     }
-    keys.add(key);
+    keys.add(key, items);
   }
 
   detach(id: number, key: ByteString): void {
@@ -182,41 +185,6 @@ export class Leases {
     if (alias !== undefined) this.#idOfAlias.set(alias, id);
     this.#expiries.add(expiresAtMs, id);
     this.#bytes += leaseBytes + owner.length;
-  }
-}
-
-export type ReadonlyKeysOfLease = ReadonlySet<ByteString> & Pick<KeysOfLease, 'first' | 'last'>;
-
-/**
- * The keys of a lease. All of them are between `first` and `last`, so that one rule that allows everything between
- * the two allows them all.
- */
-export class KeysOfLease extends Set<ByteString> {
-  #first: ByteString | undefined;
-  #last: ByteString | undefined;
-
-  /** At or before the lowest key: it may have been detached. */
-  get first(): ByteString | undefined {
-    return this.#first;
-  }
-
-  /** At or after the highest key: it may have been detached. */
-  get last(): ByteString | undefined {
-    return this.#last;
-  }
-
-  override add(key: ByteString): this {
-    if (this.#first === undefined || key < this.#first) this.#first = key;
-    if (this.#last === undefined || key > this.#last) this.#last = key;
-    return super.add(key);
-  }
-
-  deleteRange(start: ByteString, end: ByteString | undefined): void {
-    const isIn = (key: ByteString): boolean => start <= key && (end === undefined || key < end);
-    const [first, last] = [this.#first, this.#last];
-    if (!first || !last || last < start || (end !== undefined && end <= first)) return;
-    if (isIn(first) && isIn(last)) this.clear();
-    for (const key of this) if (isIn(key)) this.delete(key);
   }
 }
 

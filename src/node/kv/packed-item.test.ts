@@ -5,6 +5,7 @@ import { StrictReader } from '../../api/strict-reader.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
 import {
   compareKey,
+  compareKeyAt,
   contentBytesOf,
   eventFieldsBytesMax,
   expiryOf,
@@ -12,7 +13,6 @@ import {
   keyOf,
   leaseIdOf,
   pack,
-  precedes,
   readItemRecord,
   unpack,
   writeEventFields,
@@ -105,10 +105,12 @@ describe('a packed item', () => {
   it('has its key compared in byte order', () => {
     const short = fc.uint8Array({ maxLength: 3, min: 126, max: 129 });
     fc.assert(
-      fc.property(records, records, short, short, (record, otherRecord, one, other) => {
+      fc.property(records, short, short, (record, one, other) => {
         const packed = pack(byteStringOf(one), record);
         const order = compareKey(packed, byteStringOf(other));
-        expect(precedes(packed, pack(byteStringOf(other), otherRecord))).toBe(order < 0);
+        expect(compareKeyAt(Buffer.from(`-${packed}`, 'latin1'), 1, byteStringOf(other))).toBe(
+          order,
+        );
         expect(Math.sign(order)).toBe(Buffer.compare(one, other));
       }),
     );

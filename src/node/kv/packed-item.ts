@@ -1,5 +1,6 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { writeByteString, writeVarint } from '../../shared/protobuf-fields.ts';
+import { limits } from '../../shared/size-limits.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */
 export interface Item {
@@ -23,7 +24,7 @@ export interface Item {
 export type PackedItem = ByteString & { readonly __packed: unique symbol };
 
 /** The tags of a mokv.v1.SnapshotRecord. */
-const tags = {
+export const tags = {
   key: 0x0a,
   value: 0x12,
   /** Tags of two bytes, which all end with the same one. */
@@ -36,15 +37,15 @@ const tags = {
   eventRevision: 0xb0,
   expired: 0xb8,
 } as const;
-const tagEnd = 0x01;
+export const tagEnd = 0x01;
 
 /** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, and all tags. */
 const overheadBytes = 100;
 /** A revision, a flag and their tags. */
 export const eventFieldsBytesMax = 13;
 
-/** Most items are put together here. Joining strings takes three times as long. */
-const scratch = Buffer.allocUnsafeSlow(64 * 1024);
+/** Items are put together here. Joining strings takes three times as long. Only what was used of it takes memory. */
+const scratch = Buffer.allocUnsafeSlow(overheadBytes + limits.keyBytesMax + limits.valueBytesMax);
 
 export function pack(key: ByteString, item: Item): PackedItem {
   const { value, createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = item;
@@ -141,34 +142,34 @@ export function compareKey(packed: PackedItem, key: ByteString): number {
   return length - key.length;
 }
 
-/** Whether the key of one item comes before that of another. */
-export function precedes(one: PackedItem, other: PackedItem): boolean {
-  const length = keyBytesOf(one);
-  const start = at;
-  if (keyBytesOf(other) !== length || at !== start) return compareKey(one, keyOf(other)) < 0;
-  // Different keys of one length decide the order of the whole strings, which V8 compares many times faster.
-  for (let place = start + length - 1; place >= start; place -= 1) {
-    if (one.charCodeAt(place) !== other.charCodeAt(place)) return one < other;
+/** The same for an item that begins at `start` of a page. Its key's length has one byte or two. */
+export function compareKeyAt(page: Buffer, start: number, key: ByteString): number {
+  const first = page[start + 1] as number;
+  const length = first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
+  const keyStart = start + (first < 128 ? 2 : 3);
+  const shorter = Math.min(length, key.length);
+  for (let place = 0; place < shorter; place += 1) {
+    const difference = (page[keyStart + place] as number) - key.charCodeAt(place);
+    if (difference !== 0) return difference;
   }
-  return false;
+  return length - key.length;
 }
 
 /** A hash of a key, of so few bits that V8 keeps it in an array as it is. */
 export function fingerprintOf(key: ByteString): number {
-  return hashOf(key, 0, key.length);
-}
-
-export function fingerprintOfItem(packed: PackedItem): number {
-  const length = keyBytesOf(packed);
-  return hashOf(packed, at, at + length);
-}
-
-function hashOf(text: string, start: number, end: number): number {
   let hash = 0;
-  for (let place = start; place < end; place += 1) {
-    hash = (Math.imul(hash, 31) + text.charCodeAt(place)) | 0;
-  }
-  return (hash << 1) >> 1;
+  for (let place = 0; place < key.length; place += 1) hash = mixed(hash, key.charCodeAt(place));
+  return hash;
+}
+
+export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
+  let hash = 0;
+  for (let place = start; place < end; place += 1) hash = mixed(hash, bytes[place] as number);
+  return hash;
+}
+
+function mixed(hash: number, byte: number): number {
+  return (Math.imul(hash, 31) + byte) & 0x3fffffff;
 }
 
 export function hasKey(packed: PackedItem, key: ByteString): boolean {

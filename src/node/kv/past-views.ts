@@ -1,5 +1,5 @@
 import { keyOfEvent } from './events.ts';
-import { eventsOf, type RecentChanges, type Undo, undoLogOf } from './history.ts';
+import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
 import type { Items, ItemsView } from './items.ts';
 import { pack } from './packed-item.ts';
 
@@ -51,12 +51,12 @@ export class PastViews {
   rangesAt(revision: number, present: Items, history: RecentChanges): Pick<ItemsView, 'entries'> {
     const known = this.#views.find((view) => view.revision === revision && view.isComplete);
     if (known !== undefined) return known.items;
-    const newestFirst = history.state(revision).changes.toReversed();
+    const { revision: last, eventsAt } = history.state(revision);
     return {
       *entries(start, end) {
         const items = present.clone();
-        for (const events of newestFirst) {
-          for (const { key, previous } of eventsOf(events).between(start, end)) {
+        for (let at = last; at > revision; at -= 1) {
+          for (const { key, previous } of eventsAt(at).between(start, end)) {
             items.write(key, previous && pack(key, previous));
           }
         }

@@ -95,7 +95,7 @@ describe('the history', () => {
     const store = raiseVersion(new Store());
     run(store, [{ timeMs: 0, commands: [set('1'), set('2')] }]);
     const state = store.state();
-    const history = { ...state.history, changes: state.history.changes.toReversed() };
+    const history = { ...state.history, eventsAt: (at: number) => state.history.eventsAt(3 - at) };
     const bytes = Buffer.concat([...encodeSnapshot({ ...state, history })]);
     expect(() => new SnapshotReader(2).push(bytes)).toThrow('is an impossible event');
   });

@@ -1,16 +1,16 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { Events, type PackedEvent } from './events.ts';
-import { type HistoryState, type KeptEvents, leanest } from './history.ts';
+import type { HistoryState } from './history.ts';
 import type { Items } from './items.ts';
 import { hasKey, type ItemRecord, keyOf, type PackedItem, unpack } from './packed-item.ts';
 
 /**
  * A snapshot has the history as an undo log: the events from the last to the first, each with the item that it
  * replaced. The item that it left is that of the store, or the one that the next event of the key replaced. So each
- * value is stored once, and a restored history shares its values with the store as the original did.
+ * value is stored once.
  */
 export class UndoReader {
-  readonly #items: Items;
+  readonly #items: () => Items;
   /** The earliest event so far of each key. */
   readonly #earliest = new Map<ByteString, PackedEvent>();
   /** An item of the store for each revision that left one. It saves most events the search for their key. */
@@ -19,8 +19,8 @@ export class UndoReader {
   readonly #events: PackedEvent[] = [];
   readonly #revisions: number[] = [];
 
-  /** `items` must have all keys of the store before the first event is added. */
-  constructor(items: Items) {
+  /** `items` must return all keys of the store before the first event is added. */
+  constructor(items: () => Items) {
     this.#items = items;
   }
 
@@ -51,20 +51,23 @@ export class UndoReader {
   }
 
   /** The changes after one revision up to another. Some revisions have no event. */
-  changes(after: number, last: number): HistoryState['changes'] {
-    const changes = new Array<KeptEvents>(last - after).fill(new Events([]));
-    let from = 0;
-    this.#revisions.forEach((revision, at) => {
-      if (this.#revisions[at + 1] === revision) return;
-      const events = this.#events.slice(from, at + 1).reverse();
-      changes[revision - after - 1] = leanest(new Events(events));
-      from = at + 1;
-    });
-    return changes;
+  changes(after: number, last: number): Pick<HistoryState, 'revision' | 'events' | 'eventsAt'> {
+    // How many events each revision has together with the later ones.
+    const counts = new Uint32Array(last - after + 1);
+    let count = 0;
+    for (let revision = last; revision > after; revision -= 1) {
+      while (this.#revisions[count] === revision) count += 1;
+      counts[last - revision + 1] = count;
+    }
+    const eventsAt = (revision: number): Events =>
+      new Events(
+        this.#events.slice(counts[last - revision], counts[last - revision + 1]).reverse(),
+      );
+    return { revision: last, events: this.size, eventsAt };
   }
 
   #stored(key: ByteString, revision: number): PackedItem | undefined {
     const expected = this.#ofRevision.get(revision);
-    return expected !== undefined && hasKey(expected, key) ? expected : this.#items.packed(key);
+    return expected !== undefined && hasKey(expected, key) ? expected : this.#items().packed(key);
   }
 }

@@ -1,7 +1,7 @@
 import { mokv } from '../../api/gen/messages.js';
 import { RecordSplitter } from '../../api/record-splitter.ts';
 import { StrictReader } from '../../api/strict-reader.ts';
-import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from './client-sessions.ts';
@@ -9,22 +9,14 @@ import { unknownItem } from './command-versions.ts';
 import { revisionsMax } from './history.ts';
 import { Items } from './items.ts';
 import { noLeases } from './leases.ts';
-import {
-  type Item,
-  type ItemRecord,
-  keyBytesOf,
-  type PackedItem,
-  pack,
-  precedes,
-  readItemRecord,
-} from './packed-item.ts';
+import { type ItemRecord, type PackedItem, pack, readItemRecord } from './packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
+import { ItemsReader, KeyRecord } from './snapshot-items.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
 import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 import { stagedItem } from './staged-restore.ts';
 import { Store } from './store.ts';
 import type { StoreState } from './store-state.ts';
-import { widthInOrder } from './tree-node.ts';
 
 const { SnapshotRecord } = mokv.v1;
 
@@ -35,17 +27,15 @@ const { SnapshotRecord } = mokv.v1;
  */
 export class SnapshotReader {
   readonly #appliedIndex: number;
-  readonly #items = new Items();
+  readonly #keys = new ItemsReader();
+  readonly #key = new KeyRecord();
   readonly #leases = noLeases();
   readonly #sessions = new ClientSessions();
   readonly #staged = new Items();
-  readonly #events = new UndoReader(this.#items);
+  readonly #events = new UndoReader(() => this.#keys.items);
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
   #records = 0;
-  /** The last keys, which go into `#items` together. */
-  #run: PackedItem[] = [];
-  #lastItem: PackedItem | undefined;
   #header: Header | undefined;
   readonly #splitter = new RecordSplitter((bytes, start, end) =>
     this.#acceptRecord(bytes, start, end),
@@ -58,7 +48,7 @@ export class SnapshotReader {
 
   /** The number of keys read so far. */
   get keys(): number {
-    return this.#items.size + this.#run.length;
+    return this.#keys.size;
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */
@@ -79,16 +69,14 @@ export class SnapshotReader {
   finish(): Store {
     const where = `after ${this.#records} records`;
     if (!this.#splitter.isBetweenRecords) throw corrupt(`it ends inside a record, ${where}`);
-    this.#finishRun();
     this.#finishClient();
-    const keys = this.#items.size;
-    const header = this.#header ?? headerOfMigration(keys);
+    const header = this.#header ?? headerOfMigration(this.keys);
     this.#checkCounts(header, where);
     const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
     return new Store({
       ...header.state,
-      history: { ...header.history, changes },
-      items: this.#items,
+      history: { ...header.history, ...changes },
+      items: this.#keys.items,
       appliedIndex: this.#appliedIndex,
       leases: this.#leases,
       sessions: this.#sessions,
@@ -97,7 +85,7 @@ export class SnapshotReader {
   }
 
   #checkCounts({ counts }: Header, where: string): void {
-    const found = [this.#items, this.#leases, this.#sessions, this.#staged].map(({ size }) => size);
+    const found = [this.#keys, this.#leases, this.#sessions, this.#staged].map(({ size }) => size);
     const [keys, leases, clients, staged] = found;
     if (keys !== counts.keys) {
       throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
@@ -108,9 +96,13 @@ export class SnapshotReader {
   }
 
   #acceptRecord(bytes: Buffer, start: number, end: number): void {
-    const record = this.#header && readItemRecord(bytes, start, end);
-    if (this.#header && record) this.#addItemRecord(record, this.#header);
-    else this.#acceptMessage(decodedRecord(bytes.subarray(start, end), this.#records));
+    const header = this.#header;
+    if (header && this.#key.read(bytes, start, end)) this.#addKey(this.#key, header);
+    else {
+      const record = header && readItemRecord(bytes, start, end);
+      if (header && record?.eventRevision) this.#addEvent(record, header);
+      else this.#acceptMessage(decodedRecord(bytes.subarray(start, end), this.#records));
+    }
     this.#records += 1;
   }
 
@@ -136,38 +128,27 @@ export class SnapshotReader {
   }
 
   #addItemRecord(record: ItemRecord, header: Header): void {
+    const bytes = bytesOf(record.packed);
     if (record.eventRevision > 0) this.#addEvent(record, header);
-    else this.#addOwn(record, header);
+    else if (this.#key.read(bytes, 0, bytes.length)) this.#addKey(this.#key, header);
+    else this.#refuse('impossible numbers');
   }
 
   #addEvent(record: ItemRecord, { state, history }: Header): void {
     const { eventRevision: revision } = record;
-    this.#finishRun();
     const isInHistory = history.compactedRevision < revision && revision <= state.revision;
     if (!(isInHistory && this.#events.add(record))) {
       throw corrupt(`record ${this.#records} is an impossible event`);
     }
   }
 
-  #addOwn({ packed, item }: ItemRecord, { state, history }: Header): void {
+  #addKey(record: KeyRecord, { state, history }: Header): void {
+    const { keyBytes, valueBytes, modRevision } = record;
     this.#refuse(
-      isPossible(item, state.revision)
-        ? flawOf(keyBytesOf(packed), item.value)
-        : 'impossible revisions',
+      isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'impossible revisions',
     );
-    if (this.#lastItem !== undefined && !precedes(this.#lastItem, packed)) {
-      throw corrupt(`record ${this.#records} is out of order`);
-    }
-    this.#lastItem = packed;
-    if (item.modRevision > history.compactedRevision) this.#events.expect(item.modRevision, packed);
-    if (this.#run.push(packed) === widthInOrder) this.#finishRun();
-  }
-
-  #finishRun(): void {
-    if (this.#run.length === 0) return;
-    // The copy has no spare room.
-    this.#items.append(this.#run.slice());
-    this.#run = [];
+    if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
+    if (modRevision > history.compactedRevision) this.#events.expect(modRevision, record.packed());
   }
 
   #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
@@ -203,14 +184,14 @@ export class SnapshotReader {
   #addStaged(record: mokv.v1.IStagedKey): void {
     const key = byteStringOf(record.key ?? noBytes);
     const value = byteStringOf(record.value ?? noBytes);
-    this.#refuse(flawOf(key.length, value));
+    this.#refuse(flawOf(key.length, value.length));
     this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
   }
 
   /** The clusters of mökv follow the first version. */
   #addMigrated(key: ByteString, value: ByteString): void {
-    this.#refuse(flawOf(key.length, value) ?? unknownItem({ key, value }));
-    this.#addNew(this.#items, key, pack(key, { ...itemOfMigration, value }));
+    this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
+    this.#addNew(this.#keys.items, key, pack(key, { ...itemOfMigration, value }));
   }
 
   #refuse(flaw: string | undefined): void {
@@ -229,7 +210,7 @@ interface Header {
     StoreState,
     'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'restoreId' | 'cluster'
   >;
-  readonly history: Omit<StoreState['history'], 'changes'>;
+  readonly history: Pick<StoreState['history'], 'compactedRevision' | 'compaction'>;
   readonly counts: Counts;
 }
 
@@ -319,7 +300,10 @@ function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
   return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired };
 }
 
-function isPossible({ createRevision, modRevision, version }: Item, revision: number): boolean {
+function isPossible(
+  { createRevision, modRevision, version }: KeyRecord,
+  revision: number,
+): boolean {
   return (
     1 <= createRevision &&
     createRevision <= modRevision &&
@@ -329,10 +313,10 @@ function isPossible({ createRevision, modRevision, version }: Item, revision: nu
   );
 }
 
-function flawOf(keyBytes: number, value: ByteString): string | undefined {
+function flawOf(keyBytes: number, valueBytes: number): string | undefined {
   if (keyBytes === 0) return 'no key';
   if (keyBytes > storeLimits.keyBytesMax) return `a key of ${keyBytes} bytes`;
-  if (value.length > storeLimits.valueBytesMax) return `a value of ${value.length} bytes`;
+  if (valueBytes > storeLimits.valueBytesMax) return `a value of ${valueBytes} bytes`;
   return undefined;
 }
 

@@ -5,7 +5,7 @@ import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { varintBytes, writeVarint } from '../../shared/protobuf-fields.ts';
 import type { AnsweredRequest, ClientSession } from './client-sessions.ts';
 import { keyOfEvent } from './events.ts';
-import { countEvents, type Undo, undoLogOf } from './history.ts';
+import { type Undo, undoLogOf } from './history.ts';
 import {
   contentFieldsOf,
   eventFieldsBytesMax,
@@ -45,10 +45,15 @@ export function faultOfFormat(format: number): string | undefined {
 }
 
 /** A snapshot has a header, every key in byte order, and then leases, sessions, staged keys and the history. */
-export function* encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
+export function encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
+  return drainedChunks({ ...state, items: state.items.clone() });
+}
+
+/** Uses up the keys of the state. Otherwise all pages that writes replace meanwhile would stay in memory. */
+function* drainedChunks(state: StateView): Generator<Uint8Array, void, undefined> {
   const chunks = new Chunks();
   chunks.add({ header: headerOf(state) });
-  yield* itemChunks(chunks, state.items.allPacked());
+  yield* itemChunks(chunks, state.items.drain());
   for (const message of upkeepOf(state)) {
     chunks.add(message);
     yield* chunks.full();
@@ -224,8 +229,8 @@ function formatOf({ cluster, leaseClockMs, history }: StateView): mokv.v1.ISnaps
   return {
     format: snapshotFormats.withHistory,
     leaseClockMs,
-    historyRevisions: history.changes.length,
-    events: countEvents(history),
+    historyRevisions: history.revision - history.compactedRevision,
+    events: history.events,
     compaction: history.compaction,
   };
 }

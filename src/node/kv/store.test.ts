@@ -15,6 +15,7 @@ import {
   contentOf,
   listed,
   StoreModel,
+  withSortedKeys,
 } from '../../../test/support/kv/store-model.ts';
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
@@ -44,7 +45,7 @@ describe('a store', () => {
           );
         }
         expect([...store.view().entries()]).toEqual(model.entries());
-        expect([...store.leases()]).toEqual(model.leases());
+        expect([...store.leases()].map(withSortedKeys)).toEqual(model.leases());
         expect([store.revision, store.keys, store.bytes, store.nextExpiryMs]).toEqual([
           model.revision,
           model.items.size,
@@ -136,7 +137,9 @@ describe('a store', () => {
         expect(applyTimed(restarted, rest)).toEqual(applyTimed(store, rest));
         expect([...encodeSnapshot(restarted.state())]).toEqual([...encodeSnapshot(store.state())]);
         expect(restarted.nextExpiryMs).toBe(store.nextExpiryMs);
-        expect([...restarted.leases()]).toEqual([...store.leases()]);
+        expect([...restarted.leases()].map(withSortedKeys)).toEqual(
+          [...store.leases()].map(withSortedKeys),
+        );
       }),
       { numRuns: 300 },
     );

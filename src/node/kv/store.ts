@@ -174,8 +174,15 @@ export class Store {
     this.#changes = [];
     this.#restored = false;
     const outcomes = commands.map((command) => this.#answer(command));
+    // So leases cannot get keys faster than those of ended ones are freed.
+    this.sweep(commands.length);
     this.#past.forgetBefore(this.#history.compactedRevision);
     return { outcomes, changes: this.#changes, restored: this.#restored };
+  }
+
+  /** Frees the memory of up to so many keys whose lease has ended. Nothing that can be read changes. */
+  sweep(count: number): void {
+    this.#keys.sweep(count);
   }
 
   /** Applies the next entry of the log, which has a cluster identity. */

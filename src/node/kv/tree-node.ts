@@ -1,5 +1,6 @@
-import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
+import { type ByteString, copyOf } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { addItems, itemAt, type LeafItems, moveToNewPage, takeItems } from './leaf-items.ts';
 import {
   contentBytesOf,
   expiryOf,
@@ -8,6 +9,7 @@ import {
   leaseIdOf,
   type PackedItem,
 } from './packed-item.ts';
+import { noPage, type Owner } from './page.ts';
 
 const limits = {
   /** The items of a leaf, and the children of a branch. */
@@ -17,9 +19,6 @@ const limits = {
   /** A narrower node joins a neighbour that has room for it. */
   widthMin: 16,
 } as const;
-
-/** Only its owner changes a node. Everybody else copies it first. */
-export type Owner = symbol;
 
 /** What the items of a subtree add up to, so that whole subtrees can be counted, skipped and removed. */
 export interface Summary {
@@ -32,12 +31,11 @@ export interface Summary {
   firstExpiryMs: number;
 }
 
-/** A leaf has items, and a branch has children. One shape for both keeps the code that walks them fast. */
-export interface TreeNode extends Summary {
-  readonly owner: Owner;
-  items: PackedItem[];
-  /** A hash of each item's key: a search reads one item from memory, where a binary one reads six. */
-  fingerprints: number[];
+/**
+ * A leaf has items, and a branch has children. One shape for both keeps the code that walks them fast. Whoever does not
+ * own a node copies it before a change.
+ */
+export interface TreeNode extends Summary, LeafItems {
   children: TreeNode[];
   /** The keys of child `n + 1` are at or after separator `n`, those of child `n` before it. Copies share the array. */
   separators: readonly ByteString[];
@@ -47,14 +45,18 @@ const never = Number.POSITIVE_INFINITY;
 /** Stands for the arrays of the other kind of node, and is never changed. */
 const none: never[] = [];
 
-export function leafOf(
-  owner: Owner,
-  items: PackedItem[] = [],
-  fingerprints: number[] = [],
-): TreeNode {
-  const leaf = nodeOf(owner, nothing, { items, fingerprints, children: none, separators: none });
-  for (const packed of items) add(leaf, summaryOf(packed));
+/** `summary` must be that of the items; without it they are read. */
+export function leafOf(items: LeafItems, summary?: Summary): TreeNode {
+  const leaf = nodeOf(summary ?? nothing, items, none, none);
+  if (summary !== undefined) return leaf;
+  for (let place = 0; place < leaf.slots.length; place += 1) {
+    add(leaf, summaryOf(itemAt(leaf, place)));
+  }
   return leaf;
+}
+
+export function emptyLeaf(owner: Owner): TreeNode {
+  return leafOf({ owner, page: noPage, slots: [], fingerprints: [] });
 }
 
 export function branchOf(
@@ -62,7 +64,8 @@ export function branchOf(
   children: TreeNode[],
   separators: readonly ByteString[],
 ): TreeNode {
-  const branch = nodeOf(owner, nothing, { items: none, fingerprints: none, children, separators });
+  const noItems = { owner, page: noPage, slots: none, fingerprints: none };
+  const branch = nodeOf(nothing, noItems, children, separators);
   for (const child of children) add(branch, child);
   return branch;
 }
@@ -70,20 +73,30 @@ export function branchOf(
 /** The node itself if the owner may change it, or else a copy. */
 export function owned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
-  const copy = nodeOf(owner, node, node);
-  if (isLeaf(node)) {
-    copy.items = node.items.slice();
-    copy.fingerprints = node.fingerprints.slice();
-  } else copy.children = node.children.slice();
-  return copy;
+  const { page, slots, fingerprints, children, separators } = node;
+  return isLeaf(node)
+    ? leafOf({ owner, page, slots: slots.slice(), fingerprints: fingerprints.slice() }, node)
+    : nodeOf(node, { owner, page, slots, fingerprints }, children.slice(), separators);
 }
 
 function nodeOf(
-  owner: Owner,
   { size, bytes, leased, firstExpiryMs }: Summary,
-  { items, fingerprints, children, separators }: Omit<TreeNode, keyof Summary | 'owner'>,
+  { owner, page, slots, fingerprints }: LeafItems,
+  children: TreeNode[],
+  separators: readonly ByteString[],
 ): TreeNode {
-  return { size, bytes, leased, firstExpiryMs, owner, items, fingerprints, children, separators };
+  return {
+    size,
+    bytes,
+    leased,
+    firstExpiryMs,
+    owner,
+    page,
+    slots,
+    fingerprints,
+    children,
+    separators,
+  };
 }
 
 export function isLeaf(node: TreeNode): boolean {
@@ -114,7 +127,7 @@ export function summaryOf(packed: PackedItem): Summary {
   return { size: 1, bytes: contentBytesOf(packed), leased, firstExpiryMs };
 }
 
-export function add(node: TreeNode, part: Summary): void {
+export function add(node: Summary, part: Summary): void {
   node.size += part.size;
   node.bytes += part.bytes;
   node.leased += part.leased;
@@ -129,8 +142,8 @@ export function subtract(node: TreeNode, part: Summary): void {
   if (part.firstExpiryMs === never || part.firstExpiryMs > node.firstExpiryMs) return;
   let firstMs = never;
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
-  for (const packed of node.items) {
-    firstMs = Math.min(firstMs, expiryOf(packed) || never);
+  for (let place = 0; place < node.slots.length; place += 1) {
+    firstMs = Math.min(firstMs, expiryOf(itemAt(node, place)) || never);
     // Keys of one batch often expire together, and none can be earlier.
     if (firstMs === part.firstExpiryMs) break;
   }
@@ -138,7 +151,7 @@ export function subtract(node: TreeNode, part: Summary): void {
 }
 
 function widthOf(node: TreeNode): number {
-  return isLeaf(node) ? node.items.length : node.children.length;
+  return isLeaf(node) ? node.slots.length : node.children.length;
 }
 
 export const { widthInOrder } = limits;
@@ -151,7 +164,7 @@ export function isTooWide(node: TreeNode): boolean {
 export function splitChild(branch: TreeNode, place: number, isInOrder: boolean): void {
   const left = childAt(branch, place);
   const at = isInOrder ? limits.widthInOrder : limits.widthMax / 2;
-  const [separator, right] = isLeaf(left) ? splitLeaf(left, at) : splitBranch(left, at);
+  const [separator, right] = isLeaf(left) ? splitLeaf(left, at, isInOrder) : splitBranch(left, at);
   invariant(separator !== undefined, 'a node that is too wide has something to give');
   subtract(left, right);
   insertChild(branch, place, separator, right);
@@ -165,18 +178,16 @@ export function insertChild(
   child: TreeNode,
 ): void {
   branch.children.splice(place + 1, 0, child);
-  // A key would keep the whole item in memory of which it is a part.
-  branch.separators = branch.separators.toSpliced(place, 0, byteStringOf(bytesOf(separator)));
+  branch.separators = branch.separators.toSpliced(place, 0, copyOf(separator));
 }
 
 type Split = readonly [separator: ByteString | undefined, right: TreeNode];
 
-function splitLeaf(leaf: TreeNode, at: number): Split {
-  const { items, fingerprints } = leaf;
-  leaf.items = items.slice(0, at);
-  leaf.fingerprints = fingerprints.slice(0, at);
-  const first = items[at];
-  return [first && keyOf(first), leafOf(leaf.owner, items.slice(at), fingerprints.slice(at))];
+function splitLeaf(leaf: TreeNode, at: number, isInOrder: boolean): Split {
+  const right = leafOf(takeItems(leaf, at, leaf.slots.length));
+  // No further key will come.
+  if (isInOrder) moveToNewPage(leaf, 0);
+  return [keyOf(itemAt(right, 0)), right];
 }
 
 function splitBranch(branch: TreeNode, at: number): Split {
@@ -206,10 +217,8 @@ function join(branch: TreeNode, place: number): boolean {
   if (pair.some(({ size }) => size === 0)) return false;
   if (widthOf(pair[0]) + widthOf(pair[1]) > limits.widthMax) return false;
   const left = ownedChild(branch, place);
-  if (isLeaf(left)) {
-    left.items = left.items.concat(right.items);
-    left.fingerprints = left.fingerprints.concat(right.fingerprints);
-  } else {
+  if (isLeaf(left)) addItems(left, right);
+  else {
     left.children = left.children.concat(right.children);
     left.separators = [...left.separators, separator, ...right.separators];
   }

@@ -10,7 +10,7 @@ import type { Compare, Condition } from '../../../src/node/kv/condition.ts';
 import type { KeyEvent } from '../../../src/node/kv/events.ts';
 import type { RevisionChange } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
-import { KeysOfLease, type Lease } from '../../../src/node/kv/leases.ts';
+import type { Lease } from '../../../src/node/kv/leases.ts';
 import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
 import { encodeSnapshot } from '../../../src/node/kv/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
@@ -80,12 +80,8 @@ export class StoreModel {
     return sum;
   }
 
-  leases(): Lease[] {
-    return [...this.#leases.values()].map((lease) => {
-      const keys = new KeysOfLease();
-      for (const key of this.#keysOf(lease.id)) keys.add(key);
-      return { ...lease, keys };
-    });
+  leases() {
+    return [...this.#leases.values()].map((lease) => ({ ...lease, keys: this.#keysOf(lease.id) }));
   }
 
   outcomeOf(client: ByteString, sequence: number): CommandOutcome | undefined {
@@ -388,4 +384,8 @@ export function restartOf(store: Store): Store {
 /** A change with its events as a list, so that two can be compared. */
 export function listed({ revision, events }: RevisionChange) {
   return { revision, events: [...events] };
+}
+
+export function withSortedKeys(lease: Lease) {
+  return { ...lease, keys: [...lease.keys].sort() };
 }
