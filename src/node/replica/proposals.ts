@@ -5,6 +5,7 @@ import type { Command, CommandOutcome, TransactionOperation } from '../kv/comman
 import { type CommandFormat, fitsSingle } from '../kv/command-codec.ts';
 import { unknownIn } from '../kv/command-versions.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
+import { isLarge } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
 const limits = {
@@ -14,9 +15,7 @@ const limits = {
   entryCommandsMax: 1024,
   /** What one turn encodes and one write carries, beside a last command. The rest waits for the next write. */
   turnBytesMax: 2 * 1024 * 1024,
-  /** Commands up to this size need not wait behind the rest, ... */
-  smallBytesMax: 16 * 1024,
-  /** ... until so many bytes of them have overtaken it in one write. */
+  /** Small commands need not wait behind the rest, until so many bytes of them have overtaken it in one write. */
   overtakingBytesMax: 64 * 1024,
   /** Commands that wait to be proposed, and their bytes; more are refused. */
   waitingMax: 65_536,
@@ -88,13 +87,13 @@ export class Proposals {
 
   /**
    * Takes the commands of one write, in batches of one entry each. With the format `single`, commands that nodes of mökv
-   * cannot read are refused.
+   * cannot read are refused. No further large command is taken after `largeBytesMax` of them.
    */
-  takeBatches(format: CommandFormat): readonly (readonly Waiting[])[] {
+  takeBatches(format: CommandFormat, largeBytesMax: number): readonly (readonly Waiting[])[] {
     const entries: Waiting[][] = [];
     let current: Waiting[] = [];
     let bytes = 0;
-    for (const waiting of this.#takeWrite()) {
+    for (const waiting of this.#takeWrite(largeBytesMax)) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
         waiting.done(notForEverybody(), undefined);
         continue;
@@ -169,15 +168,20 @@ export class Proposals {
   }
 
   /** The oldest commands, and small ones of other callers: these would wait for all megabytes before them. */
-  #takeWrite(): Waiting[] {
-    if (this.#waitingBytes <= limits.turnBytesMax) return this.#takeAll();
+  #takeWrite(largeBytesMax: number): Waiting[] {
+    if (this.#waitingBytes <= Math.min(limits.turnBytesMax, largeBytesMax)) return this.#takeAll();
     const taken: Waiting[] = [];
     const heldBack = new HeldBack();
     let bytes = 0;
+    let largeBytes = 0;
     let overtakingBytes = 0;
     for (const waiting of this.#waiting.splice(0)) {
-      if (bytes < limits.turnBytesMax) bytes += waiting.bytes;
-      else if (overtakingBytes < limits.overtakingBytesMax && heldBack.letsPass(waiting)) {
+      const hasRoom =
+        bytes < limits.turnBytesMax && (!isLarge(waiting) || largeBytes < largeBytesMax);
+      if (hasRoom && !this.hasWaiting) {
+        bytes += waiting.bytes;
+        if (isLarge(waiting)) largeBytes += waiting.bytes;
+      } else if (overtakingBytes < limits.overtakingBytesMax && heldBack.letsPass(waiting)) {
         overtakingBytes += waiting.bytes;
       } else {
         heldBack.add(waiting);
@@ -210,9 +214,10 @@ class HeldBack {
     if ('key' in command) this.#keys.add(command.key);
   }
 
-  letsPass({ command, bytes, sequence }: Waiting): boolean {
+  letsPass(waiting: Waiting): boolean {
+    const { command, sequence } = waiting;
     const hasSameKey = 'key' in command && this.#keys.has(command.key);
-    return bytes <= limits.smallBytesMax && !hasSameKey && !this.#sequences.has(sequence);
+    return !isLarge(waiting) && !hasSameKey && !this.#sequences.has(sequence);
   }
 }
 

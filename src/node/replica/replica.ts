@@ -13,6 +13,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
 import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
+import { LargeWrites } from './large-writes.ts';
 import { LeaderClock } from './leader-clock.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 import { Proposals, stopping } from './proposals.ts';
@@ -29,6 +30,8 @@ const limits = {
   hedgeDelayMs: 2,
   /** Between two commands that delete expired keys. The next tick would end a longer pause anyway. */
   expiryPauseMsMax: 20,
+  /** Keys of ended leases whose memory is freed in one tick, which takes about 2 ms. */
+  sweptPerTick: 128,
 } as const;
 
 export interface ReplicaOptions {
@@ -52,6 +55,7 @@ export class Replica {
   readonly #ports: ReplicaPorts;
   readonly #stuckWriteMs: number;
   readonly #proposals = new Proposals();
+  readonly #largeWrites = new LargeWrites();
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
   readonly #clock = new BatchClock();
@@ -257,6 +261,7 @@ export class Replica {
       this.#raft.tick(now);
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
+      this.store.sweep(limits.sweptPerTick);
       this.#pump();
     });
   }
@@ -297,7 +302,10 @@ export class Replica {
     }
     this.#propose(now);
     const readId = this.#reads.submitWaiting();
-    if (readId !== undefined) this.#raft.readIndex(readId, now);
+    if (readId !== undefined) {
+      this.#largeWrites.noteCall(now);
+      this.#raft.readIndex(readId, now);
+    }
     this.#pump();
   }
 
@@ -308,7 +316,7 @@ export class Replica {
   #propose(now: number): void {
     if (this.#writeStarted !== undefined || !this.#proposals.hasWaiting) return;
     const format = this.#formats.next;
-    const batches = this.#nextBatches(format);
+    const batches = this.#nextBatches(format, now);
     for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);
       const { elapsedMs } = this;
@@ -320,17 +328,18 @@ export class Replica {
       }
       this.#elapsed.logged(elapsedMs);
       this.#proposals.proposed(answer, waiting);
+      this.#largeWrites.proposed(answer.index, waiting, now);
     }
   }
 
-  #nextBatches(format: CommandFormat): ReturnType<Proposals['takeBatches']> {
+  #nextBatches(format: CommandFormat, now: number): ReturnType<Proposals['takeBatches']> {
     const { isLeader, clusterVersion, configuration } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
       // A leader that is alone raises the version after its first batch, which may be an empty one.
       if (configuration.servers.length === 1) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
-    return this.#proposals.takeBatches(format);
+    return this.#proposals.takeBatches(format, this.#largeWrites.bytesMax(now));
   }
 
   #expire(): void {
@@ -426,6 +435,8 @@ export class Replica {
     if (entry.type === entryTypes.noop) this.#dropLeftStaged();
     this.#leaderClock.applied(entry, timeMs);
     this.#snapshots.applied(entry);
+    const pauseMs = this.#largeWrites.applied(entry.index, this.#ports.now());
+    if (pauseMs !== undefined) this.#ports.later(pauseMs, () => this.#wake());
   }
 
   #restored(meta: SnapshotMeta): void {

@@ -10,13 +10,10 @@ const limits = {
   pauseMsMax: 50,
   /** Others count as active for so long after one of their calls. */
   activeMs: 200,
-  /**
-   * The keys that bulk work writes in one entry, which every node applies in one step. While V8's collector is behind,
-   * that step takes ten times as long.
-   */
-  entryKeysAlone: 256,
-  entryKeysBesideOthers: 64,
 } as const;
+
+/** The keys that bulk work writes in one entry, which every node applies in one step of about 2 ms. */
+export const bulkKeysMax = 256;
 
 /** Like the event loop, it is shared by all nodes of a process. */
 let lastCallMs = Number.NEGATIVE_INFINITY;
@@ -28,11 +25,6 @@ export function noteCall(): void {
 
 function areOthersActive(): boolean {
   return performance.now() - lastCallMs < limits.activeMs;
-}
-
-/** How many keys bulk work may write at once now. */
-export function bulkKeysMax(): number {
-  return areOthersActive() ? limits.entryKeysBesideOthers : limits.entryKeysAlone;
 }
 
 /** Cuts long work into slices between which others are served. */

@@ -29,10 +29,14 @@ export type DecodedRecord =
  * previous entry. A damaged, missing, swapped or stale record therefore breaks the chain at its own
  * position or at the next.
  */
-export function encodeRecord(entry: Entry, previousChain: number): EncodedRecord {
+export function encodeRecord(
+  entry: Entry,
+  previousChain: number,
+  allocate: (bytes: number) => Buffer = Buffer.allocUnsafe,
+): EncodedRecord {
   const { data, extensions, appendedAt } = entry;
   const bodyEnd = headerBytes + data.length + extensions.length + appendedAt.length;
-  const bytes = Buffer.allocUnsafe(bodyEnd + chainBytes);
+  const bytes = allocate(bodyEnd + chainBytes);
   bytes.writeUInt8(recordVersion, 0);
   bytes.writeUInt8(entry.type, 1);
   bytes.writeUInt16BE(appendedAt.length, 2);

@@ -18,6 +18,8 @@ const limits = {
    * hundred thousand, and no acknowledgement should wait for all of them.
    */
   compactedPerChangeMax: 256,
+  /** The records of most frames fit. Only what was used of it takes memory. */
+  frameMemoryBytes: 4 * 1024 * 1024,
 } as const;
 
 export type LogChange = Omit<Write, 'sequence'>;
@@ -42,6 +44,8 @@ export class LogStore {
   readonly #highWaterMark: HighWaterMark;
   readonly #nodeId: string;
   readonly #log: StoredLog;
+  /** Serves one frame after the other: new memory costs more than the copy, and stays until a collection. */
+  readonly #frameMemory = Buffer.allocUnsafeSlow(limits.frameMemoryBytes);
   #generation: number;
   #hardState: HardState;
   #commitIndex: number | undefined;
@@ -119,12 +123,18 @@ export class LogStore {
   }
 
   #appendFrame(entries: readonly Entry[], { awaitsHead }: { awaitsHead: boolean }): Promise<void> {
+    let used = 0;
+    const allocate = (bytes: number): Buffer => {
+      if (used + bytes > limits.frameMemoryBytes) return Buffer.allocUnsafeSlow(bytes);
+      used += bytes;
+      return this.#frameMemory.subarray(used - bytes, used);
+    };
     return this.#segments.append({
       generation: this.#generation,
       commitIndex: this.#commitIndex ?? 0,
       awaitsHead,
       firstIndex: this.#log.last.index + 1,
-      records: entries.map((entry) => this.#nextRecord(entry)),
+      records: entries.map((entry) => this.#nextRecord(entry, allocate)),
     });
   }
 
@@ -144,10 +154,10 @@ export class LogStore {
     }
   }
 
-  #nextRecord(entry: Entry): Buffer {
+  #nextRecord(entry: Entry, allocate?: (bytes: number) => Buffer): Buffer {
     const { index, term } = entry;
     this.#checkTerm(term);
-    const { bytes, chain } = encodeRecord(entry, this.#log.last.chain);
+    const { bytes, chain } = encodeRecord(entry, this.#log.last.chain, allocate);
     this.#log.append({ index, term, chain });
     return bytes;
   }

@@ -1,7 +1,7 @@
 const limits = {
   capacityMin: 4096,
-  /** When the queue is empty, it frees its memory if that is larger than this. */
-  idleCapacityMax: 256 * 1024,
+  /** When the queue is empty, it frees its memory if that is larger than this. The largest value fits. */
+  idleCapacityMax: 2 * 1024 * 1024,
 } as const;
 
 /**

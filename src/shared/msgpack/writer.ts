@@ -2,6 +2,8 @@ import { InvariantViolation } from '../invariant.ts';
 
 const limits = {
   initialBytes: 256,
+  /** Room for the short fields behind a long one, for which it would be copied again. */
+  spareBytes: 256,
   /** Up to this length, copying byte by byte is faster than a call into the runtime. */
   shortBytes: 48,
 } as const;
@@ -150,7 +152,9 @@ export class Writer {
     const at = this.#length;
     this.#length += bytes;
     if (this.#length > this.#buffer.length) {
-      const grown = Buffer.allocUnsafe(Math.max(this.#length, this.#buffer.length * 2));
+      const grown = Buffer.allocUnsafe(
+        Math.max(this.#length + limits.spareBytes, this.#buffer.length * 2),
+      );
       this.#buffer.copy(grown, 0, 0, at);
       this.#buffer = grown;
     }

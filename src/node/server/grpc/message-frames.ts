@@ -86,10 +86,16 @@ export class FrameReader {
     };
   }
 
-  /** Creates a new buffer, because messages that were taken still use the old one. */
+  /**
+   * Creates a new buffer, because messages that were taken still use the old one. The length that a message declares
+   * saves copies, but is believed only as far as bytes have arrived.
+   */
   #grow(chunkBytes: number): void {
     const length = this.#end - this.#start;
-    const grown = Buffer.allocUnsafeSlow(Math.max(2 * length, length + chunkBytes));
+    const declared =
+      length < prefixBytes ? 0 : prefixBytes + this.#bytes.readUInt32BE(this.#start + 1);
+    const wanted = declared > length ? Math.min(declared, 8 * length) : 2 * length;
+    const grown = Buffer.allocUnsafeSlow(Math.max(wanted, length + chunkBytes));
     this.#bytes.copy(grown, 0, this.#start, this.#end);
     this.#bytes = grown;
     this.#start = 0;

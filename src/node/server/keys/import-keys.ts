@@ -17,7 +17,7 @@ import type { WriteListener } from './store-writes.ts';
 
 const limits = {
   /** Of the keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
-  batchBytesMax: 1024 * 1024,
+  batchBytesMax: 256 * 1024,
   /** The memory of the new keys that a dry run has seen. */
   newKeysBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -83,7 +83,7 @@ class KeyImport {
     const write = this.#checked(item);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= bulkKeysMax() || this.#batchBytes >= limits.batchBytesMax;
+    return this.#batch.length >= bulkKeysMax || this.#batchBytes >= limits.batchBytesMax;
   }
 
   #checked(item: mokv.v1.IImportedItem): SetWrite {

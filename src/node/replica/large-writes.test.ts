@@ -1,0 +1,70 @@
+import { beforeEach, expect, it } from 'vitest';
+import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+
+const large = 1024 * 1024;
+let harness: ReplicaHarness;
+/** The keys in the order of their answers, with `!` behind one that was refused. */
+let answered: string;
+
+beforeEach(() => {
+  harness = new ReplicaHarness(['n1']);
+  answered = '';
+  pass(20);
+});
+
+function set(keys: string, bytes = 0): void {
+  for (const key of keys) {
+    const command = {
+      type: 'set',
+      key: byteStringOfText(key),
+      value: Buffer.alloc(bytes),
+    } as const;
+    harness.replica.propose(command, (error) => {
+      answered += error === undefined ? key : `${key}!`;
+    });
+  }
+  harness.turn();
+}
+
+/** A write that is under way takes this time. */
+function pass(ms: number): string {
+  harness.tick(ms);
+  harness.settle();
+  return answered;
+}
+
+it('pause for as long as one has taken while others write, who pass all but their own key', () => {
+  set('x');
+  pass(1);
+  set('abc', large);
+  set('yb');
+  expect([pass(10), pass(9), pass(1)]).toEqual(['xay', 'xay', 'xaybbc']);
+  expect(harness.replica.store.get(byteStringOfText('b'))?.value).toBe('');
+});
+
+it('pause while others read, but not for long', () => {
+  harness.replica.readBarrier(() => undefined);
+  pass(1);
+  set('ab', large);
+  expect([pass(90), pass(9), pass(1)]).toEqual(['a', 'a', 'ab']);
+});
+
+it('do not pause when nobody has called lately', () => {
+  set('x');
+  pass(200);
+  set('abcd', large);
+  expect(pass(10)).toBe('xabcd');
+});
+
+it('are refused after their pause when the node does not lead any more', () => {
+  set('x');
+  pass(1);
+  set('ab', large);
+  pass(10);
+  harness.replica.stepDown('a test');
+  harness.now += 10;
+  harness.replica.readBarrier(() => undefined);
+  harness.turn();
+  expect(answered).toBe('xab!');
+});
