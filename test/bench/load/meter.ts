@@ -1,6 +1,18 @@
 import { createHistogram } from 'node:perf_hooks';
-import type { Measured } from './plan.ts';
+import type { LongWait, Measured } from './plan.ts';
 import { cpuSecondsOf } from './process-cpu.ts';
+
+/** A busy machine makes anybody wait for less. */
+export const longMs = 25;
+
+/** Of a wait that ends now; undefined when it was short. */
+export function longWaitOf(waitedMs: number): LongWait | undefined {
+  if (waitedMs < longMs) return undefined;
+  const toMs = performance.timeOrigin + performance.now();
+  return { fromMs: toMs - waitedMs, toMs };
+}
+
+type Outcome = 'latencyMs' | 'failures' | 'longWaits';
 
 /** Counts what a load does and how long that takes, from its start or the last `restart`. */
 export class Meter {
@@ -8,6 +20,7 @@ export class Meter {
   readonly #micros = createHistogram({ figures: 3 });
   #operations = 0;
   #failures = 0;
+  #longWaits: LongWait[] = [];
   #began = { atMs: 0, serverCpuSeconds: 0, clientCpu: process.cpuUsage() };
 
   /** @param pids the processes of the servers */
@@ -21,6 +34,7 @@ export class Meter {
     this.#micros.reset();
     this.#operations = 0;
     this.#failures = 0;
+    this.#longWaits = [];
     const serverCpuSeconds = cpuSecondsOf(this.#pids);
     this.#began = { atMs: performance.now(), serverCpuSeconds, clientCpu: process.cpuUsage() };
   }
@@ -32,7 +46,13 @@ export class Meter {
     this.#failures += failures;
   }
 
-  counts(): Omit<Measured, 'latencyMs' | 'failures'> {
+  /** Notes when a call has waited, if that was long. */
+  place(waitedMs: number): void {
+    const wait = longWaitOf(waitedMs);
+    if (wait !== undefined) this.#longWaits.push(wait);
+  }
+
+  counts(): Omit<Measured, Outcome> {
     const { user, system } = process.cpuUsage(this.#began.clientCpu);
     return {
       operations: this.#operations,
@@ -42,9 +62,9 @@ export class Meter {
     };
   }
 
-  outcomes(): Pick<Measured, 'latencyMs' | 'failures'> {
+  outcomes(): Pick<Measured, Outcome> {
     const ms = (percentile: number): number => this.#micros.percentile(percentile) / 1000;
     const latencyMs = { p50: ms(50), p99: ms(99), longest: this.#micros.max / 1000 };
-    return { latencyMs, failures: this.#failures };
+    return { latencyMs, failures: this.#failures, longWaits: this.#longWaits };
   }
 }

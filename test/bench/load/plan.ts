@@ -45,4 +45,12 @@ export interface Measured {
   readonly clientCpuSeconds: number;
   /** Of a call, however many operations it carries. */
   readonly latencyMs: { readonly p50: number; readonly p99: number; readonly longest: number };
+  /** Only of a load with pauses. */
+  readonly longWaits: readonly LongWait[];
+}
+
+/** In Unix milliseconds. */
+export interface LongWait {
+  readonly fromMs: number;
+  readonly toMs: number;
 }

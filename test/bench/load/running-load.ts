@@ -57,7 +57,10 @@ export class RunningLoad {
       const nowMs = performance.now();
       this.meter.count(nowMs - sentMs, this.#load.operations, failures);
       if (pauseMs === undefined) next(nowMs);
-      else setTimeout(afterPause, pauseMs);
+      else {
+        this.meter.place(nowMs - sentMs);
+        setTimeout(afterPause, pauseMs);
+      }
     });
     const next = (nowMs: number): void => {
       if (this.#isEnding || (isEveryKeyOnce && this.#keys.isExhausted)) {

@@ -38,5 +38,6 @@ function round({
     serverCpuSeconds: 1,
     clientCpuSeconds: 0.5,
     latencyMs: { p50: 0.5, p99, longest: 20 },
+    longWaits: [],
   };
 }

@@ -4,10 +4,12 @@ import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
+import { longMs } from '../load/meter.ts';
 import type { Measured } from '../load/plan.ts';
 import { cpuSecondsOf, machineBusy, residentBytesOf, untilQuiet } from '../load/process-cpu.ts';
 import { withEtcdApi } from '../systems/etcd-api.ts';
 import { pidsOf, type System, stopSystem, untilFound } from '../systems/system.ts';
+import { DiskProbe } from './disk-probe.ts';
 import { etcdOperations } from './etcd-operations.ts';
 import { longestTurnMs, mokvOperations } from './mokv-operations.ts';
 import {
@@ -19,7 +21,8 @@ import {
 } from './operation.ts';
 
 const limits = {
-  idleMs: 3000,
+  /** To do nothing takes about as long as the import, so that it meets the stalls that the machine has by itself. */
+  idleMsPerKey: 0.06,
   warmUpMs: 300,
   /** The waits count from so long before an operation that begins by itself. */
   earlyMs: 100,
@@ -51,6 +54,8 @@ export interface Row {
   residentBytes?: number;
   /** Of the other client. */
   waits?: Measured['latencyMs'];
+  /** The longest of them without the time in which the disk held a bare writer. */
+  longestWithoutDiskMs?: number;
   /** Of the event loops of the nodes; only mokv has them. */
   longestTurnMs?: number;
   /** The share of the time in which the cores of the machine had work. */
@@ -66,9 +71,10 @@ export async function* measureSteadiness(
   size: Size,
   names: readonly OperationName[],
 ): AsyncGenerator<Row> {
-  const idle: Operation = (_, measured) => measured(() => delay(limits.idleMs));
+  const idle: Operation = (_, measured) => measured(() => delay(limits.idleMsPerKey * size.keys));
   const operations = { idle, ...(system.name === 'etcd' ? etcdOperations : mokvOperations) };
   using other = new LoadGenerator(system);
+  await using disk = new DiskProbe(`${size.backupFile}.probe`);
   let hasKeys = false;
   for (const name of names) {
     const operation = operations[name];
@@ -82,7 +88,7 @@ export async function* measureSteadiness(
       }
       hasKeys = !name.endsWith('delete');
       if (operation === undefined) await restart(system, store, row);
-      else await operation(store, (work, expiry) => beside(other, row, work, expiry));
+      else await operation(store, (work, expiry) => beside({ other, disk }, row, work, expiry));
       row.residentBytes = Math.max(...pidsOf(system).map((pid) => residentBytesOf([pid])));
     } catch (error) {
       row.remarks.push(`failed: ${messageOf(error).split('\n')[0]}`);
@@ -98,7 +104,7 @@ function needsKeys(name: OperationName, { backupFile }: Size): boolean {
 
 /** Does the work while the other client calls the leader. */
 async function beside(
-  other: LoadGenerator,
+  { other, disk }: { readonly other: LoadGenerator; readonly disk: DiskProbe },
   row: Row,
   work: () => Promise<unknown>,
   expiry?: Expiry,
@@ -108,7 +114,7 @@ async function beside(
   const { port } = await system.leader();
   const warmUpMs = Math.max(limits.warmUpMs, (expiry?.atMs ?? 0) - Date.now() - limits.earlyMs);
   let sinceMs = 0;
-  const { latencyMs, failures, serverCpuSeconds } = await other.measure(
+  const { latencyMs, longWaits, failures, serverCpuSeconds } = await other.measure(
     otherLoad,
     warmUpMs,
     async () => {
@@ -123,6 +129,8 @@ async function beside(
   );
   if (system.name === 'mokv') row.longestTurnMs = await longestTurnMs(system, sinceMs);
   row.waits = latencyMs;
+  const left = longWaits.map((wait) => disk.without(wait));
+  row.longestWithoutDiskMs = Math.max(Math.min(latencyMs.longest, longMs), ...left);
   row.cpuSeconds = serverCpuSeconds / system.nodes;
   if (failures > 0) row.remarks.push(`${failures} calls of the other client failed`);
   if ((await system.leader()).port !== port) row.remarks.push('the leader changed');

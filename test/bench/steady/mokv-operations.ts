@@ -1,5 +1,5 @@
-import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
+import { createReadStream, existsSync } from 'node:fs';
+import { writeSnapshotFile } from '../../../src/api/snapshot-file.ts';
 import { connect, type KvClient } from '../../../src/client/index.ts';
 import type { HostPort } from '../../../src/shared/host-port.ts';
 import { until } from '../../support/poll.ts';
@@ -64,17 +64,9 @@ export const mokvOperations: Operations = {
     expiry(client, many, measured, (items) => client.import(items, call)),
   ),
 
-  revoke: withClient(async (client, { many }, measured) => {
-    const { id: leaseId } = await client.grantLease(call.timeoutMs, call);
-    await inParallel(
-      scattered(many, (at) => keyAt(at, 'held/')),
-      callers,
-      (key) => client.set(key, value, { ...call, leaseId }),
-    );
-    await measured(async () =>
-      expectCount('deleted', (await client.revokeLease(leaseId, call)).deleted, many),
-    );
-  }),
+  revoke: revoke((at) => keyAt(at, 'held/')),
+
+  'scattered-revoke': revoke((at, { keys, many }) => `${keyAt(Math.floor((at * keys) / many))}+`),
 
   large: withClient(async (client, _, measured) => {
     const large = Buffer.alloc(largeValues.bytes, 'v');
@@ -135,14 +127,29 @@ function withClient(
   };
 }
 
+function revoke(keyOf: (at: number, store: Store) => string): Operation {
+  return withClient(async (client, store, measured) => {
+    const { id: leaseId } = await client.grantLease(call.timeoutMs, call);
+    await inParallel(
+      scattered(store.many, (at) => keyOf(at, store)),
+      callers,
+      (key) => client.set(key, value, { ...call, leaseId }),
+    );
+    await measured(async () =>
+      expectCount('deleted', (await client.revokeLease(leaseId, call)).deleted, store.many),
+    );
+  });
+}
+
 async function deleteAll(client: KvClient, { keys }: Store): Promise<void> {
   expectCount('deleted', (await client.deleteRange(all, call)).deleted, keys);
 }
 
 async function saveBackup(client: KvClient, { backupFile }: Store): Promise<void> {
-  await pipeline(async function* () {
+  async function* pieces() {
     for await (const { data } of client.cluster.saveSnapshot(call)) if (data?.length) yield data;
-  }, createWriteStream(backupFile));
+  }
+  await writeSnapshotFile(backupFile, pieces());
 }
 
 /** Has `write` store up to `wanted` keys that all end at one moment, and measures until they are gone. */

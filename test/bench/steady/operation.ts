@@ -40,6 +40,7 @@ export const titles = {
   leases: ({ many }) => `expiry of ${countText(many)} leases with a key each`,
   ttl: ({ many }) => `expiry of ${countText(many)} keys`,
   revoke: ({ many }) => `revoke of a lease with ${countText(many)} keys`,
+  'scattered-revoke': () => 'the same, with its keys between all others',
   large: () => `${largeValues.count} sets of 1 MiB at once`,
   delete: () => 'delete of all keys by prefix',
   restore: () => 'restore',

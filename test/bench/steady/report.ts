@@ -1,3 +1,4 @@
+import { longMs } from '../load/meter.ts';
 import type { Results } from '../measure/results.ts';
 import { countText, table, verdict } from '../report/words.ts';
 import type { Row } from './measure-steadiness.ts';
@@ -27,6 +28,7 @@ export function markdownOf(results: Steadiness): string {
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
       `Its waits count until the nodes are quiet again. The aim is no wait above ${aims.longestMs} ms. ` +
+      `"Without disk" is the longest wait without the time in which the disk held a bare writer beside the nodes for ${longMs} ms or more. ` +
       'The longest turn is that of the event loop of any node. While the cores are busy, it includes waiting for one. ' +
       'CPU is that of one node, memory that of the largest one afterwards.',
     table(
@@ -35,6 +37,7 @@ export function markdownOf(results: Steadiness): string {
         'system',
         'p99 ms',
         'longest ms',
+        'without disk ms',
         'longest turn ms',
         'cores busy %',
         'took s',
@@ -60,6 +63,7 @@ export function waitCells(row: Row, { keys }: Pick<Store, 'keys'>): string[] {
   return [
     ...[titles[operation]({ ...row, keys }), system, waits?.p99.toFixed(1) ?? ''],
     waits === undefined ? '' : verdict(countText(waits.longest), system !== 'mokv' || isReached),
+    row.longestWithoutDiskMs === undefined ? '' : countText(row.longestWithoutDiskMs),
     ...[longestTurnMs, busy && 100 * busy].map((figure) => figure?.toFixed(0) ?? ''),
     ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
     residentBytes === undefined ? '' : countText(residentBytes / 1e6),
