@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { flagChange } from '../bundle/flag-change.ts';
 
@@ -8,13 +9,15 @@ const limits = {
    */
   newSpaceBytesMax: 16 * 1024 * 1024,
   /** How much garbage may wait for a full collection, as a share of what the heap and the buffers hold. */
-  garbagePercent: 15,
+  garbagePercent: 12,
+  /** Up to so much more, by chance. Nodes apply the same writes, and would otherwise collect at the same moment. */
+  jitterPercent: 6,
   /** Collections cost time in proportion to how fast these fill. Above this rate ... */
   busyBytesPerSecond: 3 * 1024 * 1024,
   /** ... so much garbage may wait, ... */
   busyGarbageBytes: 128 * 1024 * 1024,
   /** ... as far as the heap and the buffers stay below this size with it. */
-  busyBytes: 320 * 1024 * 1024,
+  busyBytes: 352 * 1024 * 1024,
   pollMs: 250,
   /** The rate is averaged over about so many polls, so that a snapshot does not count as load. */
   averagedPolls: 8,
@@ -57,7 +60,10 @@ export function keepHeapSteady(): void {
     const busyBytes = Math.min(limits.busyGarbageBytes, limits.busyBytes - heldBytes);
     const garbageBytes = rate > limits.busyBytesPerSecond ? busyBytes : 0;
     const percent = Math.round((100 * garbageBytes) / heldBytes);
-    set('heap-growing-percent', Math.max(percent, limits.garbagePercent));
+    set(
+      'heap-growing-percent',
+      Math.max(percent, limits.garbagePercent) + randomInt(limits.jitterPercent + 1),
+    );
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
   }, limits.pollMs);
   timer.unref();

@@ -8,7 +8,7 @@ import {
   replaceItem,
   takeItems,
 } from './leaf-items.ts';
-import { expiryOf, fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
+import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import {
   add,
   branchOf,
@@ -93,7 +93,7 @@ export function firstExpiring(node: TreeNode): PackedItem | undefined {
   if (firstExpiryMs === nothing.firstExpiryMs) return undefined;
   const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
   if (child !== undefined) return firstExpiring(child);
-  const place = node.slots.findIndex((slot) => expiryOf(node.page.at(slot)) === firstExpiryMs);
+  const place = node.slots.findIndex((slot) => node.page.expiryAt(slot) === firstExpiryMs);
   return itemAt(node, place);
 }
 

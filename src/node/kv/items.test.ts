@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { type ByteString, byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { type Item, type ItemEntry, Items } from './items.ts';
+import { KeyRecord } from './key-record.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
-import { ItemsReader, KeyRecord } from './snapshot-items.ts';
+import { ItemsReader } from './snapshot-items.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;

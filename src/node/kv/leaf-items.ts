@@ -15,8 +15,8 @@ export interface LeafItems {
   /** Copies of the leaf share it. It also holds items that were replaced or removed. */
   page: Page;
   slots: Slot[];
-  /** A hash of each item's key: a search reads one item from memory, where a binary one reads six. */
-  fingerprints: number[];
+  /** A character for each item's key: a search mostly reads one item from memory, where a binary one reads six. */
+  fingerprints: string;
 }
 
 export function itemAt({ page, slots }: LeafItems, place: number): PackedItem {
@@ -51,11 +51,11 @@ export function insertItem(
   leaf: LeafItems,
   place: number,
   packed: PackedItem,
-  fingerprint: number,
+  fingerprint: string,
 ): void {
   const slot = added(leaf, packed);
   leaf.slots.splice(place, 0, slot);
-  leaf.fingerprints.splice(place, 0, fingerprint);
+  leaf.fingerprints = spliced(leaf.fingerprints, place, place, fingerprint);
 }
 
 /** The new item must have the same key. */
@@ -68,7 +68,7 @@ export function replaceItem(leaf: LeafItems, place: number, packed: PackedItem):
 
 export function removeItem(leaf: LeafItems, place: number): void {
   leaf.slots.splice(place, 1);
-  leaf.fingerprints.splice(place, 1);
+  leaf.fingerprints = spliced(leaf.fingerprints, place, place + 1, '');
   dropWaste(leaf);
 }
 
@@ -83,7 +83,7 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
   };
   moveToNewPage(taken, 0);
   leaf.slots = slots.toSpliced(from, to - from);
-  leaf.fingerprints = fingerprints.toSpliced(from, to - from);
+  leaf.fingerprints = spliced(fingerprints, from, to, '');
   dropWaste(leaf);
   return taken;
 }
@@ -92,7 +92,7 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
 export function addItems(leaf: LeafItems, next: LeafItems): void {
   makeRoom(leaf, bytesOfSlots(next.slots));
   leaf.slots = leaf.slots.concat(leaf.page.addFrom(next.page, next.slots));
-  leaf.fingerprints = leaf.fingerprints.concat(next.fingerprints);
+  leaf.fingerprints = leaf.fingerprints + next.fingerprints;
 }
 
 /** Leaves the page with room for so many bytes, and with nothing that was replaced or removed. */
@@ -117,4 +117,9 @@ function dropWaste(leaf: LeafItems): void {
   const { page, slots } = leaf;
   if (page !== noPage && page.capacity > limits.wasteMax * bytesOfSlots(slots))
     moveToNewPage(leaf, 0);
+}
+
+/** `+` would leave a tree of strings, which are five objects instead of one. */
+function spliced(text: string, from: number, to: number, inserted: string): string {
+  return [text.slice(0, from), inserted, text.slice(to)].join('');
 }

@@ -155,21 +155,22 @@ export function compareKeyAt(page: Buffer, start: number, key: ByteString): numb
   return length - key.length;
 }
 
-/** A hash of a key, of so few bits that V8 keeps it in an array as it is. */
-export function fingerprintOf(key: ByteString): number {
+/** A hash of a key, as one character. */
+export function fingerprintOf(key: ByteString): string {
   let hash = 0;
   for (let place = 0; place < key.length; place += 1) hash = mixed(hash, key.charCodeAt(place));
-  return hash;
+  return String.fromCharCode(hash >>> 24);
 }
 
+/** The same as a byte. */
 export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
   let hash = 0;
   for (let place = start; place < end; place += 1) hash = mixed(hash, bytes[place] as number);
-  return hash;
+  return hash >>> 24;
 }
 
 function mixed(hash: number, byte: number): number {
-  return (Math.imul(hash, 31) + byte) & 0x3fffffff;
+  return Math.imul(hash + byte, 0x9e3779b1);
 }
 
 export function hasKey(packed: PackedItem, key: ByteString): boolean {

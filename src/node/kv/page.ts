@@ -1,5 +1,6 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { compareKey, compareKeyAt, type PackedItem } from './packed-item.ts';
+import { KeyRecord } from './key-record.ts';
+import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
 
 const limits = {
   /** A longer item stays a string. There are few for each megabyte, and it would be costly to copy them. */
@@ -15,6 +16,8 @@ export type Slot = number | PackedItem;
 
 /** Only its owner changes a node of the tree, or overwrites an item in a page. */
 export type Owner = symbol;
+
+const record = new KeyRecord();
 
 /**
  * Packed items in one piece of memory outside of V8's heap, so that the garbage collector sees one object instead of
@@ -58,6 +61,13 @@ export class Page {
   compareKey(slot: Slot, key: ByteString): number {
     if (typeof slot === 'string') return compareKey(slot, key);
     return compareKeyAt(this.#bytes, startOf(slot), key);
+  }
+
+  /** The `expiresAtMs` of the item. */
+  expiryAt(slot: Slot): number {
+    if (typeof slot === 'string') return expiryOf(slot);
+    record.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
+    return record.expiresAtMs;
   }
 
   /** The page must have room for `pageBytesOf(packed)`. */

@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type ByteString, byteStringOf, bytesOf } from '../../shared/byte-string.ts';
+import { KeyRecord } from './key-record.ts';
 import { pack } from './packed-item.ts';
-import { ItemsReader, KeyRecord } from './snapshot-items.ts';
+import { ItemsReader } from './snapshot-items.ts';
 
 const item = {
   value: 'v' as ByteString,

@@ -8,10 +8,11 @@ import { type AnsweredRequest, type ClientSession, ClientSessions } from './clie
 import { unknownItem } from './command-versions.ts';
 import { revisionsMax } from './history.ts';
 import { Items } from './items.ts';
+import { KeyRecord } from './key-record.ts';
 import { noLeases } from './leases.ts';
 import { type ItemRecord, type PackedItem, pack, readItemRecord } from './packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
-import { ItemsReader, KeyRecord } from './snapshot-items.ts';
+import { ItemsReader } from './snapshot-items.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
 import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
 import { stagedItem } from './staged-restore.ts';

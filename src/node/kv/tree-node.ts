@@ -56,7 +56,7 @@ export function leafOf(items: LeafItems, summary?: Summary): TreeNode {
 }
 
 export function emptyLeaf(owner: Owner): TreeNode {
-  return leafOf({ owner, page: noPage, slots: [], fingerprints: [] });
+  return leafOf({ owner, page: noPage, slots: [], fingerprints: '' });
 }
 
 export function branchOf(
@@ -64,7 +64,7 @@ export function branchOf(
   children: TreeNode[],
   separators: readonly ByteString[],
 ): TreeNode {
-  const noItems = { owner, page: noPage, slots: none, fingerprints: none };
+  const noItems = { owner, page: noPage, slots: none, fingerprints: '' };
   const branch = nodeOf(nothing, noItems, children, separators);
   for (const child of children) add(branch, child);
   return branch;
@@ -75,7 +75,7 @@ export function owned(node: TreeNode, owner: Owner): TreeNode {
   if (node.owner === owner) return node;
   const { page, slots, fingerprints, children, separators } = node;
   return isLeaf(node)
-    ? leafOf({ owner, page, slots: slots.slice(), fingerprints: fingerprints.slice() }, node)
+    ? leafOf({ owner, page, slots: slots.slice(), fingerprints }, node)
     : nodeOf(node, { owner, page, slots, fingerprints }, children.slice(), separators);
 }
 
@@ -142,8 +142,8 @@ export function subtract(node: TreeNode, part: Summary): void {
   if (part.firstExpiryMs === never || part.firstExpiryMs > node.firstExpiryMs) return;
   let firstMs = never;
   for (const child of node.children) firstMs = Math.min(firstMs, child.firstExpiryMs);
-  for (let place = 0; place < node.slots.length; place += 1) {
-    firstMs = Math.min(firstMs, expiryOf(itemAt(node, place)) || never);
+  for (const slot of node.slots) {
+    firstMs = Math.min(firstMs, node.page.expiryAt(slot) || never);
     // Keys of one batch often expire together, and none can be earlier.
     if (firstMs === part.firstExpiryMs) break;
   }

@@ -8,6 +8,8 @@ const limits = {
   /** Work that has taken less does not pause: it may be nearly done, and timers count whole milliseconds. */
   pauseMsMin: 4,
   pauseMsMax: 50,
+  /** The length of a pause, as a multiple of the work before it. */
+  pausePerWork: 2,
   /** Others count as active for so long after one of their calls. */
   activeMs: 200,
 } as const;
@@ -57,7 +59,7 @@ export class TimeSlices {
   async giveWay(isWanted = areOthersActive()): Promise<void> {
     this.#takenMs = isWanted ? this.#takenMs + busyMs() - this.#busySinceMs : 0;
     if (this.#takenMs < limits.pauseMsMin) return this.next();
-    await timers.setTimeout(Math.min(this.#takenMs, limits.pauseMsMax));
+    await timers.setTimeout(Math.min(limits.pausePerWork * this.#takenMs, limits.pauseMsMax));
     this.#takenMs = 0;
     this.#begin();
   }

@@ -5,10 +5,10 @@ import { messageOf } from '../../../src/shared/errors.ts';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
 import { longMs } from '../load/meter.ts';
-import type { Measured } from '../load/plan.ts';
+import type { Measured, Target } from '../load/plan.ts';
 import { cpuSecondsOf, machineBusy, residentBytesOf, untilQuiet } from '../load/process-cpu.ts';
 import { withEtcdApi } from '../systems/etcd-api.ts';
-import { pidsOf, type System, stopSystem, untilFound } from '../systems/system.ts';
+import { pidsOf, type System, untilFound } from '../systems/system.ts';
 import { DiskProbe } from './disk-probe.ts';
 import { etcdOperations } from './etcd-operations.ts';
 import { longestTurnMs, mokvOperations } from './mokv-operations.ts';
@@ -48,6 +48,8 @@ export interface Row {
   many: number;
   /** Until the operation was answered. */
   seconds?: number;
+  /** Of a restart: until a follower that restarted alone answered. */
+  followerSeconds?: number;
   /** Of one node, the mean. */
   cpuSeconds?: number;
   /** Of the largest node, afterwards. */
@@ -136,16 +138,31 @@ async function beside(
   if ((await system.leader()).port !== port) row.remarks.push('the leader changed');
 }
 
-/** All nodes at once, from the start of their processes until a linearizable read is answered. */
+/** A follower alone, as in an upgrade, and then all nodes at once. */
 async function restart(system: System, { leader, keys }: Store, row: Row): Promise<void> {
-  await stopSystem(system, 'SIGTERM');
-  const startedMs = performance.now();
-  for (const program of system.programs) program.startAgain();
-  const key = Buffer.from(keyAt(keys - 1));
-  const read = () => withEtcdApi(leader, (ask) => ask(kvMethods.range, { key }));
-  const { kvs } = await untilFound(system.programs, 'a linearizable read', read, limits.restartMs);
-  row.seconds = (performance.now() - startedMs) / 1000;
-  if (kvs.length !== 1) throw new Error('a key is missing after the restart');
+  const place = system.ports.findIndex((port) => port !== leader.port);
+  const [follower, port] = [system.programs[place], system.ports[place]];
+  if (follower !== undefined && port !== undefined) {
+    row.followerSeconds = await secondsToRestart([follower], { ...leader, port }, keys);
+    await untilQuiet(pidsOf(system), limits.aftermathMs);
+  }
+  row.seconds = await secondsToRestart(system.programs, leader, keys);
   await untilQuiet(pidsOf(system), limits.aftermathMs);
   row.cpuSeconds = cpuSecondsOf(pidsOf(system)) / system.nodes;
+}
+
+/** From the start of the processes until the target answers a linearizable read. */
+async function secondsToRestart(
+  programs: System['programs'],
+  target: Target,
+  keys: number,
+): Promise<number> {
+  await Promise.all(programs.map((program) => program.stop('SIGTERM')));
+  const startedMs = performance.now();
+  for (const program of programs) program.startAgain();
+  const key = Buffer.from(keyAt(keys - 1));
+  const read = () => withEtcdApi(target, (ask) => ask(kvMethods.range, { key }));
+  const { kvs } = await untilFound(programs, 'a linearizable read', read, limits.restartMs);
+  if (kvs.length !== 1) throw new Error('a key is missing after the restart');
+  return (performance.now() - startedMs) / 1000;
 }

@@ -84,7 +84,9 @@ function figureCells(row: Row, { keys, nodes }: Steadiness): string[][] {
   if (operation === 'idle') return memory('import');
   if (operation !== 'restart') return [];
   const restart = nodes === 1 ? 'restart' : `restart of ${nodes} nodes at once`;
+  const alone = 'restart of a follower, seconds until it answers a linearizable read';
   return [
+    ...cells(alone, row.followerSeconds, 1, aims.restartSeconds),
     ...cells(`${restart}, seconds until a linearizable read`, seconds, 1, aims.restartSeconds),
     ...cells('restart, CPU seconds of a node', cpuSeconds, 1),
     ...memory('restart'),
