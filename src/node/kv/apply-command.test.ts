@@ -10,9 +10,9 @@ const [a, b, c] = [byteStringOfText('a'), byteStringOfText('b'), byteStringOfTex
 const value = Buffer.from('v');
 const grant: Command = { type: 'grantLease', ttlMs: 1000, owner: byteStringOfText('root') };
 
-describe('leases with hundreds of keys', () => {
+describe('leases with many keys', () => {
   const keyAt = (at: number) => byteStringOfText(`k${1000 + at}`);
-  const span = fc.tuple(fc.nat(1500), fc.oneof(fc.nat(3), fc.integer({ min: 200, max: 1500 })));
+  const span = fc.tuple(fc.nat(2500), fc.oneof(fc.nat(3), fc.integer({ min: 200, max: 2500 })));
   const sets = (from: number, count: number, leaseIds: number[]) =>
     Array.from({ length: count }, (_, at): Command => {
       return {
@@ -41,7 +41,7 @@ describe('leases with hundreds of keys', () => {
           store.apply({ index: store.appliedIndex + 1, data: encodeBatch(0, commands) });
         const keysOf = (id: number) =>
           [...store.view().entries()].flatMap(([key, item]) => (item.leaseId === id ? [key] : []));
-        apply([grant, grant, grant, ...sets(0, 300, [1]), ...sets(300, 1200, [2, 3])]);
+        apply([grant, grant, grant, ...sets(0, 300, [1]), ...sets(300, 2200, [2, 3])]);
         for (const commands of batches) apply(commands);
         for (const id of [1, 2, 3]) {
           const expected = keysOf(id);
@@ -52,8 +52,23 @@ describe('leases with hundreds of keys', () => {
         }
         expect(store.keys).toBe(0);
       }),
-      { numRuns: 30 },
+      { numRuns: 20 },
     );
+  });
+
+  it('leave nothing to expire when they end, whether their keys were swept or not', () => {
+    const withTtl = sets(0, 2400, [1, 2]).map((set) => ({ ...set, ttlMs: 10 }));
+    const told = [0, 700, 5000].map((swept) => {
+      const store = new Store();
+      const apply = (timeMs: number, commands: Command[]) =>
+        store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, commands) });
+      apply(0, [grant, grant, ...withTtl, { type: 'revokeLease', leaseId: 1 }]);
+      store.sweep(swept);
+      const { changes } = apply(10, [{ type: 'expire', keysMax: 1000 }]);
+      return [store.keys, changes.flatMap(({ events }) => [...events].map(({ key }) => key))];
+    });
+    const expired = Array.from({ length: 1000 }, (_, at) => keyAt(2 * at + 1));
+    expect(told).toEqual(new Array(3).fill([200, expired]));
   });
 });
 

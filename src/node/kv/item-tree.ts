@@ -53,24 +53,32 @@ export function rank(node: TreeNode, key: ByteString): number {
   return before;
 }
 
-/** The leaves from that of `start` on. */
-export function* leavesFrom(node: TreeNode, start?: ByteString): Generator<TreeNode> {
-  if (isLeaf(node)) yield node;
-  const first = start === undefined ? 0 : placeOfChild(node, start);
-  for (let place = first; place < node.children.length; place += 1) {
-    yield* leavesFrom(childAt(node, place), place === first ? start : undefined);
-  }
+/** From `start` to before `end`; without one of them, to that end of all keys. */
+export interface Bounds {
+  readonly start?: ByteString | undefined;
+  readonly end?: ByteString | undefined;
 }
 
-/** The leaves from that of `end` back to the first. */
-export function* leavesBefore(node: TreeNode, end?: ByteString): Generator<TreeNode> {
+export interface Walk extends Bounds {
+  readonly isReversed?: boolean;
+  /** Whether to leave out a subtree, whose keys lie within these bounds. */
+  skips(node: TreeNode, bounds: Bounds): boolean;
+}
+
+/** The leaves that may have keys within the bounds of the walk. */
+export function* leavesOf(node: TreeNode, walk: Walk, bounds: Bounds = {}): Generator<TreeNode> {
+  if (walk.skips(node, bounds)) return;
   if (isLeaf(node)) {
     yield node;
     return;
   }
-  const last = end === undefined ? node.children.length - 1 : placeOfChild(node, end);
-  for (let place = last; place >= 0; place -= 1) {
-    yield* leavesBefore(childAt(node, place), place === last ? end : undefined);
+  const { separators } = node;
+  const first = walk.start === undefined ? 0 : placeOfChild(node, walk.start);
+  const last = walk.end === undefined ? node.children.length - 1 : placeOfChild(node, walk.end);
+  for (let step = 0; step <= last - first && step < node.children.length; step += 1) {
+    const place = walk.isReversed ? last - step : first + step;
+    const [start, end] = [separators[place - 1] ?? bounds.start, separators[place] ?? bounds.end];
+    yield* leavesOf(childAt(node, place), walk, { start, end });
   }
 }
 
@@ -78,13 +86,6 @@ export function* leavesBefore(node: TreeNode, end?: ByteString): Generator<TreeN
 export function keyAfter(node: TreeNode, count: number): ByteString | undefined {
   if (isLeaf(node) || node.size <= count) return undefined;
   return keyAfter(childAt(node, 0), count) ?? node.separators[0];
-}
-
-/** The leaves in which some items have a lease. */
-export function* leavesWithLeases(node: TreeNode): Generator<TreeNode> {
-  if (node.leased === 0) return;
-  if (isLeaf(node)) yield node;
-  for (const child of node.children) yield* leavesWithLeases(child);
 }
 
 /** Of those that expire at the same time, the one with the lowest key. */

@@ -65,6 +65,18 @@ describe('items', () => {
     expect([left.size > 3, clone.size]).toEqual([true, 0]);
   });
 
+  it('pass the keys of ended leases that lie between each other', () => {
+    const random = seededRandom(3);
+    const all = loaded(random, () => true);
+    for (let at = 0; at < places; at += 2) {
+      all.model[at] = { ...itemOf(random), leaseId: at % 3000 === 0 ? 0 : leaseId + 1 };
+      all.items.put(keyAt(at), all.model[at] as Item, undefined);
+    }
+    for (const id of [leaseId, leaseId + 1]) hide(all, id);
+    expect(all.items.size).toBe(3);
+    expectContent(all, random);
+  });
+
   it('tell a key that has a lease anew from those of an ended lease with the same id', () => {
     const random = seededRandom(2);
     const all = loaded(random, () => true);
@@ -189,10 +201,13 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
     items.leased(),
     leased.filter(([, id]) => id),
   );
+  // Hidden keys count in the first expiry until a sweep has met them.
+  const swept = items.clone();
+  swept.sweepExpired(Number.MAX_SAFE_INTEGER);
   const firstMs = Math.min(
     ...entries.map(([, item]) => item.expiresAtMs || Number.POSITIVE_INFINITY),
   );
-  expect([items.size, items.bytes, items.firstExpiryMs, items.firstExpiring]).toEqual([
+  expect([items.size, items.bytes, swept.firstExpiryMs, swept.firstExpiring]).toEqual([
     entries.length,
     entries.reduce((sum, [key, { value }]) => sum + key.length + value.length, 0),
     firstMs,

@@ -2,15 +2,15 @@ import type { ByteString } from '../../shared/byte-string.ts';
 import {
   addBytes,
   append,
+  type Bounds,
   cut,
   firstExpiring,
   keyAfter,
   leafFor,
-  leavesBefore,
-  leavesFrom,
-  leavesWithLeases,
+  leavesOf,
   lowestRoot,
   rank,
+  type Walk,
   write,
 } from './item-tree.ts';
 import { itemAt, type LeafItems, placeFrom, placeOfItem, replaceItem } from './leaf-items.ts';
@@ -19,6 +19,8 @@ import type { Owner } from './page.ts';
 import { emptyLeaf, leafOf, owned, type Summary, type TreeNode } from './tree-node.ts';
 
 const limits = { drainedAtOnce: 8192 } as const;
+
+const firstKey = '' as ByteString;
 
 export type { Item };
 export type ItemEntry = readonly [ByteString, Item];
@@ -43,8 +45,11 @@ export interface Stored {
   readonly place: number;
 }
 
-/** By lease. */
-type Hidden = Map<number, Items>;
+/** The items of an ended lease that are still in the tree, and count as absent. */
+interface Hidden {
+  readonly leaseId: number;
+  readonly items: Items;
+}
 
 /** Every key with its item. It must not change while somebody goes through it: that is what a clone is for. */
 export class Items implements ItemsView {
@@ -52,10 +57,10 @@ export class Items implements ItemsView {
   #root: TreeNode;
   /** The revision of the items that have none of their own, because a restore brought them; 0: there are none. */
   readonly #restoredRevision: number;
-  /** The items of ended leases that are still in the tree, and count as absent. */
-  #hidden: Hidden | undefined;
+  /** Mostly empty. What takes O(1) or O(log n) here takes that once more for each of them. */
+  #hidden: readonly Hidden[];
 
-  constructor(root?: TreeNode, restoredRevision = 0, hidden?: Hidden) {
+  constructor(root?: TreeNode, restoredRevision = 0, hidden: readonly Hidden[] = []) {
     this.#root = root ?? emptyLeaf(this.#owner);
     this.#restoredRevision = restoredRevision;
     this.#hidden = hidden;
@@ -75,7 +80,7 @@ export class Items implements ItemsView {
     return this.#root.leased - this.#sumOfHidden(sizeOf);
   }
 
-  /** When the first key expires by a time of its own; infinite when none does. */
+  /** When the first key expires by a time of its own; infinite when none does. It may be a hidden one. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;
   }
@@ -129,14 +134,12 @@ export class Items implements ItemsView {
   }
 
   *entries(start?: ByteString, end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const leaf of leavesFrom(this.#root, start)) {
-      const from = start === undefined ? 0 : placeFrom(leaf, start);
+    for (const leaf of leavesOf(this.#root, { start, end, skips: this.#isAllHidden })) {
       const to = end === undefined ? leaf.size : placeFrom(leaf, end);
-      for (let place = this.#isAllHidden(leaf) ? to : from; place < to; place += 1) {
+      for (let place = start === undefined ? 0 : placeFrom(leaf, start); place < to; place += 1) {
         const packed = this.#visibleAt(leaf, place);
         if (packed !== undefined) yield [keyOf(packed), this.#itemOf(packed)];
       }
-      if (to < leaf.size) return;
     }
   }
 
@@ -146,21 +149,20 @@ export class Items implements ItemsView {
 
   /** In byte order of the keys. */
   allPacked(): Generator<PackedItem, void, undefined> {
-    return this.#packedIn(leavesFrom(this.#root));
+    return this.#packedIn({ skips: this.#isAllHidden });
   }
 
   /** Like `allPacked`, but removes them. A clone that is read this way does not keep the pages that it has passed. */
   *drain(): Generator<PackedItem, void, undefined> {
     while (this.#root.size > 0) {
       const end = keyAfter(this.#root, limits.drainedAtOnce);
-      yield* this.removeRange('' as ByteString, end).allPacked();
+      yield* this.removeRange(firstKey, end).allPacked();
     }
   }
 
   /** Against byte order, from the last key before `end` when given. */
   *packedReversed(end?: ByteString): Generator<PackedItem, void, undefined> {
-    for (const leaf of leavesBefore(this.#root, end)) {
-      if (this.#isAllHidden(leaf)) continue;
+    for (const leaf of leavesOf(this.#root, { end, isReversed: true, skips: this.#isAllHidden })) {
       const to = end === undefined ? leaf.size : placeFrom(leaf, end);
       for (let place = to - 1; place >= 0; place -= 1) {
         const packed = this.#visibleAt(leaf, place);
@@ -171,7 +173,9 @@ export class Items implements ItemsView {
 
   /** The keys that have a lease, each with its id. */
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
-    for (const packed of this.#packedIn(leavesWithLeases(this.#root))) {
+    const skips: Walk['skips'] = (node, bounds) =>
+      node.leased === 0 || this.#isAllHidden(node, bounds);
+    for (const packed of this.#packedIn({ skips })) {
       const leaseId = leaseIdOf(packed);
       if (leaseId !== 0) yield [keyOf(packed), leaseId];
     }
@@ -179,7 +183,7 @@ export class Items implements ItemsView {
 
   /** Sets the item of a key, or removes the key. */
   write(key: ByteString, packed: PackedItem | undefined): void {
-    if (this.#hidden !== undefined) this.#unhide(key, this.#hidden);
+    if (this.#hidden.length > 0) this.#unhide(key);
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
 
@@ -201,24 +205,26 @@ export class Items implements ItemsView {
 
   /**
    * Removes all items of a lease in O(1), wherever their keys lie. `items` must be these, as they are in the tree.
-   * They take memory until `sweep` has met them.
+   * They take memory until a sweep has met them.
    */
   hide(leaseId: number, items: Items): void {
-    if (items.size === 0) return;
-    // An ended lease may have had the same id.
-    while (this.#hidden?.has(leaseId)) this.sweep(1);
-    const hidden = items.clone();
-    this.#hidden = (this.#hidden ?? new Map()).set(leaseId, hidden);
-    // The sums of the tree would show their times.
-    for (let key = hidden.firstExpiring; key; key = hidden.firstExpiring)
-      this.write(key, undefined);
+    if (items.size > 0) this.#hidden = [...this.#hidden, { leaseId, items: items.clone() }];
   }
 
   /** Takes up to so many hidden items out of the tree. Nothing that can be read changes. */
   sweep(count: number): void {
-    for (let left = count; left > 0 && this.#hidden !== undefined; left -= 1) {
-      const [first] = this.#hidden.values().next().value?.packedReversed() ?? [];
-      if (first !== undefined) this.write(keyOf(first), undefined);
+    for (let left = count; left > 0 && this.#hidden.length > 0; left -= 1) {
+      const [last] = this.#hidden[0]?.items.packedReversed() ?? [];
+      if (last !== undefined) this.write(keyOf(last), undefined);
+    }
+  }
+
+  /** Afterwards the first key that expires is not a hidden one, if its time has come by then. */
+  sweepExpired(timeMs: number): void {
+    while (this.#hidden.length > 0 && this.firstExpiryMs <= timeMs) {
+      const key = this.firstExpiring;
+      if (key === undefined || this.#find(key) !== undefined) return;
+      this.write(key, undefined);
     }
   }
 
@@ -237,9 +243,9 @@ export class Items implements ItemsView {
     );
   }
 
-  *#packedIn(leaves: Iterable<TreeNode>): Generator<PackedItem, void, undefined> {
-    for (const leaf of leaves) {
-      for (let place = this.#isAllHidden(leaf) ? leaf.size : 0; place < leaf.size; place += 1) {
+  *#packedIn(walk: Walk): Generator<PackedItem, void, undefined> {
+    for (const leaf of leavesOf(this.#root, walk)) {
+      for (let place = 0; place < leaf.size; place += 1) {
         const packed = this.#visibleAt(leaf, place);
         if (packed !== undefined) yield this.#complete(packed);
       }
@@ -254,31 +260,35 @@ export class Items implements ItemsView {
 
   #visibleAt(leaf: TreeNode, place: number): PackedItem | undefined {
     const packed = itemAt(leaf, place);
-    return this.#hidden?.get(leaseIdOf(packed))?.packed(keyOf(packed)) ? undefined : packed;
+    return this.#hidden.length > 0 && this.#hiding(packed) ? undefined : packed;
   }
 
-  /** A reader passes such a leaf in one step, or else it could take very many between two keys. */
-  #isAllHidden(leaf: TreeNode): boolean {
-    if (this.#hidden === undefined || leaf.size === 0 || leaf.leased < leaf.size) return false;
-    const first = itemAt(leaf, 0);
-    const end = `${keyOf(itemAt(leaf, leaf.size - 1))}\0` as ByteString;
-    return this.#hidden.get(leaseIdOf(first))?.count(keyOf(first), end) === leaf.size;
+  /** A lease may have the id of one that has ended, so the id alone does not tell. */
+  #hiding(packed: PackedItem): Items | undefined {
+    const id = leaseIdOf(packed);
+    return this.#hidden.find(({ leaseId, items }) => leaseId === id && items.packed(keyOf(packed)))
+      ?.items;
   }
+
+  /** A reader passes such a subtree in one step, or else it could take very many between two keys. */
+  readonly #isAllHidden = (
+    { size, leased }: TreeNode,
+    { start = firstKey, end }: Bounds,
+  ): boolean => leased === size && this.#sumOfHidden((hidden) => hidden.count(start, end)) === size;
 
   /** Forgets that the key is hidden, if it is. The caller replaces or removes its item in the tree. */
-  #unhide(key: ByteString, all: Hidden): void {
+  #unhide(key: ByteString): void {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
-    const leaseId = place === -1 ? 0 : leaseIdOf(itemAt(leaf, place));
-    const hidden = all.get(leaseId);
+    const hidden = place === -1 ? undefined : this.#hiding(itemAt(leaf, place));
     hidden?.write(key, undefined);
-    if (hidden?.size === 0) all.delete(leaseId);
-    if (all.size === 0) this.#hidden = undefined;
+    if (hidden?.size === 0) this.#hidden = mapHidden(this.#hidden, (each) => each);
   }
 
   #sumOfHidden(of: (hidden: Items) => number): number {
-    if (this.#hidden === undefined) return 0;
-    return [...this.#hidden.values()].reduce((sum, hidden) => sum + of(hidden), 0);
+    let sum = 0;
+    for (const { items } of this.#hidden) sum += of(items);
+    return sum;
   }
 
   #itemOf(packed: PackedItem): Item {
@@ -298,11 +308,9 @@ export class Items implements ItemsView {
 }
 
 /** Leaves out the leases of which nothing is left. */
-function mapHidden(all: Hidden | undefined, change: (hidden: Items) => Items): Hidden | undefined {
-  if (all === undefined) return undefined;
-  const changed = [...all].map(([leaseId, hidden]) => [leaseId, change(hidden)] as const);
-  const left = changed.filter(([, hidden]) => hidden.size > 0);
-  return left.length === 0 ? undefined : new Map(left);
+function mapHidden(all: readonly Hidden[], change: (hidden: Items) => Items): Hidden[] {
+  const changed = all.map(({ leaseId, items }) => ({ leaseId, items: change(items) }));
+  return changed.filter(({ items }) => items.size > 0);
 }
 
 function sizeOf({ size }: Items): number {

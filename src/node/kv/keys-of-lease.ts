@@ -2,8 +2,8 @@ import type { ByteString } from '../../shared/byte-string.ts';
 import { Items } from './items.ts';
 
 const limits = {
-  /** So many keys can be deleted one by one when their lease ends, in a few milliseconds. */
-  listedMax: 512,
+  /** So many keys can be deleted one by one when their lease ends, in about 10 ms. */
+  listedMax: 1024,
 } as const;
 
 export type ReadonlyKeysOfLease = Omit<KeysOfLease, 'add' | 'delete' | 'deleteRange'>;
@@ -29,6 +29,10 @@ export class KeysOfLease implements Iterable<ByteString> {
   /** At or after the highest key: it may have been detached. */
   get last(): ByteString | undefined {
     return this.#last;
+  }
+
+  get isLarge(): boolean {
+    return this.#keys instanceof Items;
   }
 
   /** Undefined unless the lease is large, or has been. O(1). */

@@ -65,8 +65,12 @@ export class Keyspace {
     return this.#leaseClockMs;
   }
 
-  /** When the first key expires by a time of its own; infinite when none does. */
+  /**
+   * When the first key expires by a time of its own; infinite when none does. A time that has come is exact. One to
+   * come may be that of a key whose lease has ended, until it is swept.
+   */
   get firstExpiryMs(): number {
+    this.#items.sweepExpired(this.#timeMs);
     return this.#items.firstExpiryMs;
   }
 
@@ -276,7 +280,11 @@ export class Keyspace {
     const packed = this.#items.put(key, item, stored);
     const leaseBefore = previous?.leaseId ?? 0;
     if (leaseBefore !== 0 && leaseBefore !== leaseId) this.leases.detach(leaseBefore, key);
-    if (leaseId !== 0) this.leases.attach(leaseId, key, this.#items);
+    if (leaseId !== 0) {
+      this.leases.attach(leaseId, key, this.#items);
+      // So leases cannot get keys faster than those of ended ones are freed.
+      this.#items.sweep(1);
+    }
     this.#addEvent({ item: packed, previous: stored?.packed, expired: false });
   }
 

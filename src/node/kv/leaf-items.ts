@@ -92,7 +92,7 @@ export function takeItems(leaf: LeafItems, from: number, to: number): LeafItems 
 export function addItems(leaf: LeafItems, next: LeafItems): void {
   makeRoom(leaf, bytesOfSlots(next.slots));
   leaf.slots = leaf.slots.concat(leaf.page.addFrom(next.page, next.slots));
-  leaf.fingerprints = leaf.fingerprints + next.fingerprints;
+  leaf.fingerprints = spliced(next.fingerprints, 0, 0, leaf.fingerprints);
 }
 
 /** Leaves the page with room for so many bytes, and with nothing that was replaced or removed. */

@@ -62,6 +62,8 @@ interface Attached {
 export class Leases {
   readonly #terms: LeaseTerms;
   readonly #keys = new Map<number, Attached>();
+  /** Those of them that hold items, too. */
+  readonly #large = new Set<number>();
   readonly #expiries = new TimeOrder<number>();
   readonly #idOfAlias = new Map<string, number>();
   #lastDeleted: Attached['seen'] = {};
@@ -141,7 +143,7 @@ export class Leases {
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
     if (alias !== undefined) this.#idOfAlias.delete(alias);
     this.#terms.delete(id);
-    this.#keys.delete(id);
+    this.#forgetKeys(id);
     this.#expiries.delete(expiresAtMs, id);
     this.#bytes -= leaseBytes + owner.length;
   }
@@ -154,19 +156,22 @@ export class Leases {
       this.#keys.set(id, { keys, seen: this.#lastDeleted });
     }
     keys.add(key, items);
+    if (keys.isLarge) this.#large.add(id);
   }
 
   detach(id: number, key: ByteString): void {
     const keys = this.#keysOf(id);
     keys?.delete(key);
-    if (keys?.size === 0) this.#keys.delete(id);
+    if (keys?.size === 0) this.#forgetKeys(id);
   }
 
-  /** Detaches all keys of a range in O(1): each lease drops its own when it is next used. */
+  /** Detaches all keys of a range at once. A small lease drops its own when it is next used. */
   detachRange(start: ByteString, end: ByteString | undefined): void {
     const range: DeletedRange = { start, end };
     this.#lastDeleted.next = range;
     this.#lastDeleted = range;
+    // These would keep the deleted values in memory.
+    for (const id of this.#large) this.#keysOf(id);
   }
 
   /** Undefined when the lease has none. */
@@ -177,8 +182,13 @@ export class Leases {
     for (let range = seen.next; range; range = range.next) keys.deleteRange(range.start, range.end);
     attached.seen = this.#lastDeleted;
     if (keys.size > 0) return keys;
-    this.#keys.delete(id);
+    this.#forgetKeys(id);
     return undefined;
+  }
+
+  #forgetKeys(id: number): void {
+    this.#keys.delete(id);
+    this.#large.delete(id);
   }
 
   #index({ id, alias, expiresAtMs, owner }: LeaseTerm): void {

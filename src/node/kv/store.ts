@@ -174,8 +174,6 @@ export class Store {
     this.#changes = [];
     this.#restored = false;
     const outcomes = commands.map((command) => this.#answer(command));
-    // So leases cannot get keys faster than those of ended ones are freed.
-    this.sweep(commands.length);
     this.#past.forgetBefore(this.#history.compactedRevision);
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
