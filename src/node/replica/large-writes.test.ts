@@ -34,12 +34,12 @@ function pass(ms: number): string {
   return answered;
 }
 
-it('pause for as long as one has taken while others write, who pass all but their own key', () => {
+it('pause twice as long as one has taken while others write, who pass all but their own key', () => {
   set('x');
   pass(1);
   set('abc', large);
   set('yb');
-  expect([pass(10), pass(9), pass(1)]).toEqual(['xay', 'xay', 'xaybbc']);
+  expect([pass(10), pass(19), pass(1)]).toEqual(['xay', 'xay', 'xaybbc']);
   expect(harness.replica.store.get(byteStringOfText('b'))?.value).toBe('');
 });
 
@@ -47,7 +47,7 @@ it('pause while others read, but not for long', () => {
   harness.replica.readBarrier(() => undefined);
   pass(1);
   set('ab', large);
-  expect([pass(90), pass(9), pass(1)]).toEqual(['a', 'a', 'ab']);
+  expect([pass(90), pass(29), pass(1)]).toEqual(['a', 'a', 'ab']);
 });
 
 it('do not pause when nobody has called lately', () => {
@@ -63,7 +63,7 @@ it('are refused after their pause when the node does not lead any more', () => {
   set('ab', large);
   pass(10);
   harness.replica.stepDown('a test');
-  harness.now += 10;
+  harness.now += 20;
   harness.replica.readBarrier(() => undefined);
   harness.turn();
   expect(answered).toBe('xab!');

@@ -5,8 +5,10 @@ const limits = {
   activeMs: 200,
   /** Meanwhile a write takes no further large command when it has so many bytes of them, and a pause follows it. */
   pacedBytes: 256 * 1024,
+  /** The length of that pause, as a multiple of the time that the write has taken. */
+  pausePerWrite: 2,
   /** From the start of such a write to the end of its pause, even if its entry is never applied. */
-  heldMsMax: 100,
+  heldMsMax: 120,
 } as const;
 
 export function isLarge({ bytes }: { readonly bytes: number }): boolean {
@@ -46,10 +48,11 @@ export class LargeWrites {
     this.#heldUntil = now + limits.heldMsMax;
   }
 
-  /** Returns the length of the pause that follows this entry, if one does: as long as its write has taken. */
+  /** Returns the length of the pause that follows this entry, if one does. */
   applied(index: number, endedAt: number): number | undefined {
     if (this.#underWay?.index !== index) return undefined;
-    this.#heldUntil = Math.min(this.#heldUntil, 2 * endedAt - this.#underWay.since);
+    const pauseMs = limits.pausePerWrite * (endedAt - this.#underWay.since);
+    this.#heldUntil = Math.min(this.#heldUntil, endedAt + pauseMs);
     this.#underWay = undefined;
     return Math.max(this.#heldUntil - endedAt, 0);
   }

@@ -5,6 +5,7 @@ import type { Command, CommandOutcome, TransactionOperation } from '../kv/comman
 import { type CommandFormat, fitsSingle } from '../kv/command-codec.ts';
 import { unknownIn } from '../kv/command-versions.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
+import { HeldBack } from './held-back.ts';
 import { isLarge } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
@@ -181,7 +182,11 @@ export class Proposals {
       if (hasRoom && !this.hasWaiting) {
         bytes += waiting.bytes;
         if (isLarge(waiting)) largeBytes += waiting.bytes;
-      } else if (overtakingBytes < limits.overtakingBytesMax && heldBack.letsPass(waiting)) {
+      } else if (
+        overtakingBytes < limits.overtakingBytesMax &&
+        !isLarge(waiting) &&
+        heldBack.letsPass(waiting)
+      ) {
         overtakingBytes += waiting.bytes;
       } else {
         heldBack.add(waiting);
@@ -198,26 +203,6 @@ export class Proposals {
     const earlier = this.#pending.get(index);
     if (earlier === undefined) this.#pending.set(index, [pending]);
     else earlier.push(pending);
-  }
-}
-
-/**
- * The commands that stay for a later write. A write passes none of its own key: a caller that has given up on a large
- * value and sets the key again expects the second value in the end.
- */
-class HeldBack {
-  readonly #sequences = new Set<object | undefined>();
-  readonly #keys = new Set<string>();
-
-  add({ command, sequence }: Waiting): void {
-    if (sequence !== undefined) this.#sequences.add(sequence);
-    if ('key' in command) this.#keys.add(command.key);
-  }
-
-  letsPass(waiting: Waiting): boolean {
-    const { command, sequence } = waiting;
-    const hasSameKey = 'key' in command && this.#keys.has(command.key);
-    return !isLarge(waiting) && !hasSameKey && !this.#sequences.has(sequence);
   }
 }
 

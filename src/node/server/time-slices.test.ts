@@ -35,9 +35,9 @@ describe('bulk work', () => {
     }
   }
 
-  it('pauses for as long as it has taken while others call, up to a limit', async () => {
+  it('pauses twice as long as it has taken while others call, up to a limit', async () => {
     await work([2, 3, 9, 120, 2]);
-    expect(pauses).toEqual([5, 9, 50]);
+    expect(pauses).toEqual([10, 18, 50]);
   });
 
   it('does not pay for the time in which it waited', async () => {

@@ -52,8 +52,8 @@ export class TimeSlices {
   }
 
   /**
-   * Ends a slice of bulk work. While others are active, it pauses for as long as it has taken, and so takes twice as
-   * long at worst. A turn of the event loop is not enough for them: they also need the processors of this machine, and
+   * Ends a slice of bulk work. While others are active, it pauses twice as long as it has taken, and so takes three
+   * times as long at worst. A turn of the event loop is not enough for them: they also need the processors of this machine, and
    * the peers that are still applying what this work has written.
    */
   async giveWay(isWanted = areOthersActive()): Promise<void> {
