@@ -144,14 +144,16 @@ groups:
           summary: The store of {{ $labels.job }} has reached store-bytes-max, and nothing more can be set.
           runbook: docs/running/alerts.md#mokvstorefull
 
-      # The lowest value is the one with the least garbage.
+      # Small items lie in buffers beside the heap. The lowest value is the one with the least garbage.
       - alert: MokvHeapNearlyFull
-        expr: min_over_time(nodejs_heap_size_used_bytes[5m]) / mokv_heap_max_bytes > 0.75
+        expr: |
+          (min_over_time(nodejs_heap_size_used_bytes[5m]) + min_over_time(nodejs_external_memory_bytes[5m]))
+          / mokv_heap_max_bytes > 0.75
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the heap at which it ends."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit of its heap, with its buffers."
           runbook: docs/running/alerts.md#mokvheapnearlyfull
 
       # Less than a tenth of the disk and less than 5 GiB, or too little for a snapshot and the log until then.

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
+import type { Target } from '../load/plan.ts';
 import { cpuSecondsOfEndedChildren } from '../load/process-cpu.ts';
 import { etcdCommand } from '../systems/etcd-system.ts';
 import { mokvBinary } from '../systems/mokv-system.ts';
@@ -37,6 +38,7 @@ export async function measureCommands(
     for (const system of systems) {
       using generator = new LoadGenerator(system);
       await generator.fill(1, 1024);
+      if (system.name === 'mokv') commands.push(bareCall(await system.leader()));
       commands.push(await getOf(system, run));
     }
     const samples = commands.map((command) => ({ command, wallMs: [], cpuMs: [] }) as Samples);
@@ -65,6 +67,19 @@ function addTo({ command, wallMs, cpuMs }: Samples): void {
   runOnce(command);
   wallMs.push(performance.now() - started);
   cpuMs.push((cpuSecondsOfEndedChildren() - cpu) * 1000);
+}
+
+/** What no command in Node can do without: one call over node:http2, with a client certificate. */
+function bareCall({ host, port, tls }: Target): Command {
+  const script = `
+    const [ca, cert, key] = process.argv.slice(1).map((file) => require('fs').readFileSync(file));
+    require('http2').connect('https://${host}:${port}', { ca, cert, key, servername: 'localhost' })
+      .request({ ':method': 'POST', ':path': '/grpc.health.v1.Health/Check', 'content-type': 'application/grpc' })
+      .on('data', () => process.exit(0))
+      .end(Buffer.alloc(5));
+    process.exitCode = 1;`;
+  const args = ['-e', script, `${tls?.ca}`, `${tls?.cert}`, `${tls?.key}`];
+  return { title: 'node -e CALL', program: process.execPath, args, env: {} };
 }
 
 async function getOf(system: System, { directory, settings }: BenchRun): Promise<Command> {

@@ -81,7 +81,11 @@ function commandSection(commands: readonly CommandResult[]): string[] {
     return [`\`${command}\``, countText(medianMs), countText(cpuMs), judged];
   });
   const header = ['command', 'ms', 'CPU ms', `to \`${node.command}\` (aim)`];
-  return ['## A command, from its start to its end, with TLS', table(header, rows)];
+  return [
+    '## A command, from its start to its end, with TLS',
+    '`CALL` is one bare call to mokv with `node:http2`.',
+    table(header, rows),
+  ];
 }
 
 function loadSection(cells: readonly CellResult[]): string[] {
