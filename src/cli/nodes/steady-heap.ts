@@ -60,10 +60,8 @@ export function keepHeapSteady(): void {
     const busyBytes = Math.min(limits.busyGarbageBytes, limits.busyBytes - heldBytes);
     const garbageBytes = rate > limits.busyBytesPerSecond ? busyBytes : 0;
     const percent = Math.round((100 * garbageBytes) / heldBytes);
-    set(
-      'heap-growing-percent',
-      Math.max(percent, limits.garbagePercent) + randomInt(limits.jitterPercent + 1),
-    );
+    const jitter = randomInt(limits.jitterPercent + 1);
+    set('heap-growing-percent', Math.max(percent, limits.garbagePercent) + jitter);
     set('semi-space-growth-factor', now.new < limits.newSpaceBytesMax ? 2 : 1);
   }, limits.pollMs);
   timer.unref();

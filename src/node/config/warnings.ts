@@ -3,7 +3,8 @@ import type { NodeConfig } from './node-config.ts';
 
 const limits = {
   /**
-   * Bytes of heap for each byte of keys and values. It is about 2.5 with values of 128 B, and less with longer ones.
+   * Bytes of heap and buffers for each byte of keys and values. It is about 2.5 with values of 128 B, and less
+   * with longer ones.
    */
   heapBytesPerByte: 2.5,
 } as const;

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../shared/byte-string.ts';
+import { HiddenItems } from './hidden-items.ts';
 import {
   addBytes,
   append,
@@ -18,7 +19,10 @@ import { type Item, keyOf, leaseIdOf, type PackedItem, pack, unpack } from './pa
 import type { Owner } from './page.ts';
 import { emptyLeaf, leafOf, owned, type Summary, type TreeNode } from './tree-node.ts';
 
-const limits = { drainedAtOnce: 8192 } as const;
+const limits = {
+  /** Each cut copies a page, and a piece stays in memory until its last item is read. */
+  drainedAtOnce: 8192,
+} as const;
 
 const firstKey = '' as ByteString;
 
@@ -45,39 +49,32 @@ export interface Stored {
   readonly place: number;
 }
 
-/** The items of an ended lease that are still in the tree, and count as absent. */
-interface Hidden {
-  readonly leaseId: number;
-  readonly items: Items;
-}
-
 /** Every key with its item. It must not change while somebody goes through it: that is what a clone is for. */
 export class Items implements ItemsView {
   #owner: Owner = Symbol();
   #root: TreeNode;
   /** The revision of the items that have none of their own, because a restore brought them; 0: there are none. */
   readonly #restoredRevision: number;
-  /** Mostly empty. What takes O(1) or O(log n) here takes that once more for each of them. */
-  #hidden: readonly Hidden[];
+  readonly #hidden: HiddenItems;
 
-  constructor(root?: TreeNode, restoredRevision = 0, hidden: readonly Hidden[] = []) {
+  constructor(root?: TreeNode, restoredRevision = 0, hidden = new HiddenItems()) {
     this.#root = root ?? emptyLeaf(this.#owner);
     this.#restoredRevision = restoredRevision;
     this.#hidden = hidden;
   }
 
   get size(): number {
-    return this.#root.size - this.#sumOfHidden(sizeOf);
+    return this.#root.size - this.#hidden.size;
   }
 
   /** Of all keys and values, without what it costs to hold them. */
   get bytes(): number {
-    return this.#root.bytes - this.#sumOfHidden(bytesOf);
+    return this.#root.bytes - this.#hidden.bytes;
   }
 
   /** How many keys have a lease. */
   get leasedKeys(): number {
-    return this.#root.leased - this.#sumOfHidden(sizeOf);
+    return this.#root.leased - this.#hidden.size;
   }
 
   /** When the first key expires by a time of its own; infinite when none does. It may be a hidden one. */
@@ -130,7 +127,7 @@ export class Items implements ItemsView {
   count(start: ByteString, end: ByteString | undefined): number {
     const before = end === undefined ? this.#root.size : rank(this.#root, end);
     const inTree = Math.max(before - rank(this.#root, start), 0);
-    return inTree - this.#sumOfHidden((hidden) => hidden.count(start, end));
+    return inTree - this.#hidden.count(start, end);
   }
 
   *entries(start?: ByteString, end?: ByteString): Generator<ItemEntry, void, undefined> {
@@ -183,7 +180,8 @@ export class Items implements ItemsView {
 
   /** Sets the item of a key, or removes the key. */
   write(key: ByteString, packed: PackedItem | undefined): void {
-    if (this.#hidden.length > 0) this.#unhide(key);
+    const replaced = this.#hidden.isEmpty ? undefined : this.#inTree(key);
+    if (replaced !== undefined) this.#hidden.forget(replaced);
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
 
@@ -198,9 +196,7 @@ export class Items implements ItemsView {
     const root = owned(this.#root, this.#owner);
     const removed = lowestRoot(cut(root, start, end));
     this.#root = lowestRoot(root);
-    const hidden = mapHidden(this.#hidden, (each) => each.removeRange(start, end));
-    this.#hidden = mapHidden(this.#hidden, (each) => each);
-    return new Items(removed, this.#restoredRevision, hidden);
+    return new Items(removed, this.#restoredRevision, this.#hidden.removeRange(start, end));
   }
 
   /**
@@ -208,20 +204,21 @@ export class Items implements ItemsView {
    * They take memory until a sweep has met them.
    */
   hide(leaseId: number, items: Items): void {
-    if (items.size > 0) this.#hidden = [...this.#hidden, { leaseId, items: items.clone() }];
+    this.#hidden.add(leaseId, items);
   }
 
   /** Takes up to so many hidden items out of the tree. Nothing that can be read changes. */
   sweep(count: number): void {
-    for (let left = count; left > 0 && this.#hidden.length > 0; left -= 1) {
-      const [last] = this.#hidden[0]?.items.packedReversed() ?? [];
-      if (last !== undefined) this.write(keyOf(last), undefined);
+    for (let left = count; left > 0; left -= 1) {
+      const key = this.#hidden.someKey;
+      if (key === undefined) return;
+      this.write(key, undefined);
     }
   }
 
   /** Afterwards the first key that expires is not a hidden one, if its time has come by then. */
   sweepExpired(timeMs: number): void {
-    while (this.#hidden.length > 0 && this.firstExpiryMs <= timeMs) {
+    while (!this.#hidden.isEmpty && this.firstExpiryMs <= timeMs) {
       const key = this.firstExpiring;
       if (key === undefined || this.#find(key) !== undefined) return;
       this.write(key, undefined);
@@ -236,11 +233,7 @@ export class Items implements ItemsView {
   /** A clone in which the items of revision 0 have this one. There may be millions, so they stay as they are. */
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
-    return new Items(
-      this.#root,
-      revision,
-      mapHidden(this.#hidden, (each) => each.clone()),
-    );
+    return new Items(this.#root, revision, this.#hidden.clone());
   }
 
   *#packedIn(walk: Walk): Generator<PackedItem, void, undefined> {
@@ -253,43 +246,24 @@ export class Items implements ItemsView {
   }
 
   #find(key: ByteString): PackedItem | undefined {
+    const packed = this.#inTree(key);
+    return packed && this.#hidden.has(packed) ? undefined : packed;
+  }
+
+  #inTree(key: ByteString): PackedItem | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
-    return place === -1 ? undefined : this.#visibleAt(leaf, place);
+    return place === -1 ? undefined : itemAt(leaf, place);
   }
 
   #visibleAt(leaf: TreeNode, place: number): PackedItem | undefined {
     const packed = itemAt(leaf, place);
-    return this.#hidden.length > 0 && this.#hiding(packed) ? undefined : packed;
-  }
-
-  /** A lease may have the id of one that has ended, so the id alone does not tell. */
-  #hiding(packed: PackedItem): Items | undefined {
-    const id = leaseIdOf(packed);
-    return this.#hidden.find(({ leaseId, items }) => leaseId === id && items.packed(keyOf(packed)))
-      ?.items;
+    return this.#hidden.has(packed) ? undefined : packed;
   }
 
   /** A reader passes such a subtree in one step, or else it could take very many between two keys. */
-  readonly #isAllHidden = (
-    { size, leased }: TreeNode,
-    { start = firstKey, end }: Bounds,
-  ): boolean => leased === size && this.#sumOfHidden((hidden) => hidden.count(start, end)) === size;
-
-  /** Forgets that the key is hidden, if it is. The caller replaces or removes its item in the tree. */
-  #unhide(key: ByteString): void {
-    const leaf = leafFor(this.#root, key);
-    const place = placeOfItem(leaf, key);
-    const hidden = place === -1 ? undefined : this.#hiding(itemAt(leaf, place));
-    hidden?.write(key, undefined);
-    if (hidden?.size === 0) this.#hidden = mapHidden(this.#hidden, (each) => each);
-  }
-
-  #sumOfHidden(of: (hidden: Items) => number): number {
-    let sum = 0;
-    for (const { items } of this.#hidden) sum += of(items);
-    return sum;
-  }
+  readonly #isAllHidden = (node: TreeNode, { start = firstKey, end }: Bounds): boolean =>
+    node.leased === node.size && this.#hidden.count(start, end) === node.size;
 
   #itemOf(packed: PackedItem): Item {
     const item = unpack(packed);
@@ -305,18 +279,4 @@ export class Items implements ItemsView {
     if (this.#restoredRevision === 0 || unpack(packed).modRevision !== 0) return packed;
     return pack(keyOf(packed), this.#itemOf(packed));
   }
-}
-
-/** Leaves out the leases of which nothing is left. */
-function mapHidden(all: readonly Hidden[], change: (hidden: Items) => Items): Hidden[] {
-  const changed = all.map(({ leaseId, items }) => ({ leaseId, items: change(items) }));
-  return changed.filter(({ items }) => items.size > 0);
-}
-
-function sizeOf({ size }: Items): number {
-  return size;
-}
-
-function bytesOf({ bytes }: Items): number {
-  return bytes;
 }

@@ -19,7 +19,7 @@ export interface Item {
 
 /**
  * A key and its item as one string: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
- * is a tree of strings"). Keys and values that are taken from it share its memory.
+ * is a tree of packed items"). Keys and values that are taken from it share its memory.
  */
 export type PackedItem = ByteString & { readonly __packed: unique symbol };
 

@@ -5,7 +5,7 @@ import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-it
 const limits = {
   /** A longer item stays a string. There are few for each megabyte, and it would be costly to copy them. */
   itemBytesMax: 2047,
-  /** The bits of a slot that hold the length. The others hold the start, and V8 keeps 31 in an array as they are. */
+  /** The bits of a slot that hold the length. Another 20 hold the start, so that it stays a small integer for V8. */
   lengthBits: 11,
 } as const;
 

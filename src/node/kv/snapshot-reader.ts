@@ -129,9 +129,9 @@ export class SnapshotReader {
   }
 
   #addItemRecord(record: ItemRecord, header: Header): void {
-    const bytes = bytesOf(record.packed);
-    if (record.eventRevision > 0) this.#addEvent(record, header);
-    else if (this.#key.read(bytes, 0, bytes.length)) this.#addKey(this.#key, header);
+    const { packed, eventRevision } = record;
+    if (eventRevision > 0) this.#addEvent(record, header);
+    else if (this.#key.read(bytesOf(packed), 0, packed.length)) this.#addKey(this.#key, header);
     else this.#refuse('impossible numbers');
   }
 

@@ -1,6 +1,6 @@
 import { promises as timers } from 'node:timers';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { noteCall, TimeSlices } from './time-slices.ts';
+import { bulkKeysMax, noteCall, TimeSlices } from './time-slices.ts';
 
 describe('bulk work', () => {
   let nowMs: number;
@@ -43,6 +43,12 @@ describe('bulk work', () => {
   it('does not pay for the time in which it waited', async () => {
     await work([1, 1, 1], 30);
     expect(pauses).toEqual([]);
+  });
+
+  it('writes fewer keys at once while others call', () => {
+    expect(bulkKeysMax()).toBe(128);
+    nowMs += 1000;
+    expect(bulkKeysMax()).toBe(256);
   });
 
   it('does not pause when it is alone', async () => {

@@ -12,10 +12,13 @@ const limits = {
   pausePerWork: 2,
   /** Others count as active for so long after one of their calls. */
   activeMs: 200,
+  /**
+   * The keys that bulk work writes in one entry, which every node applies in one step. While V8 marks the heap, that
+   * step takes several times as long.
+   */
+  entryKeysAlone: 256,
+  entryKeysBesideOthers: 128,
 } as const;
-
-/** The keys that bulk work writes in one entry, which every node applies in one step of about 2 ms. */
-export const bulkKeysMax = 256;
 
 /** Like the event loop, it is shared by all nodes of a process. */
 let lastCallMs = Number.NEGATIVE_INFINITY;
@@ -27,6 +30,11 @@ export function noteCall(): void {
 
 function areOthersActive(): boolean {
   return performance.now() - lastCallMs < limits.activeMs;
+}
+
+/** How many keys bulk work may write at once now. */
+export function bulkKeysMax(): number {
+  return areOthersActive() ? limits.entryKeysBesideOthers : limits.entryKeysAlone;
 }
 
 /** Cuts long work into slices between which others are served. */
@@ -53,8 +61,8 @@ export class TimeSlices {
 
   /**
    * Ends a slice of bulk work. While others are active, it pauses twice as long as it has taken, and so takes three
-   * times as long at worst. A turn of the event loop is not enough for them: they also need the processors of this machine, and
-   * the peers that are still applying what this work has written.
+   * times as long at worst. A turn of the event loop is not enough for them: they also need the processors of this
+   * machine, and the peers that are still applying what this work has written.
    */
   async giveWay(isWanted = areOthersActive()): Promise<void> {
     this.#takenMs = isWanted ? this.#takenMs + busyMs() - this.#busySinceMs : 0;

@@ -163,7 +163,7 @@ class Restore {
   async #takeData(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; at += limits.pieceBytes) {
       this.#takePiece(data.subarray(at, at + limits.pieceBytes));
-      if (this.#batchBytes < limits.batchBytes && this.#batch.length < bulkKeysMax) continue;
+      if (this.#batchBytes < limits.batchBytes && this.#batch.length < bulkKeysMax()) continue;
       await this.#stage();
       await this.#slices.giveWay();
     }

@@ -83,7 +83,7 @@ class KeyImport {
     const write = this.#checked(item);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= bulkKeysMax || this.#batchBytes >= limits.batchBytesMax;
+    return this.#batch.length >= bulkKeysMax() || this.#batchBytes >= limits.batchBytesMax;
   }
 
   #checked(item: mokv.v1.IImportedItem): SetWrite {
