@@ -30,8 +30,8 @@ const limits = {
   hedgeDelayMs: 2,
   /** Between two commands that delete expired keys. The next tick would end a longer pause anyway. */
   expiryPauseMsMax: 20,
-  /** Keys of ended leases whose memory is freed in one tick, which takes about 2 ms. */
-  sweptPerTick: 128,
+  /** Keys of ended leases whose memory is freed in one tick, which takes a millisecond or two. */
+  sweptPerTick: 64,
 } as const;
 
 export interface ReplicaOptions {
