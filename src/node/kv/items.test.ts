@@ -1,10 +1,11 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type ByteString, byteStringOfText, bytesOf } from '../../shared/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { type Item, type ItemEntry, Items } from './items.ts';
 import { KeyRecord } from './key-record.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
+import { Page } from './page.ts';
 import { ItemsReader } from './snapshot-items.ts';
 
 /** Enough for a tree of three levels. */
@@ -75,6 +76,19 @@ describe('items', () => {
     for (const id of [leaseId, leaseId + 1]) hide(all, id);
     expect(all.items.size).toBe(3);
     expectContent(all, random);
+  });
+
+  it('look at no hidden item to find the few that have a lease', () => {
+    const items = new Items();
+    const all: Modelled = { items, model: [] };
+    for (let at = 0; at < places; at += 1) {
+      all.model[at] = { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : (at % 2) * leaseId };
+      items.put(keyAt(at), all.model[at] as Item, undefined);
+    }
+    hide(all, leaseId);
+    using read = vi.spyOn(Page.prototype, 'at');
+    expect([...items.leased()]).toEqual([[keyAt(4000), 1]]);
+    expect(read.mock.calls.length).toBeLessThan(200);
   });
 
   it('tell a key that has a lease anew from those of an ended lease with the same id', () => {

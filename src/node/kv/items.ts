@@ -170,8 +170,8 @@ export class Items implements ItemsView {
 
   /** The keys that have a lease, each with its id. */
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
-    const skips: Walk['skips'] = (node, bounds) =>
-      node.leased === 0 || this.#isAllHidden(node, bounds);
+    const skips: Walk['skips'] = ({ leased }, { start = firstKey, end }) =>
+      leased === 0 || leased === this.#hidden.count(start, end);
     for (const packed of this.#packedIn({ skips })) {
       const leaseId = leaseIdOf(packed);
       if (leaseId !== 0) yield [keyOf(packed), leaseId];
