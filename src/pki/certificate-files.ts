@@ -1,11 +1,11 @@
-import { access, link, readFile, rm } from 'node:fs/promises';
+import { access, link, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
 import { type PemBlock, parsePem } from '../shared/pem.ts';
+import { readPemFile, readSmallFile } from '../shared/small-file.ts';
 import { type KeyedCertificate, type LoadedAuthority, loadAuthority } from './authority.ts';
 import { type NewFile, writeNewFile } from './private-file.ts';
-import { readPemFile } from './small-file.ts';
 
 /** The files `<base>.pem` and `<base>-key.pem` in a directory, which mökv names in the same way. */
 export interface CertificatePlace {
@@ -100,9 +100,5 @@ export function blocksOfFile(path: string): Promise<readonly PemBlock[]> {
 }
 
 export async function readBytes(path: string): Promise<Buffer> {
-  try {
-    return await readFile(path);
-  } catch (error) {
-    throw fileErrorOf(error, 'read', path);
-  }
+  return (await readSmallFile(path)).bytes;
 }

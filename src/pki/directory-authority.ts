@@ -1,10 +1,10 @@
 import type { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { privateKeyIn } from '../shared/pem.ts';
+import { readPemFile } from '../shared/small-file.ts';
 import { type LoadedAuthority, loadAuthority } from './authority.ts';
 import { authorityBase, certificatePaths, isPresent } from './certificate-files.ts';
 import { readCertificates } from './inspect-certificate.ts';
-import { readPemFile } from './small-file.ts';
 
 /**
  * A change of the CA that is under way. Its folder holds both CAs, and `ca-key.pem` says which of them signs. So one

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../shared/pem.ts';
+import { readPemFile } from '../shared/small-file.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
-import { readPemFile } from './small-file.ts';
 
 /** Reads the facts of all certificates in a PEM file, in their order. Keys in the file are skipped. */
 export async function readCertificateFile(

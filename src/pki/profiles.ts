@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { parseJson } from '../shared/json.ts';
 import { anyServerName } from '../shared/names.ts';
+import { readSmallFile } from '../shared/small-file.ts';
 import { decodeText } from '../shared/text.ts';
-import { readSmallFile } from './small-file.ts';
 
 const hourMs = 60 * 60 * 1000;
 
@@ -87,7 +87,7 @@ const durationPattern = /^(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 
 async function readObject(path: string): Promise<JsonObject> {
-  const { bytes } = await readSmallFile(path, profileBytesMax);
+  const { bytes } = await readSmallFile(path, { bytesMax: profileBytesMax, isRegular: true });
   const value = jsonIn(decodeText(bytes, path), path);
   if (isObject(value)) return value;
   throw wrong(path, 'it is not a JSON object');

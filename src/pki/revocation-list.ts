@@ -1,8 +1,8 @@
 import { type KeyObject, verify, type X509Certificate } from 'node:crypto';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { derOf, isDer, type PemBlock, parsePem } from '../shared/pem.ts';
+import { readSmallFile } from '../shared/small-file.ts';
 import { contentOf, type DerValue, derTags, derValues, objectIdentifierOf, timeOf } from './der.ts';
-import { readSmallFile } from './small-file.ts';
 
 const limits = {
   /** A list of 100,000 certificates takes 6 MiB. */
@@ -18,7 +18,7 @@ export async function readRevocationFile(
   path: string,
   authorities: readonly X509Certificate[],
 ): Promise<readonly RevocationList[]> {
-  const { bytes } = await readSmallFile(path, limits.bytesMax);
+  const { bytes } = await readSmallFile(path, { bytesMax: limits.bytesMax, isRegular: true });
   const lists = revocationListsIn(bytes, path);
   if (lists.length === 0) {
     throw new MokvError('CONFIG', `${path} holds no revocation list`, {

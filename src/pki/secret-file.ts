@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { realpath, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
-import { readSmallFile } from './small-file.ts';
+import { readSmallFile } from '../shared/small-file.ts';
 
 /** Who reads a file. */
 interface Reader {
@@ -31,8 +31,8 @@ const kubernetesHint =
  */
 export async function readSecretFile(path: string, bytesMax: number): Promise<Buffer> {
   const reader = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
-  const { bytes, stats } = await readSmallFile(path, bytesMax).catch((error: unknown) =>
-    explainDenial(error, path, reader),
+  const { bytes, stats } = await readSmallFile(path, { bytesMax, isRegular: true }).catch(
+    (error: unknown) => explainDenial(error, path, reader),
   );
   refuseOpenKey(await keyFileOf(path, stats), reader);
   return bytes;

@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from './errors.ts';
+import { readSmallText } from './small-file.ts';
 
 const limits = { callMs: 5000 } as const;
 
@@ -72,9 +72,7 @@ async function call(
 ): Promise<Answer> {
   try {
     const [ca, token, namespace] = await Promise.all(
-      ['ca.crt', 'token', 'namespace'].map((file) =>
-        readFile(join(accountDirectory, file), 'utf8'),
-      ),
+      ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(accountDirectory, file))),
     );
     const group = apiVersion.includes('/') ? 'apis' : 'api';
     const path = `/${group}/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s/${encodeURIComponent(name)}${query}`;

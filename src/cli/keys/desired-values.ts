@@ -1,9 +1,10 @@
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import { checkKey, checkText } from '../arguments/key-argument.ts';
 import { type InputLine, readDocument, readLines } from '../arguments/read-input.ts';
 import type { CommandContext } from '../command-context.ts';
@@ -65,7 +66,7 @@ async function* filesOf(
       if (file.isFile() || (await leadsToFileIn(directory, path))) {
         const { size } = await stat(path);
         if (size > sizes.valueBytesMax) throw tooLong(name, size);
-        yield [name, await readFile(path)];
+        yield [name, (await readSmallFile(path)).bytes];
       } else {
         await write(
           stderr,

@@ -1,10 +1,12 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -56,7 +58,10 @@ async function editKey(
   try {
     await writeFile(path, before.value, { mode: 0o600 });
     await editFile(context, path);
-    const saved = await readFile(path);
+    const { bytes: saved } = await readSmallFile(path).catch((error: unknown) => {
+      isKept = !isMissingFile(error);
+      throw error;
+    });
     // Without a terminal the editor is a script, whose bytes are meant as they are.
     const value = context.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
     if (Buffer.compare(value, before.value) === 0) {
@@ -82,9 +87,11 @@ async function editKey(
   }
 }
 
-async function isChanged(path: string, before: Uint8Array): Promise<boolean> {
-  const saved = await readFile(path).catch(() => before);
-  return Buffer.compare(saved, before) !== 0;
+function isChanged(path: string, before: Uint8Array): Promise<boolean> {
+  return readSmallFile(path).then(
+    ({ bytes }) => !bytes.equals(before),
+    (error: unknown) => !isMissingFile(error),
+  );
 }
 
 /**

@@ -1,18 +1,22 @@
 import { isUtf8 } from 'node:buffer';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { api } from '../../api/gen/messages.js';
 import type { CallOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
 import { keysOfGoBatch } from '../../shared/go-batch.ts';
 import { bytes, decodePrefix } from '../../shared/msgpack/codec.ts';
 import { limits as storeLimits } from '../../shared/size-limits.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import { type InputContext, readLines } from '../arguments/read-input.ts';
 
-const limits = { readsAtOnce: 32 } as const;
+const limits = {
+  readsAtOnce: 32,
+  /** One read of Node.js takes less than 2 GiB. */
+  logBytesMax: 2 ** 31 - 2,
+} as const;
 
 /**
  * Returns the keys to ask a server of mökv for, which lists only values. `path` is a file with a key on each line, or
@@ -23,9 +27,8 @@ export async function readKeyNames(context: InputContext, path: string): Promise
   // Reading the lines says what is wrong with a path that cannot be used.
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory()) {
-    const file = join(path, 'raft', 'log');
-    const log = await readFile(file).catch((error: unknown) => {
-      throw fileErrorOf(error, 'read', file);
+    const { bytes: log } = await readSmallFile(join(path, 'raft', 'log'), {
+      bytesMax: limits.logBytesMax,
     });
     for (const key of keysInLog(log)) names.add(key);
   } else {

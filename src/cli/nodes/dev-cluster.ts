@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { issueIdentity } from '../../pki/authority.ts';
 import { isPresent, readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
@@ -6,8 +5,8 @@ import { makeIdentitySet } from '../../pki/identity-set.ts';
 import { writeNewFile } from '../../pki/private-file.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
 import { freePorts } from '../../shared/listen.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 
 /** One node of a development cluster; it listens on 127.0.0.1 only. */
 export interface DevNode {
@@ -65,9 +64,7 @@ function clusterFileOf(directory: string): string {
 async function nodesIn(request: DevClusterRequest): Promise<readonly DevNode[] | undefined> {
   const path = clusterFileOf(request.directory);
   if (!(await isPresent(path))) return undefined;
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
-    throw fileErrorOf(error, 'read', path);
-  });
+  const text = await readSmallText(path);
   const nodes = parsedNodes(text);
   if (nodes === undefined) {
     throw new MokvError('CONFIG', `${path} does not describe a development cluster`, {

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { isSea } from 'node:sea';
 import { fileErrorOf } from '../../shared/file-error.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import { nodeFlags } from './node-flags.ts';
 
 const limits = { stopMs: 10_000 } as const;
@@ -60,7 +60,7 @@ export class DevProcess {
 
   /** The last error message in the log, or else its last line. */
   async lastError(): Promise<string> {
-    const text = await readFile(this.logFile, 'utf8').catch(() => '');
+    const text = await readSmallText(this.logFile).catch(() => `see ${this.logFile}`);
     const lines = text.split('\n').filter((line) => line !== '');
     const own = lines.findLast((line) => line.startsWith('mokv: '));
     return own?.replace('mokv: ', '') ?? lines.at(-1) ?? 'it said nothing';

@@ -1,7 +1,9 @@
-import { appendFile, chmod, readFile } from 'node:fs/promises';
+import { appendFile, chmod } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { Environment } from '../environment.ts';
 import { joinCommands, splitText } from './shell-words.ts';
 
@@ -9,6 +11,7 @@ const limits = {
   entriesMax: 1000,
   /** Longer entries are kept in memory only. */
   savedEntryChars: 10_000,
+  fileBytesMax: 64 * 1024 * 1024,
 } as const;
 
 /**
@@ -32,7 +35,7 @@ export class History {
       const entries = (await readEntries(path)).reverse();
       return new History(path, entries.slice(0, limits.entriesMax));
     } catch (error) {
-      throw fileErrorOf(error, 'read', path);
+      throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
     }
   }
 
@@ -71,10 +74,10 @@ export function historyPath(environment: Environment): string | undefined {
 async function readEntries(path: string): Promise<string[]> {
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = await readSmallText(path, { bytesMax: limits.fileBytesMax });
     await chmod(path, 0o600);
   } catch (error) {
-    if (errnoCodeOf(error) === 'ENOENT') return [];
+    if (isMissingFile(error)) return [];
     throw error;
   }
   const saved = text.split('\n').filter((line) => line !== '');

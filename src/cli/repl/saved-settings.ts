@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
@@ -33,10 +33,10 @@ function withPath(error: unknown, path: string | undefined): unknown {
 async function textOf(path: string | undefined): Promise<string> {
   if (path === undefined) return '';
   try {
-    return decodeText(await readFile(path), path);
+    return decodeText((await readSmallFile(path)).bytes, path);
   } catch (error) {
-    if (errnoCodeOf(error) === 'ENOENT') return '';
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
+    if (isMissingFile(error)) return '';
+    throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import {
@@ -10,11 +10,11 @@ import {
 } from 'node:tls';
 import { timeDefectOf } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { anyServerName } from '../../shared/names.ts';
 import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/pem.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { readSmallFileSync } from '../../shared/small-file.ts';
 import type { ResolvedSecurity } from '../contexts/resolve-connection.ts';
 import { optionNames } from '../option-names.ts';
 
@@ -172,16 +172,14 @@ function readerOf(source: string | Buffer): () => Buffer {
 
 function readPem(file: string): Buffer {
   try {
-    // Synchronous: starting a thread takes longer than reading a small file.
-    return readFileSync(file);
+    return readSmallFileSync(file).bytes;
   } catch (error) {
-    throw unreadable(file, error);
+    throw error instanceof MokvError && error.code === 'CONFIG' ? withHint(error) : error;
   }
 }
 
-function unreadable(file: string, cause: unknown): MokvError {
-  const { code, message, hint } = fileErrorOf(cause, 'read', file);
-  return new MokvError(code, message, { hint: code === 'CONFIG' ? makeOrNameHint() : hint, cause });
+function withHint({ code, message, cause }: MokvError): MokvError {
+  return new MokvError(code, message, { hint: makeOrNameHint(), cause });
 }
 
 function makeOrNameHint(): string {

@@ -1,7 +1,7 @@
-import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { isMissingFile } from '../../shared/file-error.ts';
+import { readSmallFileSync } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
 import type { ConnectionEnvironment } from './connection-environment.ts';
 import type { SavedContexts } from './parse-contexts.ts';
@@ -24,18 +24,12 @@ export async function readContexts(environment: ConnectionEnvironment): Promise<
 /** Undefined when there is no such file. FILE_PERMISSION when others may read or write it. */
 export function readContextText(path: string): string | undefined {
   try {
-    // Synchronous: every command reads this small file, and loading node:fs/promises takes longer.
-    const file = openSync(path, 'r');
-    try {
-      const { mode } = fstatSync(file);
-      if ((mode & 0o077) !== 0) throw openToOthers(path, mode);
-      return decodeText(readFileSync(file), path);
-    } finally {
-      closeSync(file);
-    }
+    const { bytes, stats } = readSmallFileSync(path);
+    if ((stats.mode & 0o077) !== 0) throw openToOthers(path, stats.mode);
+    return decodeText(bytes, path);
   } catch (error) {
-    if (errnoCodeOf(error) === 'ENOENT') return undefined;
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
+    if (isMissingFile(error)) return undefined;
+    throw error;
   }
 }
 

@@ -1,6 +1,7 @@
-import { appendFile, readFile } from 'node:fs/promises';
+import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { JournalEvent } from '../observability/journal.ts';
 import { writeFileAtomically } from '../storage/directory.ts';
 
@@ -44,7 +45,7 @@ export class AdminEvents {
   static async open(dataDir: string): Promise<AdminEvents> {
     const path = join(dataDir, 'admin-events');
     // The node starts without these events when the file cannot be read.
-    const text = await readFile(path, 'utf8').catch(() => '');
+    const text = await readSmallText(path).catch(() => '');
     return new AdminEvents(path, text);
   }
 

@@ -1,5 +1,6 @@
-import { appendFile, readFile, rm } from 'node:fs/promises';
+import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { AuditedAct } from '../server/audit.ts';
 
 /** The actor is a user with a certificate, the node itself, or a system user while the node was stopped. */
@@ -55,7 +56,7 @@ export class OfflineRecords {
   }
 
   async read(): Promise<readonly AuditRecord[]> {
-    const text = await readFile(this.#path, 'utf8').catch(() => '');
+    const text = await readSmallText(this.#path).catch(() => '');
     return text.split('\n').flatMap(recordIn);
   }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { readSmallText } from '../../shared/small-file.ts';
 import { writeFileAtomically } from '../storage/directory.ts';
 
 const recordSchema = z.object({
@@ -28,7 +28,7 @@ export function emptyRecord(cluster: string | undefined): BackupRecord {
 
 /** Undefined if the file is missing or damaged, which costs one backup more. */
 export function readRecord(dataDir: string): Promise<BackupRecord | undefined> {
-  return readFile(pathIn(dataDir), 'utf8')
+  return readSmallText(pathIn(dataDir))
     .then((text) => recordSchema.parse(JSON.parse(text)))
     .catch(() => undefined);
 }

@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, visit } from 'yaml';
-import { readSmallFile } from '../../pki/small-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
 import { parseYamlDocument } from '../../shared/yaml.ts';
 
@@ -12,7 +12,10 @@ const limits = {
 
 /** Reads the entries of a configuration file. Rejects with CONFIG or FILE_PERMISSION. */
 export async function readConfigFile(path: string): Promise<readonly ConfigEntry[]> {
-  const { bytes } = await readSmallFile(path, limits.configFileBytesMax);
+  const { bytes } = await readSmallFile(path, {
+    bytesMax: limits.configFileBytesMax,
+    isRegular: true,
+  });
   return parseConfigText(decodeText(bytes, path), path);
 }
 

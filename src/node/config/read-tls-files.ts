@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { chainAbove, firstToEnd, isSameAuthority, lastToEnd } from '../../pki/certificate-chain.ts';
 import { readSecretFile } from '../../pki/secret-file.ts';
-import { readPemFile } from '../../pki/small-file.ts';
 import type { Validity } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
@@ -13,6 +12,7 @@ import {
   secureContextOf,
   tlsPemsOf,
 } from '../../shared/pem.ts';
+import { readPemFile } from '../../shared/small-file.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
 import type { TlsFiles } from './node-config.ts';
 

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { makeIdentitySet } from '../../pki/identity-set.ts';
@@ -6,6 +6,7 @@ import { builtInProfiles } from '../../pki/profiles.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import { parsePort } from '../../shared/host-port.ts';
 import { freePorts } from '../../shared/listen.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { Shutdown } from '../start/shutdown.ts';
 import { ownerOfData } from '../storage/node-file.ts';
 import type { EmbeddedNodeOptions } from './options.ts';
@@ -55,7 +56,7 @@ async function temporaryDirectory(shutdown: Shutdown): Promise<string> {
 
 /** The port of the last start; undefined if there is none. */
 async function portIn(file: string): Promise<number | undefined> {
-  const text = await readFile(file, 'utf8').catch(() => '');
+  const text = await readSmallText(file).catch(() => '');
   return parsePort(text.trim()) || undefined;
 }
 
@@ -86,7 +87,7 @@ async function makeFiles(directory: string, nodeId: string): Promise<readonly Id
   const { made: paths } = await makeIdentitySet({ ...set, now: new Date(), isTemporary: true });
   const read = async (path: string): Promise<IdentityFile> => ({
     name: basename(path),
-    text: await readFile(path, 'utf8'),
+    text: await readSmallText(path),
   });
   return Promise.all(paths.map(read));
 }

@@ -1,7 +1,8 @@
-import { type FileHandle, open, readFile } from 'node:fs/promises';
+import { type FileHandle, open } from 'node:fs/promises';
 import { MokvError } from '../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../shared/file-error.ts';
+import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { Endpoint } from '../gossip/messages.ts';
 import type { RestoredGossip, SnapshotRecord } from '../gossip/output.ts';
 import { bytesOfIp, endpointText } from '../transport/gossip/ip-address.ts';
@@ -44,15 +45,11 @@ export async function openSerfSnapshot(options: SnapshotOptions): Promise<Opened
 
 async function textOf(path: string): Promise<string> {
   try {
-    const text = await readFile(path, 'utf8');
-    if (text.length <= limits.readBytesMax) return text;
-  } catch (cause) {
-    if (errnoCodeOf(cause) === 'ENOENT') return '';
-    throw fileErrorOf(cause, 'read', path);
+    return await readSmallText(path, { bytesMax: limits.readBytesMax });
+  } catch (error) {
+    if (isMissingFile(error)) return '';
+    throw error;
   }
-  throw new MokvError('CONFIG', `${path} is no gossip snapshot: it is too long`, {
-    hint: `move it away: mv ${path} ${path}.old`,
-  });
 }
 
 export class SerfSnapshot {

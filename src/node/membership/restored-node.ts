@@ -1,6 +1,7 @@
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
@@ -29,7 +30,7 @@ export function markRestored(dataDir: string, clusterId: string): Promise<void> 
 export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {
   const { config, raft, members, onFailure } = options;
   const mark = markIn(config.dataDir);
-  const clusterId = await readFile(mark, 'utf8').catch(() => undefined);
+  const clusterId = await readSmallText(mark).catch(() => undefined);
   if (clusterId === undefined) return () => undefined;
   const timer = setInterval(() => {
     const { cluster, configuration } = raft();

@@ -1,7 +1,9 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { isMissingFile } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 
 export interface Draft {
   readonly key: string;
@@ -32,11 +34,16 @@ export class Drafts {
   async close(): Promise<readonly string[]> {
     const lines: string[] = [];
     for (const draft of [...this.#open]) {
-      const saved = await readFile(draft.path).catch(() => undefined);
-      if (saved === undefined || (draft.before && saved.equals(draft.before)))
-        await this.drop(draft);
+      if (await holdsNothingNew(draft)) await this.drop(draft);
       else lines.push(`what you wrote for ${quoted(draft.key)} is in ${draft.path}`);
     }
     return lines;
   }
+}
+
+function holdsNothingNew({ path, before }: Draft): Promise<boolean> {
+  return readSmallFile(path).then(
+    ({ bytes }) => before !== undefined && bytes.equals(before),
+    isMissingFile,
+  );
 }

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
-import { readFile } from 'node:fs/promises';
 import { withoutAddedLineEnd } from '../../cli/keys/edit.ts';
 import { runEditor } from '../../cli/keys/run-editor.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
 import { noticed } from '../state/actions.ts';
 import type { Change } from '../state/model.ts';
 import { isTyped } from '../state/reduce-dialog.ts';
@@ -78,7 +78,7 @@ export class UserChanges {
       code = await runEditor(editor, draft.path, signal);
     });
     if (signal.aborted) return;
-    const value = withoutAddedLineEnd(before, await readFile(draft.path));
+    const value = withoutAddedLineEnd(before, (await readSmallFile(draft.path)).bytes);
     const isSame = Buffer.compare(before, value) === 0;
     if (code === 0 && !isSame) return this.#make({ type: 'set', key, value, revision }, draft);
     if (isSame) await drafts.drop(draft);

@@ -1,12 +1,11 @@
-import { access, constants, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { access, constants, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
+import { readSmallFile } from '../../../shared/small-file.ts';
 import { decodeText } from '../../../shared/text.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { clusterObject } from './policy-file.ts';
-
-const limits = { fileBytesMax: 16 * 1024 * 1024 } as const;
 
 export type RuleFiles = Pick<PolicyText, 'modelFile' | 'policyFile'>;
 
@@ -47,12 +46,7 @@ export async function compileRules(text: PolicyText, before = ''): Promise<Rules
 }
 
 export async function readText(file: string): Promise<string> {
-  const bytes = await readFile(file).catch((error: unknown) => {
-    throw fileErrorOf(error, 'read', file);
-  });
-  if (bytes.length > limits.fileBytesMax) {
-    throw new MokvError('CONFIG', `${file} is larger than ${limits.fileBytesMax} bytes`);
-  }
+  const { bytes } = await readSmallFile(file);
   return decodeText(bytes, file);
 }
 

@@ -1,0 +1,108 @@
+import { closeSync, constants, fstatSync, openSync, promises, readSync, type Stats } from 'node:fs';
+import { MokvError } from './errors.ts';
+import { fileErrorOf } from './file-error.ts';
+import type { PemSource } from './pem.ts';
+
+const limits = {
+  /** Of a file that has no limit of its own. */
+  bytesMax: 16 * 1024 * 1024,
+  pemBytesMax: 1024 * 1024,
+} as const;
+
+export interface SmallFile {
+  readonly bytes: Buffer;
+  readonly stats: Stats;
+}
+
+interface FileRules {
+  readonly bytesMax?: number;
+  /** Refuses a pipe, which gives its bytes only once, and may keep its reader waiting for ever. */
+  readonly isRegular?: boolean;
+}
+
+/** Reads a whole file, or a pipe such as `<(…)`. Rejects with CONFIG, FILE_PERMISSION or DISK. */
+export async function readSmallFile(path: string, rules: FileRules = {}): Promise<SmallFile> {
+  let handle: promises.FileHandle | undefined;
+  try {
+    const flags = constants.O_RDONLY | (rules.isRegular ? constants.O_NONBLOCK : 0);
+    handle = await promises.open(path, flags);
+    const content = new Content(path, await handle.stat(), rules);
+    while (!content.isWhole) content.add((await handle.read(content.room())).bytesRead);
+    return content.file;
+  } catch (error) {
+    throw unreadable(path, error);
+  } finally {
+    await handle?.close();
+  }
+}
+
+/** The same for the start of a command, where starting a thread takes longer than reading the file. */
+export function readSmallFileSync(path: string): SmallFile {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(path, 'r');
+    const content = new Content(path, fstatSync(descriptor), {});
+    while (!content.isWhole) content.add(readSync(descriptor, content.room()));
+    return content.file;
+  } catch (error) {
+    throw unreadable(path, error);
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
+/** The text of a small file that a program wrote, and so is UTF-8. */
+export async function readSmallText(path: string, rules?: FileRules): Promise<string> {
+  return (await readSmallFile(path, rules)).bytes.toString();
+}
+
+export async function readPemFile(path: string): Promise<PemSource> {
+  const { bytes } = await readSmallFile(path, { bytesMax: limits.pemBytesMax, isRegular: true });
+  return { name: path, content: bytes };
+}
+
+function unreadable(path: string, error: unknown): MokvError {
+  return error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
+}
+
+/** What is read of a file so far. The bytes are counted, because a pipe or a device has no size. */
+class Content {
+  isWhole = false;
+  readonly #path: string;
+  readonly #stats: Stats;
+  readonly #bytesMax: number;
+  #buffer: Buffer;
+  #length = 0;
+
+  constructor(path: string, stats: Stats, { bytesMax = limits.bytesMax, isRegular }: FileRules) {
+    this.#path = path;
+    this.#stats = stats;
+    this.#bytesMax = bytesMax;
+    if (isRegular && !stats.isFile()) throw new MokvError('CONFIG', `${path} is not a file`);
+    this.#check(stats.size);
+    this.#buffer = Buffer.alloc(stats.size + 1);
+  }
+
+  get file(): SmallFile {
+    return { bytes: this.#buffer.subarray(0, this.#length), stats: this.#stats };
+  }
+
+  /** Where the next bytes go. */
+  room(): Buffer {
+    if (this.#length === this.#buffer.length) {
+      this.#buffer = Buffer.concat([this.#buffer], Math.min(2 * this.#length, this.#bytesMax + 1));
+    }
+    return this.#buffer.subarray(this.#length);
+  }
+
+  add(bytesRead: number): void {
+    this.isWhole = bytesRead === 0;
+    this.#length += bytesRead;
+    this.#check(this.#length);
+  }
+
+  #check(sizeBytes: number): void {
+    if (sizeBytes <= this.#bytesMax) return;
+    throw new MokvError('CONFIG', `${this.#path} is larger than ${this.#bytesMax} bytes`);
+  }
+}
