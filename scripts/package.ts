@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { version } from '../src/cli/version.ts';
+import { version } from '../src/shared/version.ts';
 import { writeDebianPackage } from './package/debian-package.ts';
 import { type Architecture, architectures } from './package/executable.ts';
 import { writeInstallTree } from './package/install-tree.ts';

@@ -9,6 +9,7 @@ import {
   type RolldownOutput,
   rolldown,
 } from 'rolldown';
+import { commitOfCheckout } from './commit.ts';
 import { inkWithoutAwait } from './ink-without-await.ts';
 import { withoutUnused } from './without-unused.ts';
 
@@ -42,7 +43,10 @@ const input = {
   external: ['classic-level', 'mokv'],
   transform: {
     target: 'node22',
-    define: { 'process.env.NODE_ENV': '"production"' },
+    define: {
+      'process.env.NODE_ENV': '"production"',
+      BUILD_COMMIT: JSON.stringify(commitOfCheckout()),
+    },
   },
 } satisfies InputOptions;
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
-import { version } from '../../src/cli/version.ts';
+import { version } from '../../src/shared/version.ts';
 import type { Architecture } from './executable.ts';
 
 /** Packs the install tree into release/. Returns the name of the package, or nothing on a machine without dpkg. */

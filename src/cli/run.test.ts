@@ -198,6 +198,14 @@ describe('status and version', () => {
     expect((await mokv('version --server')).stdout).toMatch(/^mokv .*\nserver n1: mokv 9\.9\.9\n$/);
   });
 
+  it('name the commit of a server that tells it', async () => {
+    server.status = { nodeId: 'n1', version: '9.9.9', commit: 'abc1234', role: 'leader' };
+    expect((await mokv('status')).stdout).toContain('n1 (leader), mokv 9.9.9 (abc1234), up 0s\n');
+    const build = { version: '9.9.9', commit: 'abc1234' };
+    expect(JSON.parse((await mokv('status -j')).stdout)).toMatchObject({ node: build });
+    expect(JSON.parse((await mokv('version --server -j')).stdout)).toMatchObject({ server: build });
+  });
+
   it('the version of the program needs no server', async () => {
     server.stop();
     expect((await mokv('--version')).stdout).toMatch(

@@ -236,7 +236,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     const stranger = await startGossipNode({
       bindAddress: { host: '127.0.0.1', port: 0 },
       name: 'n6',
-      tags: tagsOf({ rpcAddress: nodes[2].endpoint, version: '0', joinToken: 'abc' }, []),
+      tags: tagsOf({ rpcAddress: nodes[2].endpoint, joinToken: 'abc' }, []),
       keyFile: join(home, '.mokv', 'gossip.key'),
       seeds: [{ host: '127.0.0.1', port: nodes[0].ports.gossip }],
       snapshotFile: undefined,

@@ -3350,6 +3350,9 @@ export namespace mokv {
 
             /** StatusResponse backup */
             backup?: (mokv.v1.IBackupStatus|null);
+
+            /** StatusResponse commit */
+            commit?: (string|null);
         }
 
         /** Represents a StatusResponse. */
@@ -3465,6 +3468,9 @@ export namespace mokv {
 
             /** StatusResponse backup. */
             public backup?: (mokv.v1.IBackupStatus|null);
+
+            /** StatusResponse commit. */
+            public commit: string;
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
@@ -5141,6 +5147,9 @@ export namespace mokv {
 
             /** NodeInfoResponse connected */
             connected?: (mokv.v1.IConnectedName[]|null);
+
+            /** NodeInfoResponse commit */
+            commit?: (string|null);
         }
 
         /** Represents a NodeInfoResponse. */
@@ -5187,6 +5196,9 @@ export namespace mokv {
 
             /** NodeInfoResponse connected. */
             public connected: mokv.v1.IConnectedName[];
+
+            /** NodeInfoResponse commit. */
+            public commit: string;
 
             /**
              * Creates a new NodeInfoResponse instance using the specified properties.

@@ -8680,6 +8680,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.ICertificateInfo>|null} [certificates] StatusResponse certificates
              * @property {Array.<mokv.v1.ITlsFiles>|null} [tlsFiles] StatusResponse tlsFiles
              * @property {mokv.v1.IBackupStatus|null} [backup] StatusResponse backup
+             * @property {string|null} [commit] StatusResponse commit
              */
 
             /**
@@ -8981,6 +8982,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.backup = null;
 
+            /**
+             * StatusResponse commit.
+             * @member {string} commit
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.commit = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -9092,6 +9101,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.TlsFiles.encode(message.tlsFiles[i], writer.uint32(/* id 34, wireType 2 =*/274).fork(), q + 1).ldelim();
                 if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
                     $root.mokv.v1.BackupStatus.encode(message.backup, writer.uint32(/* id 35, wireType 2 =*/282).fork(), q + 1).ldelim();
+                if (message.commit != null && Object.hasOwnProperty.call(message, "commit"))
+                    writer.uint32(/* id 36, wireType 2 =*/290).string(message.commit);
                 return writer;
             };
 
@@ -9275,6 +9286,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 35: {
                             message.backup = $root.mokv.v1.BackupStatus.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 36: {
+                            message.commit = reader.string();
                             break;
                         }
                     default:
@@ -13581,6 +13596,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [logLevel] NodeInfoResponse logLevel
              * @property {Array.<mokv.v1.ICertificateInfo>|null} [certificates] NodeInfoResponse certificates
              * @property {Array.<mokv.v1.IConnectedName>|null} [connected] NodeInfoResponse connected
+             * @property {string|null} [commit] NodeInfoResponse commit
              */
 
             /**
@@ -13699,6 +13715,14 @@ export const mokv = $root.mokv = (() => {
             NodeInfoResponse.prototype.connected = $util.emptyArray;
 
             /**
+             * NodeInfoResponse commit.
+             * @member {string} commit
+             * @memberof mokv.v1.NodeInfoResponse
+             * @instance
+             */
+            NodeInfoResponse.prototype.commit = "";
+
+            /**
              * Creates a new NodeInfoResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.NodeInfoResponse
@@ -13754,6 +13778,8 @@ export const mokv = $root.mokv = (() => {
                 if (message.connected != null && message.connected.length)
                     for (let i = 0; i < message.connected.length; ++i)
                         $root.mokv.v1.ConnectedName.encode(message.connected[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
+                if (message.commit != null && Object.hasOwnProperty.call(message, "commit"))
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.commit);
                 return writer;
             };
 
@@ -13870,6 +13896,10 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.connected && message.connected.length))
                                 message.connected = [];
                             message.connected.push($root.mokv.v1.ConnectedName.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 13: {
+                            message.commit = reader.string();
                             break;
                         }
                     default:

@@ -311,9 +311,9 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
   ],
   [
     'different versions',
-    { nodes: { ...nodes, n3: node(3, { version: '1.3.0' }) } },
+    { nodes: { ...nodes, n3: node(3, { version: '1.3.0', commit: 'abc1234' }) } },
     [
-      'notice|the nodes run different versions|n1, n2: 1.2.0; n3: 1.3.0|finish the upgrade, one node after the other, the leader last',
+      'notice|the nodes run different versions|n1, n2: 1.2.0; n3: 1.3.0 (abc1234)|finish the upgrade, one node after the other, the leader last',
     ],
   ],
   [

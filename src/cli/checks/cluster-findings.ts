@@ -1,5 +1,6 @@
 import { type ClusterView, rpcAddressOf } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
+import { buildText } from '../../shared/version.ts';
 import { agreementOf } from '../cluster/call-nodes.ts';
 import { countVoters, quorumRecord } from '../cluster/quorum.ts';
 import { count } from '../output/format-quantity.ts';
@@ -73,7 +74,7 @@ function poolFindings({ pool }: ClusterView): Finding[] {
 function versionFindings(members: readonly MemberRecord[]): Finding[] {
   const byVersion = Map.groupBy(
     members.filter(({ version }) => version !== null),
-    ({ version }) => version,
+    ({ version, commit }) => buildText({ version: version ?? '', commit }),
   );
   if (byVersion.size < 2) return [];
   const parts = [...byVersion].map(

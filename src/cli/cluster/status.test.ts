@@ -194,6 +194,7 @@ it('gives programs the same numbers', () => {
         "snapshot_index": 40000,
       },
       "node": {
+        "commit": null,
         "drained": false,
         "id": "n2",
         "leader_contact_ms": null,

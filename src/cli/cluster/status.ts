@@ -4,6 +4,7 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { buildText } from '../../shared/version.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -39,12 +40,13 @@ export function register(program: Command, context: CommandContext): void {
   command.action((options: ClientCommandOptions) => printStatus(context, options));
 }
 
-export const schemas: SchemasOf = ({ z, addressedSchema, quorumSchema, unixMs }) => {
+export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSchema, unixMs }) => {
   const status = z.object({
     node: z.object({
       id: z.string(),
       role: z.string(),
       version: z.string(),
+      commit: commitSchema,
       uptime_ms: z.number(),
       ready: z.boolean().describe('has caught up, knows a leader and is not drained'),
       drained: z.boolean(),
@@ -157,7 +159,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
   const rows: readonly (readonly [name: string, text: string])[] = [
     [
       'node',
-      `${status.nodeId} (${status.role}), mokv ${status.version}, up ${formatAge(status.uptimeMs)}`,
+      `${status.nodeId} (${status.role}), mokv ${buildText(status)}, up ${formatAge(status.uptimeMs)}`,
     ],
     ['state', stateText(status)],
     ['leader', leaderId === '' ? 'none' : `${leaderId} at ${leaderAddr}`],
@@ -184,6 +186,7 @@ export function statusRecord({ status, leader }: StatusView): object {
       id: status.nodeId,
       role: status.role,
       version: status.version,
+      commit: status.commit || null,
       uptime_ms: status.uptimeMs,
       ready: status.ready,
       drained: status.drained,

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
+import { buildText } from '../../shared/version.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -29,7 +30,7 @@ export function registerInfo(node: Command, context: CommandContext): void {
   );
 }
 
-export const infoSchemas: SchemasOf = ({ z, unixMs }) => {
+export const infoSchemas: SchemasOf = ({ z, commitSchema, unixMs }) => {
   const certificate = z.object({
     use: z.string().describe('"server", "peer" or "ca"'),
     subject: z.string(),
@@ -39,6 +40,7 @@ export const infoSchemas: SchemasOf = ({ z, unixMs }) => {
   const info = z.object({
     id: z.string(),
     version: z.string(),
+    commit: commitSchema,
     node_version: z.string().describe('of Node.js'),
     pid: z.number(),
     rss_bytes: z.number(),
@@ -77,9 +79,9 @@ type NodeInfo = mokv.v1.NodeInfoResponse;
 
 /** Facts about a node, then its configuration, then its log. `now` is in Unix milliseconds. */
 function nodeInfoScreen(info: NodeInfo, now: number): string {
-  const { nodeId, version, nodeVersion, pid, rssBytes, heapBytes } = info;
+  const { nodeId, nodeVersion, pid, rssBytes, heapBytes } = info;
   const facts: readonly (readonly [name: string, text: string])[] = [
-    ['node', `${nodeId}, mokv ${version}, Node.js ${nodeVersion}, process ${pid}`],
+    ['node', `${nodeId}, mokv ${buildText(info)}, Node.js ${nodeVersion}, process ${pid}`],
     ['memory', `${formatBytes(rssBytes)}, heap ${formatBytes(heapBytes)}`],
     ['event loop', `late by ${(info.loopDelayP99Us / 1000).toFixed(1)}ms at most`],
     ['log level', info.logLevel],
@@ -102,6 +104,7 @@ function nodeInfoRecord(info: NodeInfo): object {
   return {
     id: info.nodeId,
     version: info.version,
+    commit: info.commit || null,
     node_version: info.nodeVersion,
     pid: info.pid,
     rss_bytes: info.rssBytes,

@@ -26,6 +26,8 @@ const addressedSchema = z.object({ id: z.string(), addr: z.string() });
 
 const unixMs = z.number().describe('Unix time in milliseconds');
 
+const commitSchema = z.string().nullable().describe('that the program was built from, if it tells');
+
 const keySchema = z.string();
 
 /** A value: `value` if it is UTF-8, else `value_b64`. */
@@ -119,6 +121,7 @@ export const schemaParts = {
   quorumSchema,
   addressedSchema,
   unixMs,
+  commitSchema,
   keySchema,
   valueShape,
   revisionSchema,

@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import type { Build } from '../../shared/version.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 
 const limits = {
@@ -10,7 +11,7 @@ const limits = {
 } as const;
 
 /** The tags that nodes of mokv have in the gossip pool. */
-const tags = { rpcAddress: 'rpc_addr', version: 'mokv' } as const;
+const tags = { rpcAddress: 'rpc_addr', version: 'mokv', commit: 'commit' } as const;
 
 /** What the leader, the gossip pool and each node report, at about one moment. */
 export interface ClusterView {
@@ -84,9 +85,9 @@ export function rpcAddressOf(member: mokv.v1.IPoolMember): string | undefined {
   return member.tags?.[tags.rpcAddress];
 }
 
-/** The version of mokv that a member of the pool announces; undefined when it runs another program. */
-export function versionOf(member: mokv.v1.IPoolMember): string | undefined {
-  return member.tags?.[tags.version];
+/** The build of mokv that a member of the pool announces; empty when it runs another program. */
+export function buildOf(member: mokv.v1.IPoolMember | undefined): Build {
+  return { version: member?.tags?.[tags.version] ?? '', commit: member?.tags?.[tags.commit] ?? '' };
 }
 
 /** Without a leader, any node lists the members, but not how far they are. */

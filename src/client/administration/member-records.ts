@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { type ClusterView, rpcAddressOf, versionOf } from './cluster-view.ts';
+import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
 
 const limits = { silentMs: 2000 } as const;
 
@@ -26,6 +26,7 @@ export interface MemberRecord {
   /** The round trip from the node that gave the list of the pool. */
   readonly rtt_ms: number | null;
   readonly version: string | null;
+  readonly commit: string | null;
   readonly certificate_expiry_ms: number | null;
   /** Whether it has caught up, knows a leader and is not drained. */
   readonly ready: boolean | null;
@@ -81,7 +82,7 @@ function recordOf({ pool, nodes }: ClusterView, raft: RaftMember): MemberRecord 
   const member = pool?.members.find(({ name }) => name === raft.id);
   const node = nodes.get(raft.id);
   const announced = member === undefined ? null : (rpcAddressOf(member) ?? null);
-  const announcedVersion = member === undefined ? null : (versionOf(member) ?? null);
+  const { version, commit } = node ?? buildOf(member);
   const facts = {
     ...raft,
     gossip: member?.status ?? null,
@@ -90,7 +91,8 @@ function recordOf({ pool, nodes }: ClusterView, raft: RaftMember): MemberRecord 
     gossip_addr: member?.addr ?? null,
     applied_index: node?.appliedIndex ?? null,
     rtt_ms: member?.rttMs ?? null,
-    version: node?.version ?? announcedVersion,
+    version: version || null,
+    commit: commit || null,
     certificate_expiry_ms: node?.certificateExpiryMs || null,
     ready: node?.ready ?? null,
     drained: node?.drained ?? null,

@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { version } from '../../shared/version.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { Journal } from '../observability/journal.ts';
 import type { Metrics } from '../observability/metrics.ts';
@@ -15,7 +16,6 @@ export interface OpenAuditOptions {
   readonly config: Pick<NodeConfig, 'audit' | 'dataDir' | 'nodeName'>;
   readonly log: Logger;
   readonly metrics: Metrics;
-  readonly version: string;
 }
 
 /**
@@ -25,7 +25,7 @@ export interface OpenAuditOptions {
  */
 export async function openAudit(
   shutdown: Shutdown,
-  { config, log, metrics, version }: OpenAuditOptions,
+  { config, log, metrics }: OpenAuditOptions,
 ): Promise<{ readonly audit: AuditLog; readonly journal: Journal }> {
   const { audit: settings, dataDir, nodeName } = config;
   const file = new AuditFile(settings.file);

@@ -4,6 +4,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
+import { version } from '../../shared/version.ts';
 import type { BackupSettings } from '../config/node-config.ts';
 import type { Member } from '../gossip/output.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
@@ -43,8 +44,6 @@ export interface BackupsOptions {
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
   readonly log: Logger;
-  /** The version of mokv. */
-  readonly version: string;
 }
 
 export interface BackupPool {
@@ -212,7 +211,7 @@ export class Backups {
 
   /** Undefined after a failure. */
   async #save(directory: BackupDirectory, timeMs: number): Promise<Saved | undefined> {
-    const { node, version, journal, log } = this.#options;
+    const { node, journal, log } = this.#options;
     const startMs = performance.now();
     const view = node.view();
     const source = { nodeId: node.id, version, term: node.status().raft.term, timeMs };

@@ -1,7 +1,6 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, KvClient } from 'mokv';
-import packageJson from '../../../package.json' with { type: 'json' };
 import { certificatePaths } from '../../pki/certificate-files.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
@@ -66,7 +65,6 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const node = await startNode({
     ...{ config, logger, onLeft },
     configuration: configurationTexts(loaded),
-    version: packageJson.version,
     isUnknown: isNew || made.length > 0,
     onFailure: (error) => {
       failures.push(error);

@@ -40,7 +40,6 @@ export interface StartGossipOptions {
   readonly log: Logger;
   readonly journal: Journal;
   readonly audit: AuditLog;
-  readonly version: string;
   /** The certificates of this node are new, so that no cluster can have it as a member. */
   readonly isUnknown: boolean;
   readonly replica: Replica;
@@ -60,7 +59,7 @@ export async function startGossip(
   shutdown: Shutdown,
   options: StartGossipOptions,
 ): Promise<Pod | undefined> {
-  const { config, log, journal, audit, version, replica, membership, access, onFailure } = options;
+  const { config, log, journal, audit, replica, membership, access, onFailure } = options;
   const id = config.nodeName;
   logAdvertised(config, log);
   const rpcAddress = formatHostPort(config.advertised.rpc);
@@ -71,7 +70,7 @@ export async function startGossip(
   const joinToken = status.isBlank ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
   const tags = {
     clientAddress: clientAddress === rpcAddress ? undefined : clientAddress,
-    ...{ rpcAddress, version, joinToken, nonVoter: config.nonVoter },
+    ...{ rpcAddress, joinToken, nonVoter: config.nonVoter },
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
   };

@@ -7,6 +7,7 @@ export const gossipTags = {
   /** The address of the same port for clients, if it is another one. */
   clientAddress: 'client_addr',
   version: 'mokv',
+  commit: 'commit',
   /** Set by a node without data that wants to be a voter. The value is a token that no other start has. */
   join: 'join',
   /**

@@ -7,8 +7,6 @@ import type { RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';
 import { MembershipReconciler, tagsOf } from './reconciler.ts';
 
-const version = '1.0.0';
-
 /** A gossip pool and a Raft in memory, where every change by the leader takes effect at once. */
 class World {
   readonly log = new CapturedLog();
@@ -24,7 +22,7 @@ class World {
   readonly #running: MembershipReconciler[] = [];
 
   run(id: string, joinToken?: string): void {
-    const tags = { rpcAddress: `${id}:8400`, version, joinToken };
+    const tags = { rpcAddress: `${id}:8400`, joinToken };
     this.members.set(id, tagsOf(tags, []));
     const pool = {
       members: () => [...this.members].map(([name, shown]) => memberOf(name, shown)),

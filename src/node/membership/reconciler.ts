@@ -1,6 +1,7 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
+import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Member } from '../gossip/output.ts';
 import { isVoter } from '../raft/membership/configuration.ts';
@@ -45,7 +46,6 @@ export interface NodeTags {
   readonly rpcAddress: string;
   /** The address of the same port for clients, if it is another one. */
   readonly clientAddress?: string | undefined;
-  readonly version: string;
   /** Set for a blank node that wants to join. The token is new at each start. */
   readonly joinToken: string | undefined;
   /** Whether the node is to stay a non-voter after it has joined. */
@@ -303,13 +303,14 @@ function placeTaken({ id, address }: Step & { readonly type: 'move' }): MokvErro
 
 /** The tags that this node shows to the pool. */
 export function tagsOf(
-  { rpcAddress, clientAddress, version, joinToken, nonVoter, founding, clusterId }: NodeTags,
+  { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId }: NodeTags,
   joined: readonly string[],
 ): ReadonlyMap<string, string> {
   const tags = new Map<string, string>([
     [gossipTags.rpcAddress, rpcAddress],
     [gossipTags.version, version],
   ]);
+  if (commit !== '') tags.set(gossipTags.commit, commit);
   if (clientAddress !== undefined) tags.set(gossipTags.clientAddress, clientAddress);
   const join = nonVoter ? gossipTags.joinNonVoter : gossipTags.join;
   if (joinToken !== undefined) tags.set(join, joinToken);

@@ -4,6 +4,7 @@ import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
+import { version } from '../../shared/version.ts';
 import { createMetrics } from './metrics.ts';
 import { type MetricsServer, startMetricsServer } from './metrics-server.ts';
 import type { ReadinessState } from './readiness.ts';
@@ -17,7 +18,7 @@ describe('the metrics server', () => {
   beforeEach(async () => {
     readiness = { type: 'ready' };
     failure = undefined;
-    const metrics = createMetrics('1.2.3');
+    const metrics = createMetrics();
     metrics.observe({
       node,
       certificateExpiryMs: () => 1_800_000_000_000,
@@ -45,7 +46,7 @@ describe('the metrics server', () => {
     expect(answer.type).toBe('text/plain; version=0.0.4; charset=utf-8');
     const lines = answer.body.split('\n');
     for (const line of [
-      'mokv_build_info{version="1.2.3"} 1',
+      `mokv_build_info{version="${version}",commit=""} 1`,
       'mokv_rpc_duration_seconds_count{method="/api.KV/Get",code="NOT_FOUND"} 1',
       'mokv_rpc_duration_seconds_bucket{le="0.0025",method="/api.KV/Get",code="NOT_FOUND"} 1',
       'mokv_log_sync_duration_seconds_bucket{le="0.0005"} 1',

@@ -1,5 +1,6 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { nameOfStatus } from '../../api/status.ts';
+import { commit, version } from '../../shared/version.ts';
 import { DurationHistogram } from './duration-histogram.ts';
 import { registerFamilies, type Sample } from './metric-families.ts';
 import { type ServingNode, servingMetrics } from './serving-metrics.ts';
@@ -37,7 +38,7 @@ export interface Metrics {
   observeServing(serving: ServingNode): void;
 }
 
-export function createMetrics(version: string): Metrics {
+export function createMetrics(): Metrics {
   const registry = new Registry();
   const registers = [registry];
   const calls = new CallDurations();
@@ -76,10 +77,10 @@ export function createMetrics(version: string): Metrics {
   });
   new Gauge({
     name: 'mokv_build_info',
-    help: 'Always 1; the label says which version runs.',
-    labelNames: ['version'],
+    help: 'Always 1; the labels say which build runs.',
+    labelNames: ['version', 'commit'],
     registers,
-  }).set({ version }, 1);
+  }).set({ version, commit }, 1);
   return {
     registry,
     callEnded: (call) => calls.observe(call),

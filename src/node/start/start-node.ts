@@ -5,6 +5,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { sha256Of } from '../../shared/sha256.ts';
+import { buildText } from '../../shared/version.ts';
 import { openAudit } from '../audit/open-audit.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { heapShortage } from '../config/warnings.ts';
@@ -52,7 +53,6 @@ export interface StartNodeOptions {
   /** The value of each configuration key, without secrets, for operators. */
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
-  readonly version: string;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;
   /**
@@ -94,7 +94,7 @@ async function startParts(
 ): Promise<Omit<RunningNode, 'stop'>> {
   const { config } = options;
   const { log } = options.logger;
-  const metrics = createMetrics(options.version);
+  const metrics = createMetrics();
   const reloads: (() => Promise<void>)[] = [];
   warnOfShortHeap(config, log);
   await checkGossipKey(config);
@@ -155,7 +155,7 @@ async function startParts(
     ...{ journal, replica, membership, readiness, reloads, ...tls },
   });
   shutdown.add(() => administration.close());
-  journal.record({ type: 'start', text: `${config.nodeName} started, mokv ${options.version}` });
+  journal.record({ type: 'start', text: `${config.nodeName} started, mokv ${buildText()}` });
   const backups = await openBackups({ ...options, node, readiness, journal, log, metrics });
   await startServices(shutdown, {
     ...options,

@@ -53,7 +53,6 @@ export interface StartServicesOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
   readonly metrics: Metrics;
-  readonly version: string;
   readonly authorization: Authorization;
   readonly certificates: Certificates | undefined;
   readonly revocations: Revocations | undefined;

@@ -1,6 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { buildText } from '../../shared/version.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import type { NodeDetail } from '../state/model.ts';
 import { poll, type SourceContext } from './source-context.ts';
@@ -67,7 +68,8 @@ function tailOf(nodeId: string, { firstIndex, entries }: mokv.v1.RaftLogResponse
 }
 
 function detailOf(id: string, info: mokv.v1.NodeInfoResponse): NodeDetail {
-  const { version, nodeVersion, pid, logLevel, loopDelayP99Us, heapBytes, rssBytes, log } = info;
+  const version = buildText(info);
+  const { nodeVersion, pid, logLevel, loopDelayP99Us, heapBytes, rssBytes, log } = info;
   return {
     ...{ id, version, nodeVersion, pid, logLevel, loopDelayP99Us, heapBytes, rssBytes, log },
     configuration: Object.entries(info.configuration).toSorted(([left], [right]) =>

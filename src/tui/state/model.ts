@@ -120,6 +120,7 @@ export interface KeyVersion {
 
 export interface NodeDetail {
   readonly id: string;
+  /** With the commit. */
   readonly version: string;
   readonly nodeVersion: string;
   readonly pid: number;

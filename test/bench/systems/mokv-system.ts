@@ -1,11 +1,11 @@
-import { execFileSync } from 'node:child_process';
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { commitOfCheckout } from '../../../scripts/build/commit.ts';
 import { configFileOf, prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
 import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
-import { version } from '../../../src/cli/version.ts';
 import { connect } from '../../../src/client/index.ts';
+import { buildText, version } from '../../../src/shared/version.ts';
 import { clientFilesIn } from './client-files.ts';
 import { NodeProgram } from './node-program.ts';
 import {
@@ -36,7 +36,7 @@ export function mokvContender(options: MokvOptions): Contender {
   return {
     name: 'mokv',
     description:
-      `${options.program ?? version + commitSuffix()} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as in the packages, and its defaults. ` +
+      `${options.program ?? buildText({ version, commit: commitOfCheckout() })} on Node ${process.version} with \`${nodeFlags.join(' ')}\` as in the packages, and its defaults. ` +
       'A write is answered when a majority has synced it, and reads are linearizable.',
     start: (request) => startMokv({ ...request, ...options }),
   };
@@ -89,14 +89,4 @@ async function programOf(request: SystemRequest & MokvOptions, name: string): Pr
   await mkdir(directory, { recursive: true });
   const file = encodeURIComponent(join(directory, `${name}.cpuprofile`));
   return ['--import', `${profiledProcess}?${file}`, source];
-}
-
-/** Nothing outside a checkout. */
-function commitSuffix(): string {
-  try {
-    const args = ['describe', '--always', '--dirty'];
-    return ` (${execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe' }).trim()})`;
-  } catch {
-    return '';
-  }
 }

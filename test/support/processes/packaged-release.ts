@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { version } from '../../../src/cli/version.ts';
+import { version } from '../../../src/shared/version.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 

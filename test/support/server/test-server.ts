@@ -116,7 +116,6 @@ export class TestServer {
     const { node, membership, administration, inspection, journal, statistics, readiness } = this;
     const operators = {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
-      version: '0.0.0-test',
     };
     const rpcs = [
       ...kvRpcs(keys),

@@ -69,6 +69,7 @@ describe('member list', () => {
       applied_index: null,
       rtt_ms: 12.6,
       version: '1.2.0',
+      commit: null,
       certificate_expiry_ms: null,
       ready: null,
       drained: null,

@@ -44,7 +44,7 @@ export function register(program: Command, context: CommandContext): void {
   refuseUnknownSubcommand(member);
 }
 
-export const schemas: SchemasOf = ({ z, addressedSchema, quorumSchema, unixMs }) => {
+export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSchema, unixMs }) => {
   const text = z.string().nullable();
   const number = z.number().nullable();
 
@@ -67,6 +67,7 @@ export const schemas: SchemasOf = ({ z, addressedSchema, quorumSchema, unixMs })
     ),
     rtt_ms: number.describe('from the node that was asked'),
     version: text,
+    commit: commitSchema,
     certificate_expiry_ms: unixMs.nullable(),
     ready: z.boolean().nullable().describe('it has caught up, knows a leader and is not drained'),
     drained: z.boolean().nullable(),

@@ -9,6 +9,7 @@ import {
   isText,
   textOf,
 } from '../../../shared/byte-string.ts';
+import { version } from '../../../shared/version.ts';
 import {
   addSubcommand,
   createGroup,
@@ -25,7 +26,6 @@ import { escapeLine } from '../../output/escape-control.ts';
 import { formatBytes } from '../../output/format-quantity.ts';
 import { BufferedOutput, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
-import { version } from '../../version.ts';
 import {
   addPlaceOptions,
   clusterRecord,

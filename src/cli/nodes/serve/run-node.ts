@@ -16,9 +16,9 @@ import { makePrivateDirectory } from '../../../pki/private-file.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
 import type { Logger } from '../../../shared/logger.ts';
+import { commit, version } from '../../../shared/version.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
-import { version } from '../../version.ts';
 import { keepHeapSteady } from '../steady-heap.ts';
 import { tellNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
@@ -69,9 +69,12 @@ export async function runNode(
     const made = await prepareStart({ ...loaded, config }, log);
     logMade(log, made);
     const isFirst = (await ownerOfData(config.dataDir)) === undefined;
-    log.info({ version, nodejs: process.version, config: effectiveConfig(loaded) }, 'starting');
+    log.info(
+      { version, commit, nodejs: process.version, config: effectiveConfig(loaded) },
+      'starting',
+    );
     const start = startNode({
-      ...{ config, logger, version, onLeft, onFailure: failure.reject },
+      ...{ config, logger, onLeft, onFailure: failure.reject },
       isUnknown: made.length > 0,
       configuration: configurationTexts(loaded),
     });

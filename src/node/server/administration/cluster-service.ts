@@ -1,6 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { commit, version } from '../../../shared/version.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
@@ -17,8 +18,6 @@ export interface ClusterServiceOptions {
   readonly journal: Journal;
   readonly storeBytesMax: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
-  /** The version of mokv. */
-  readonly version: string;
   readonly tls: () => TlsStatus;
   /** Undefined if the node has no revocation lists. */
   readonly revocations: () => mokv.v1.IRevocationLists | undefined;
@@ -132,12 +131,13 @@ export async function transferLeadership(
 }
 
 function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {
-  const { node, version, readiness, statistics, storeBytesMax } = options;
+  const { node, readiness, statistics, storeBytesMax } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const { refusal = '', ...rules } = options.authorization.inForce;
   return {
     nodeId: node.id,
     version,
+    commit,
     role: raft.role,
     leaderId: raft.leader?.id ?? '',
     leaderAddr: raft.leader?.address ?? '',

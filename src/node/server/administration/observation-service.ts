@@ -3,6 +3,7 @@ import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { commit, version } from '../../../shared/version.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { Journal, JournalEvent } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
@@ -32,8 +33,6 @@ export interface ObservationOptions {
   readonly journal: Journal;
   readonly statistics: Statistics;
   readonly authorization: Pick<Authorization, 'policy'>;
-  /** The version of mokv. */
-  readonly version: string;
 }
 
 const requires = { type: 'cluster', actions: ['observe', 'admin'] } as const;
@@ -187,7 +186,7 @@ function logLinesFor(
 }
 
 async function nodeInfo(
-  { node, administration, statistics, version }: ObservationOptions,
+  { node, administration, statistics }: ObservationOptions,
   log: readonly string[],
 ): Promise<mokv.v1.INodeInfoResponse> {
   const { configuration, certificates, connected = [] } = await administration.facts();
@@ -196,6 +195,7 @@ async function nodeInfo(
   return {
     nodeId: node.id,
     version,
+    commit,
     nodeVersion: process.version,
     pid: process.pid,
     configuration: { ...configuration },

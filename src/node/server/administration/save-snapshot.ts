@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
+import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -10,7 +11,6 @@ import { TimeSlices } from '../time-slices.ts';
 /** Sends a view of all keys, no faster than the client reads it. */
 export async function saveSnapshot(
   node: LocalNode,
-  version: string,
   stream: ResponseStream<mokv.v1.ISnapshotPart>,
 ): Promise<void> {
   await node.readBarrier();
@@ -26,8 +26,6 @@ export async function saveSnapshot(
 
 export interface SnapshotSource {
   readonly nodeId: string;
-  /** The version of mokv. */
-  readonly version: string;
   readonly term: number;
   /** Unix milliseconds. */
   readonly timeMs: number;

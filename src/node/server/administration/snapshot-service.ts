@@ -25,19 +25,17 @@ const limits = {
 export interface SnapshotServiceOptions {
   readonly node: LocalNode;
   readonly journal: Journal;
-  /** The version of mokv. */
-  readonly version: string;
 }
 
 /** The methods of mokv.v1.Cluster that save and restore the whole store. */
-export function snapshotRpcs({ node, journal, version }: SnapshotServiceOptions): Rpc[] {
+export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
   const requires = { type: 'cluster', actions: ['admin'] } as const;
   return [
     serverStream({
       method: clusterService.saveSnapshot,
       requires,
       audit: { type: 'admin' },
-      handle: (_, stream) => saveSnapshot(node, version, stream),
+      handle: (_, stream) => saveSnapshot(node, stream),
     }),
     clientStream({
       method: clusterService.restoreSnapshot,

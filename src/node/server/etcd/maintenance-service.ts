@@ -34,8 +34,6 @@ export const maintenanceMethods = {
 export interface MaintenanceContext extends ClusterContext {
   readonly journal: Journal;
   readonly limits: ServiceLimits;
-  /** The version of mokv. */
-  readonly version: string;
 }
 
 const { AlarmAction } = pb.AlarmRequest;
@@ -76,7 +74,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
     serverStream({
       ...administration,
       method: maintenanceMethods.snapshot,
-      handle: (_, stream) => sendSnapshot(context, context.version, stream),
+      handle: (_, stream) => sendSnapshot(context, stream),
     }),
     unary({
       ...administration,

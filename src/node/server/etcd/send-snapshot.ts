@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { snapshotHead } from '../../../api/snapshot-head.ts';
+import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { TimeSlices } from '../time-slices.ts';
@@ -12,11 +13,10 @@ const sectorBytes = 512;
 
 /**
  * Sends the file that `mokv snapshot save` writes, with its head padded. The keys are encoded twice, because the head
- * depends on their size, and they are too many to keep. `version` is that of mokv.
+ * depends on their size, and they are too many to keep.
  */
 export async function sendSnapshot(
   { node, reads }: EtcdContext,
-  version: string,
   stream: ResponseStream<pb.ISnapshotResponse>,
 ): Promise<void> {
   await reads.barrier();

@@ -5,6 +5,7 @@ import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, healthService } from '../../../api/services.ts';
+import { version } from '../../../shared/version.ts';
 
 patientClockForFile();
 
@@ -117,7 +118,8 @@ describe('mokv.v1.Cluster', () => {
     expect(rest).toEqual({
       nodeId: 'n1',
       auditFailure: '',
-      version: '0.0.0-test',
+      version,
+      commit: '',
       role: 'leader',
       leaderId: 'n1',
       leaderAddr: '127.0.0.1:8400',
