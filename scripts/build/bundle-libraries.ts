@@ -1,4 +1,5 @@
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown';
+import { transform } from './transform.ts';
 import { usedMessages } from './used-messages.ts';
 import { withoutUnused } from './without-unused.ts';
 
@@ -33,7 +34,7 @@ async function bundleLibrary(
     platform: 'node',
     // What it registers has to be known to the copy that the program uses.
     external: ['@grpc/grpc-js'],
-    transform: { target: 'node22' },
+    transform,
     plugins: [withoutUnused, usedMessages(source), contextsBeside(extension)],
   });
   const { output } = await bundle.write({

@@ -9,8 +9,8 @@ import {
   type RolldownOutput,
   rolldown,
 } from 'rolldown';
-import { commitOfCheckout } from './commit.ts';
 import { inkWithoutAwait } from './ink-without-await.ts';
+import { transform } from './transform.ts';
 import { withoutUnused } from './without-unused.ts';
 
 /**
@@ -41,13 +41,7 @@ const input = {
   platform: 'node',
   // A native module, which it looks for beside its own code, where npm put it; and the library, as this package has it.
   external: ['classic-level', 'mokv'],
-  transform: {
-    target: 'node22',
-    define: {
-      'process.env.NODE_ENV': '"production"',
-      BUILD_COMMIT: JSON.stringify(commitOfCheckout()),
-    },
-  },
+  transform,
 } satisfies InputOptions;
 
 /** CommonJS, because V8 gives the code of a module only before it has run (src/cli/bundle/code-cache.ts). */

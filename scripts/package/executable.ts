@@ -3,6 +3,7 @@ import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSy
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
+import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
 import { entryWith } from '../build/bundle-program.ts';
 import { joinLicenses, licensesOf } from '../build/package-contents.ts';
 
@@ -36,10 +37,10 @@ export async function writeExecutable(
     rolldown({ input: 'classic-level', platform: 'node', plugins: [addonOfExecutable] }),
     inScratch('classic-level.cjs'),
   );
+  writeFileSync(inScratch('proto.json'), JSON.stringify([...protoSources()]));
   const assets = {
     ...assetsIn('dist/chunks', ['*.cjs']),
-    ...assetsIn('proto', ['**/*.proto']),
-    ...assetsIn(scratch, ['classic-level.cjs']),
+    ...assetsIn(scratch, ['classic-level.cjs', 'proto.json']),
     'classic-level.node': resolve(addonOf(architecture)),
   };
   const config = {

@@ -2,8 +2,12 @@
 // This file uses only syntax that old versions of Node.js know, so that they reach the check of the version.
 ignoreStraySignals();
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-if (major < 22 || (major === 22 && minor < 12)) {
-  process.stderr.write(`mokv: Node 22.12 or newer is needed, this is ${process.versions.node}\n`);
+// The same as `engines` in package.json: these can `require` an ES module.
+if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
+  const needed = major === 21 || major === 22 ? '22.12' : '20.19';
+  process.stderr.write(
+    `mokv: Node ${needed} or newer is needed, this is ${process.versions.node}\n`,
+  );
   process.exitCode = 1;
 } else {
   // Deprecation warnings concern the developers of mokv, who see them in the tests. TLS causes DEP0123 for

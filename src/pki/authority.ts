@@ -1,4 +1,5 @@
 import { createPublicKey, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import { notAfterOf } from '../shared/certificate-validity.ts';
 import { MokvError } from '../shared/errors.ts';
 import { anyServerName } from '../shared/names.ts';
 import { keyPairIn, type PemSource } from '../shared/pem.ts';
@@ -88,12 +89,14 @@ export async function loadAuthority(
   }
   const { name, keyId } = signerNameOf(certificate.raw);
   const algorithm = signingAlgorithmOf(key);
-  const publicKey = createPublicKey(key).toCryptoKey(algorithm, true, ['verify']);
+  const spki = createPublicKey(key).export({ type: 'spki', format: 'der' });
+  const pkcs8 = key.export({ type: 'pkcs8', format: 'der' });
+  const publicKey = await webcrypto.subtle.importKey('spki', spki, algorithm, true, ['verify']);
   return {
     name,
     keyId: keyId ?? (await keyIdOf(publicKey)),
-    key: key.toCryptoKey(algorithm, false, ['sign']),
-    notAfter: certificate.validToDate,
+    key: await webcrypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign']),
+    notAfter: notAfterOf(certificate),
     certificate,
   };
 }

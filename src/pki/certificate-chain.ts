@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { notAfterOf } from '../shared/certificate-validity.ts';
 
 /** Of several CAs that have signed the certificate, which differ in their dates only, the one that lasts longest. */
 export function issuerOf(
@@ -35,5 +36,5 @@ export function lastToEnd(certificates: readonly X509Certificate[]): X509Certifi
 }
 
 function byEnd(a: X509Certificate, b: X509Certificate): number {
-  return a.validToDate.getTime() - b.validToDate.getTime();
+  return notAfterOf(a).getTime() - notAfterOf(b).getTime();
 }

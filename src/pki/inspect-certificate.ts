@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { notAfterOf, notBeforeOf } from '../shared/certificate-validity.ts';
 import { certificatesIn } from '../shared/pem.ts';
 import { readPemFile } from '../shared/small-file.ts';
 import { nodeIdOfPeerUri, parseSubjectAltNames, type SubjectAltName } from './certificate-names.ts';
@@ -57,9 +58,9 @@ export function inspectCertificate(certificate: X509Certificate, now: Date): Cer
     issuer: (certificate.issuer ?? '').replaceAll('\n', ', '),
     names,
     purposes,
-    notBefore: certificate.validFromDate,
-    notAfter: certificate.validToDate,
-    daysLeft: Math.floor((certificate.validToDate.getTime() - now.getTime()) / dayMs),
+    notBefore: notBeforeOf(certificate),
+    notAfter: notAfterOf(certificate),
+    daysLeft: Math.floor((notAfterOf(certificate).getTime() - now.getTime()) / dayMs),
     fingerprint: certificate.fingerprint256,
     serial: certificate.serialNumber,
   };

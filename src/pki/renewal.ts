@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { notAfterOf, notBeforeOf, validityOf } from '../shared/certificate-validity.ts';
 import { MokvError } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
 import { isPrivateKey } from '../shared/pem.ts';
@@ -66,7 +67,7 @@ export async function renewCertificates(request: RenewalRequest): Promise<Renewa
     renewals.push(
       state === 'due'
         ? { path, state: 'renewed', notAfter: await renew(candidate, authority, request) }
-        : { path, state, notAfter: certificate.validToDate },
+        : { path, state, notAfter: notAfterOf(certificate) },
     );
   }
   return renewals;
@@ -82,13 +83,13 @@ async function renew(
   const pair = { ...issued, certificatePem: issued.certificatePem + chain };
   await writeKeyedCertificate(placeOf(path), pair, 'replace');
   const [renewed] = await readChain(path);
-  return renewed.validToDate;
+  return notAfterOf(renewed);
 }
 
 /** The life of one that ends with its CA was cut short, and says nothing about what was wanted. */
 function lifetimeOf(certificate: X509Certificate, issuer: X509Certificate | undefined): number {
   if (certificate.validTo === issuer?.validTo) return builtInProfiles.server.validityMs;
-  const spanMs = certificate.validToDate.getTime() - certificate.validFromDate.getTime();
+  const spanMs = notAfterOf(certificate).getTime() - notBeforeOf(certificate).getTime();
   return spanMs > backdateMs ? spanMs - backdateMs : spanMs;
 }
 
@@ -129,14 +130,13 @@ async function stateOf(
   if (isForced || !issuer.raw.equals(signer.raw)) return 'due';
   const { key } = certificatePaths(placeOf(path));
   if ((await isPresent(key)) && (await keyOwnerOf([certificate], key)) === undefined) return 'due';
-  const { validToDate } = certificate;
-  if (validToDate >= signer.validToDate) return 'ends with its CA';
+  if (notAfterOf(certificate) >= notAfterOf(signer)) return 'ends with its CA';
   return isDue(certificate, now) ? 'due' : 'not due';
 }
 
-export function isDue({ validFromDate, validToDate }: X509Certificate, now: Date): boolean {
-  const leftMs = validToDate.getTime() - now.getTime();
-  return leftMs <= (validToDate.getTime() - validFromDate.getTime()) * dueShare;
+export function isDue(certificate: X509Certificate, now: Date): boolean {
+  const { validFromMs, expiryMs } = validityOf(certificate);
+  return expiryMs - now.getTime() <= (expiryMs - validFromMs) * dueShare;
 }
 
 function refuseNamed(

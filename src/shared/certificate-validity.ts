@@ -1,3 +1,4 @@
+import type { X509Certificate } from 'node:crypto';
 import type { PeerCertificate } from 'node:tls';
 import { quoted } from './quoted.ts';
 
@@ -11,6 +12,23 @@ const limits = {
 export interface Validity {
   readonly validFromMs: number;
   readonly expiryMs: number;
+}
+
+export function validityOf(certificate: X509Certificate): Validity {
+  return {
+    validFromMs: notBeforeOf(certificate).getTime(),
+    expiryMs: notAfterOf(certificate).getTime(),
+  };
+}
+
+/** Node 20 has no `validFromDate`. */
+export function notBeforeOf({ validFrom }: X509Certificate): Date {
+  return new Date(validFrom);
+}
+
+/** Node 20 has no `validToDate`. */
+export function notAfterOf({ validTo }: X509Certificate): Date {
+  return new Date(validTo);
 }
 
 /** Whether a certificate is worth a warning: in its last 14 days or, if that is shorter, the last fifth of its life. */

@@ -11,7 +11,6 @@ import { startChunks } from './load-chunks.ts';
 const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
-  nameProcess();
   // classic-level.cjs calls this in place of searching node_modules.
   Object.assign(globalThis, { loadLevelDbAddon });
   return startChunks({
@@ -19,15 +18,6 @@ export function start(): Promise<never> {
     directory: process.execPath,
     read: (name) => new Uint8Array(getRawAsset(name) as ArrayBuffer),
   });
-}
-
-/** Node calls its process MainThread, which `top` would show and `pgrep mokv` would not find. */
-function nameProcess(): void {
-  try {
-    writeFileSync('/proc/self/comm', 'mokv');
-  } catch {
-    // Without /proc nobody sees the name.
-  }
 }
 
 /** The system loads native code from files only. A package installs one; an executable that is alone writes one. */

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Script } from 'node:vm';
 import { CodeCache } from './code-cache.ts';
@@ -22,6 +23,7 @@ const wrapper = {
  * no place for the code cache, and none for the assets of an executable.
  */
 export function startChunks({ directory, read, loadPackage }: Chunks): Promise<never> {
+  nameProcess();
   const cache = openCodeCache();
   const modules = new Map<string, { readonly exports: object }>();
   const load = (specifier: string): unknown => {
@@ -52,6 +54,15 @@ export function startChunks({ directory, read, loadPackage }: Chunks): Promise<n
     return module.exports;
   };
   return (load('./start.cjs') as typeof import('../start.ts')).start();
+}
+
+/** Node calls its process `MainThread` or `node`, which `ps` would show and `pgrep mokv` would not find. */
+function nameProcess(): void {
+  try {
+    writeFileSync('/proc/self/comm', 'mokv');
+  } catch {
+    // Without /proc nobody sees the name.
+  }
 }
 
 /** It is not in the shared temporary directory, where other users could plant code. */

@@ -7,13 +7,18 @@ import {
   inspectCertificate,
   mayServe,
 } from '../../pki/inspect-certificate.ts';
-import { endsSoon } from '../../shared/certificate-validity.ts';
+import {
+  endsSoon,
+  notAfterOf,
+  notBeforeOf,
+  validityOf,
+} from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import { anyServerName } from '../../shared/names.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { NodeConfig, NodeSecurity } from './node-config.ts';
-import { readTlsFiles, type TlsContent, validityOf } from './read-tls-files.ts';
+import { readTlsFiles, type TlsContent } from './read-tls-files.ts';
 import { plainTextWarnings } from './warnings.ts';
 
 /**
@@ -64,10 +69,10 @@ export function trustDefectOf(content: TlsContent, now: Date): string | undefine
   if (trustedChain.length === 0)
     return `${files.certFile} comes from none of the CAs in ${files.caFile}`;
   const invalid = [shown, ...trustedChain].find(
-    (one) => one.ca && (now < one.validFromDate || now > one.validToDate),
+    (one) => one.ca && (now < notBeforeOf(one) || now > notAfterOf(one)),
   );
   if (invalid === undefined) return undefined;
-  const span = `${invalid.validFromDate.toISOString()} to ${invalid.validToDate.toISOString()}`;
+  const span = `${notBeforeOf(invalid).toISOString()} to ${notAfterOf(invalid).toISOString()}`;
   return `${files.certFile} comes from the CA ${quoted(invalid.subject)}, which is valid from ${span}, not now`;
 }
 
@@ -81,7 +86,7 @@ function warningsOf(content: TlsContent, now: Date): string[] {
   return [
     ...(defect === undefined ? [] : [defect]),
     ...ending.map(
-      ({ what, certificate }) => `${what} expires on ${certificate.validToDate.toISOString()}`,
+      ({ what, certificate }) => `${what} expires on ${notAfterOf(certificate).toISOString()}`,
     ),
   ];
 }

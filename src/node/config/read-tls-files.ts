@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { chainAbove, firstToEnd, isSameAuthority, lastToEnd } from '../../pki/certificate-chain.ts';
 import { readSecretFile } from '../../pki/secret-file.ts';
-import type { Validity } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
   certificatesIn,
@@ -57,10 +56,6 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
     shown: firstToEnd([certificate, ...sent]) ?? certificate,
     authority: firstToEnd(trustedChain) ?? lastToEnd(authorities) ?? certificate,
   };
-}
-
-export function validityOf({ validFromDate, validToDate }: X509Certificate): Validity {
-  return { validFromMs: validFromDate.getTime(), expiryMs: validToDate.getTime() };
 }
 
 /** Reads the CA certificates of a file. @throws CONFIG if it contains another certificate, or a key. */

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { mokv } from '../../api/gen/messages.js';
+import { notAfterOf } from '../../shared/certificate-validity.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
@@ -85,7 +86,7 @@ export async function startServices(
   metrics.observe({
     node,
     certificateExpiryMs:
-      certificates && (() => certificates.server.content.shown.validToDate.getTime()),
+      certificates && (() => notAfterOf(certificates.server.content.shown).getTime()),
     crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { Gauge, type Registry } from 'prom-client';
 import type { mokv } from '../../api/gen/messages.js';
 import type { Validity } from '../../shared/certificate-validity.ts';
-import { validityOf } from '../config/read-tls-files.ts';
+import { validityOf } from '../../shared/certificate-validity.ts';
 import type { TlsStatus } from '../server/administration/cluster-service.ts';
 import type { Certificates } from './certificates.ts';
 

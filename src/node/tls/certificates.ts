@@ -1,14 +1,14 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { firstToEnd } from '../../pki/certificate-chain.ts';
-import { endsSoon } from '../../shared/certificate-validity.ts';
+import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-validity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type Logger, rateLimitedWarning } from '../../shared/logger.ts';
 import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
-import { type TlsContent, validityOf } from '../config/read-tls-files.ts';
+import type { TlsContent } from '../config/read-tls-files.ts';
 import { type FollowedFiles, followFiles } from '../server/access/file-watcher.ts';
 import type { Shutdown } from '../start/shutdown.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -175,13 +175,15 @@ export class FollowedCertificate {
   }
 
   /** Those who refuse a certificate do not tell its owner why. */
-  #remind({ subject, validToDate }: X509Certificate, nowMs: number): void {
+  #remind(certificate: X509Certificate, nowMs: number): void {
+    const { subject } = certificate;
+    const notAfter = notAfterOf(certificate);
     const { log } = this.#options;
-    const isOver = nowMs > validToDate.getTime();
-    const isNews = isOver && this.#remindedMs <= validToDate.getTime();
+    const isOver = nowMs > notAfter.getTime();
+    const isNews = isOver && this.#remindedMs <= notAfter.getTime();
     if (!isNews && nowMs - this.#remindedMs < (isOver ? limits.expiredMs : limits.endingMs)) return;
     this.#remindedMs = nowMs;
-    const facts = { use: this.#source.use, subject, expiry: validToDate.toISOString() };
+    const facts = { use: this.#source.use, subject, expiry: notAfter.toISOString() };
     if (isOver)
       log.error(facts, 'a certificate of this node has expired, and is refused by others');
     else log.warn(facts, 'a certificate of this node must be renewed');

@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
+import { notAfterOf } from '../../shared/certificate-validity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { retireConnection } from '../../shared/retired-connection.ts';
 
@@ -42,7 +43,7 @@ export class OpenConnections {
     nowMs: number,
   ): void {
     if (socket.destroyed) return;
-    const expiryMs = certificate.validToDate.getTime();
+    const expiryMs = notAfterOf(certificate).getTime();
     const earlyMs = expiryMs - limits.graceMs;
     this.#open.set(socket, {
       name: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',

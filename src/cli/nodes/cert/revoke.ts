@@ -8,6 +8,7 @@ import { publishLists, readLists, signNextList } from '../../../pki/directory-li
 import { readChain } from '../../../pki/inspect-certificate.ts';
 import { crlName } from '../../../pki/node-folders.ts';
 import { normalSerial } from '../../../pki/revocation-list.ts';
+import { notAfterOf } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { anyServerName } from '../../../shared/names.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -123,7 +124,7 @@ async function predecessorOf(
   if (!(await isPresent(word)) || !(await isPresent(path))) return [];
   const [[present], [old]] = await Promise.all([readChain(word), readChain(path)]);
   const isOurs = authorities.some(({ certificate }) => old.verify(certificate.publicKey));
-  return isOurs && old.subject === present.subject && old.validToDate > new Date() ? [path] : [];
+  return isOurs && old.subject === present.subject && notAfterOf(old) > new Date() ? [path] : [];
 }
 
 interface Revoked {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { getAsset, getAssetKeys, isSea } from 'node:sea';
+import { getAsset, isSea } from 'node:sea';
 import protobuf from 'protobufjs';
 import descriptorProto from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' };
 import { invariant } from '../../../shared/invariant.ts';
@@ -67,13 +67,10 @@ export class FileDescriptors {
   }
 }
 
-/** The text of each .proto file, by the name that imports it. The single executable carries them as assets. */
-function protoSources(): ReadonlyMap<string, string> {
+/** The text of each .proto file, by the name that imports it. The single executable carries them as an asset. */
+export function protoSources(): ReadonlyMap<string, string> {
+  if (isSea()) return new Map(JSON.parse(getAsset('proto.json', 'utf8')));
   const isProto = (name: string): boolean => name.endsWith('.proto');
-  if (isSea()) {
-    const names = getAssetKeys().filter(isProto);
-    return new Map(names.map((name) => [name, getAsset(name, 'utf8')]));
-  }
   const directory = protoDirectory();
   const paths = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(isProto);
   return new Map(
