@@ -79,6 +79,73 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'there is no "dryRun" in the operation',
     ],
     [
+      'an end of a delete that is undefined',
+      (kv) => kv.batch?.([{ type: 'deleteRange', range: { start: 'a', end: undefined } }]),
+      'end of the range is undefined',
+    ],
+    [
+      'a further field of a delete that has no bound',
+      (kv) => kv.deleteRange?.({ key: 'a' }),
+      'there is no "key" in the range',
+    ],
+    [
+      'one of a delete that has no end',
+      (kv) => kv.deleteRange?.({ start: 'a', stop: 'b' }),
+      'there is no "stop" in the range',
+    ],
+    [
+      'a bound of another library',
+      (kv) => kv.deleteRange?.({ prefix: 'k', before: 'k' }),
+      'there is no "before" in the range',
+    ],
+    [
+      'dryRun in the range',
+      (kv) => kv.deleteRange?.({ prefix: 'k', dryRun: true }),
+      'there is no "dryRun" in the range',
+    ],
+    [
+      'a prefix in the options',
+      (kv) => kv.deleteRange?.({}, { prefix: 'a' }),
+      'prefix stands beside the range, and belongs in it',
+    ],
+    [
+      'a dry run in another spelling',
+      (kv) => kv.deleteRange?.({ prefix: 'k' }, { dry_run: 'yes' }),
+      'there is no "dry_run" in the options',
+      'did you mean "dryRun"?',
+    ],
+    [
+      'a dry run of a call that has none',
+      (kv) => kv.delete?.('k', { dryRun: true }),
+      'this call has no option "dryRun"',
+    ],
+    [
+      'a misspelt condition',
+      (kv) => kv.batch?.([{ type: 'delete', key: 'k', conditon: { type: 'absent' } }]),
+      'there is no "conditon" in the operation',
+      'did you mean "condition"?',
+    ],
+    [
+      'a condition that an operation does not have',
+      (kv) => kv.batch?.([{ type: 'touch', key: 'k', ttlMs: 1, condition: { type: 'absent' } }]),
+      'there is no "condition" in the operation',
+    ],
+    [
+      'another name for a list that is missing',
+      (kv) => kv.txn?.({ when: [], success: [{ type: 'delete', key: 'k' }] }),
+      'there is no "when" in the transaction',
+    ],
+    [
+      'a limit that would become none',
+      (kv) => kv.range?.({}, { limit: 0.5 }),
+      'limit must be a whole number, and is 0.5',
+    ],
+    [
+      'a misspelt bound of a view',
+      (kv) => Object(kv.text?.()).entries({ strat: 'a' }).next(),
+      'there is no "strat" in the range',
+    ],
+    [
       'no operations',
       (kv) => kv.batch?.({}),
       'operations must be an array, and is an object (Object)',
@@ -91,7 +158,8 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
     [
       'a misspelt time to live',
       (kv) => kv.import?.([{ key: 'k', value: 'v', ttl: 5 }]),
-      'an item has "ttlMs", and no "ttl"',
+      'there is no "ttl" in an item',
+      'did you mean "ttlMs"?',
     ],
     [
       'a number as value',
@@ -198,10 +266,33 @@ describe('arguments of the wrong type', () => {
   it('refuses a watch and a list before they begin', () => {
     const client = context.client();
     const untyped = client as unknown as Record<string, (range: unknown) => unknown>;
-    expect(() => untyped.watch?.({ prefix: undefined })).toThrow(
-      'prefix of the range is undefined',
-    );
+    expect(() => untyped.watch?.({ prefix: 7 })).toThrow('prefix must be a string, and is 7');
     expect(() => untyped.rangeAll?.('a')).toThrow('the range must be an object');
+  });
+});
+
+// The calls that types allow are made by the programs in test/released.
+describe('null', () => {
+  it('stands for a bound or an option that is left out', async () => {
+    const client = context.client();
+    const kv = client as unknown as Untyped;
+    await kv.set?.('a', '1', { ttlMs: null, timeoutMs: null, signal: null });
+    await kv.batch?.([{ type: 'set', key: 'b', value: '2', condition: null, requestId: null }]);
+    expect(await kv.range?.({ start: null }, { limit: null, match: null })).toMatchObject({
+      entries: [
+        { key: 'a', expiresAtMs: undefined },
+        { key: 'b', expiresAtMs: undefined },
+      ],
+    });
+  });
+});
+
+describe('the first page of a view', () => {
+  it('begins at a name that is undefined', async () => {
+    const view = context.client().text('v/');
+    await view.set('a', '1');
+    const first = await view.entries({ start: undefined, end: undefined }).next();
+    expect(first.value).toEqual(['a', '1']);
   });
 });
 

@@ -3,6 +3,7 @@ import {
   type Check,
   type Checks,
   checkFields,
+  isAbsent,
   isBoolean,
   isFunction,
   isMilliseconds,
@@ -11,11 +12,12 @@ import {
   isText,
   isTime,
   isWholeNumber,
+  knownFields,
   mustBe,
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
-import type { Bytes, Condition, KeyRange, Transaction } from './kv-api.ts';
+import type { Bytes, Condition, KeyRange, Operation, Transaction } from './kv-api.ts';
 
 const isBytes: Check = (value) =>
   typeof value === 'string' || types.isUint8Array(value)
@@ -44,79 +46,135 @@ const isCondition: Check = (value) => {
   return undefined;
 };
 
-const isRequestId: Check = (value) => {
-  checkParts('requestId', value, { client: isText, sequence: isWholeNumber }, {});
+export const isRequestId: Check = (value) => {
+  checkParts('requestId', value, { client: isText, sequence: isWholeNumber });
   return undefined;
 };
 
-/** The options of all methods. A read ignores most of other methods, so that one object can serve several calls. */
-const options: Checks = {
-  timeoutMs: isTime,
-  deadline: isTime,
-  patienceMs: isTime,
-  signal: isSignal,
-  consistency: isOneOf('linearizable', 'stale'),
-  maxLagMs: isMilliseconds,
-  revision: isWholeNumber,
-  condition: isCondition,
-  requestId: isRequestId,
-  ttlMs: isMilliseconds,
-  keepTtl: isBoolean,
-  leaseId: isWholeNumber,
-  returnPrevious: isBoolean,
-  limit: isWholeNumber,
-  reverse: isBoolean,
-  keysOnly: isBoolean,
-  delimiter: isText,
-  match: isText,
-  ignoreCase: isBoolean,
-  dryRun: isBoolean,
-  ifAbsent: isBoolean,
-  fromRevision: isWholeNumber,
-  initial: isBoolean,
-  previous: isBoolean,
-  progressIntervalMs: isMilliseconds,
-  onProgress: isFunction,
-  at: isObject,
+/** Also accepts Infinity and Number.MAX_VALUE, by which programs say that there is no bound. */
+const orEndless =
+  (check: Check): Check =>
+  (value) =>
+    isEndless(value) ? undefined : check(value);
+
+function isEndless(value: unknown): boolean {
+  return typeof value === 'number' && value >= Number.MAX_VALUE;
+}
+
+/** A limit, a time or a revision as a request has it: whole, and 0 for none. */
+export function wireNumber(value: number): number {
+  return isEndless(value) ? 0 : Math.floor(value);
+}
+
+/** A fraction is rounded down, but not to 0, which stands for no limit. */
+const isLimit = orEndless((value) =>
+  isWholeNumber(typeof value === 'number' && value > 1 ? Math.floor(value) : value),
+);
+
+export const isDuration = orEndless(isMilliseconds);
+
+const ofCall = { timeoutMs: isTime, deadline: isTime, patienceMs: isTime, signal: isSignal };
+const ofList = { ...ofCall, consistency: isOneOf('linearizable', 'stale'), maxLagMs: isDuration };
+const ofRead = { ...ofList, revision: orEndless(isWholeNumber) };
+const ofRange = {
+  ...{ ...ofRead, limit: isLimit, reverse: isBoolean, keysOnly: isBoolean },
+  ...{ delimiter: isText, match: isText, ignoreCase: isBoolean },
+};
+const ofWatch = {
+  ...{ signal: isSignal, fromRevision: isWholeNumber, initial: isBoolean },
+  ...{ keysOnly: isBoolean, previous: isBoolean, progressIntervalMs: isDuration },
+};
+const ofRequest = { ...ofCall, requestId: isRequestId };
+const ofKeyWrite = { condition: isCondition, requestId: isRequestId };
+const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
+const ofSet = { ...ofDelete, ttlMs: isDuration, keepTtl: isBoolean, leaseId: isWholeNumber };
+
+/** A call that ignored one of these would take all keys for those that match. */
+const ofPatterns = ['match', 'ignoreCase'];
+
+/** A write that ignored one of these would do more than was meant. */
+const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
+
+/** The names by which other libraries narrow a range. A delete that ignored one would take too many keys. */
+const narrowings = 'limit suffix pattern from to after before gt gte lt lte'.split(' ');
+
+interface Options {
+  readonly known: Checks;
+  /** Other options are ignored, so that one object can serve several calls. These are not. */
+  readonly refused: readonly string[];
+}
+
+function optionsOf(known: Checks, refused: readonly string[] = []): Options {
+  return { known, refused: refused.filter((name) => !(name in known)) };
+}
+
+const methods = {
+  get: optionsOf(ofRead, ofPatterns),
+  find: optionsOf(ofRead, ofPatterns),
+  list: optionsOf(ofList, ofPatterns),
+  range: optionsOf(ofRange),
+  rangeAll: optionsOf(ofRange),
+  count: optionsOf(ofRange),
+  watch: optionsOf(ofWatch, ofPatterns),
+  follow: optionsOf({ timeoutMs: isTime, signal: isSignal }, ofPatterns),
+  set: optionsOf({ ...ofSet, ...ofCall }, restraints),
+  delete: optionsOf({ ...ofDelete, ...ofCall }, restraints),
+  touch: optionsOf({ ...ofKeyWrite, ...ofCall }, restraints),
+  deleteRange: optionsOf({ requestId: isRequestId, dryRun: isBoolean, ...ofCall }, [
+    ...restraints,
+    'limit',
+  ]),
+  txn: optionsOf(ofRequest, restraints),
+  batch: optionsOf(ofCall, restraints),
+  import: optionsOf(
+    { ifAbsent: isBoolean, dryRun: isBoolean, onProgress: isFunction, ...ofCall },
+    restraints,
+  ),
+  outcome: optionsOf(ofCall),
+  sessions: optionsOf({ ...ofCall, limit: isLimit }),
+  grantLease: optionsOf(ofRequest, ['condition']),
+  keepLease: optionsOf(ofCall),
+  revokeLease: optionsOf(ofRequest, restraints),
+  leases: optionsOf({ ...ofCall, limit: isLimit, leaseId: isWholeNumber }),
+  lock: optionsOf({ ...ofCall, ttlMs: isMilliseconds }),
+  getServers: optionsOf(ofCall),
+  /** Every call of `cluster`, `access` and `gossip`. */
+  node: optionsOf({ ...ofCall, at: isObject }),
 };
 
-const matchingMethods: readonly string[] = ['range', 'rangeAll', 'count'];
+export type Method = keyof typeof methods;
 
-/** Refuses a pattern unless `method` selects by it: the caller would take all keys for those that match. */
-export function checkOptions(given: unknown, method = ''): void {
-  checkFields('the options', given, options);
-  const { match, ignoreCase } = Object(given);
-  if ((match ?? ignoreCase) === undefined || matchingMethods.includes(method)) return;
-  const name = match === undefined ? 'ignoreCase' : 'match';
+/** The options that the method has, checked. */
+export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
+  const { known, refused } = methods[method];
+  const options = knownFields('the options', given, known);
+  const name = refused.find((one) => restrains(given, one));
+  if (name === undefined) return options;
   throw new MokvError('USAGE', `this call has no option ${quoted(name)}`, {
-    hint: `only ${matchingMethods.join(', ')} and entries of a view take a pattern`,
+    hint: ofPatterns.includes(name)
+      ? 'only range, rangeAll, count and entries of a view take a pattern'
+      : `it has ${Object.keys(known).join(', ')}`,
   });
 }
 
-/** Checks required arguments by the checks of the options that have the same names. */
-export function checkGiven(given: Readonly<Record<string, unknown>>): void {
-  for (const [name, value] of Object.entries(given)) {
-    const expected = options[name]?.(value);
-    if (expected !== undefined) throw mustBe(name, expected, value);
-  }
+/** False for `dryRun: false` and `limit: Infinity`, which a call may ignore. */
+function restrains(fields: object, name: string): boolean {
+  const value: unknown = Reflect.get(fields, name);
+  return Boolean(value) && !isEndless(value);
 }
 
-/** The options that every write accepts. Those of reads have no effect. */
-const ofEveryWrite = ['timeoutMs', 'deadline', 'patienceMs', 'signal', 'consistency', 'maxLagMs'];
+function refuseFields(what: string, fields: object, names: readonly string[]): void {
+  const name = names.find((one) => restrains(fields, one));
+  if (name === undefined) return;
+  throw new MokvError('USAGE', `there is no ${quoted(name)} in ${what}`, {
+    hint: 'a write that ignored it would do more than it says; leave it out if that is meant',
+  });
+}
 
-/** The options of calls that write one key. A delete ignores those that only a set needs. */
-export const keyWriteOptions = [
-  ...['condition', 'ttlMs', 'keepTtl', 'leaseId', 'returnPrevious', 'requestId'],
-];
-
-/** Refuses unknown options. For example, a write that ignored a misspelled condition would do more than was meant. */
-export function checkWriteOptions(given: object, own: readonly string[]): void {
-  for (const [name, value] of Object.entries(given)) {
-    if (value === undefined || own.includes(name) || ofEveryWrite.includes(name)) continue;
-    throw new MokvError('USAGE', `this call has no option ${quoted(name)}`, {
-      hint: `it has ${[...own, ...ofEveryWrite.slice(0, 4)].join(', ')}`,
-    });
-  }
+/** Checks an argument that is required. */
+export function checkGiven(name: string, value: unknown, check: Check): void {
+  const expected = check(value);
+  if (expected !== undefined) throw mustBe(name, expected, value);
 }
 
 export function checkKey(key: unknown): void {
@@ -132,18 +190,40 @@ export function bytesOf(value: string | Uint8Array): Uint8Array {
   throw mustBe('the value', expected, value, 'json() of the client takes what JSON can say');
 }
 
-const rangeNames = ['prefix', 'start', 'end'] as const satisfies (keyof KeyRange)[];
+const boundNames = ['prefix', 'start', 'end'] as const satisfies (keyof KeyRange)[];
 const bounds: Checks = { prefix: isText, start: isText, end: isText };
 
-/** Refuses a bound that is present and undefined: it was meant to limit the range. */
-export function checkRange(range: unknown): void {
-  checkFields('the range', range, bounds);
-  for (const name of rangeNames) {
-    if (!isPlainObject(range) || !(name in range) || range[name] !== undefined) continue;
-    throw new MokvError('USAGE', `${name} of the range is undefined`, {
-      hint: `leave it out when keys are meant without regard to their ${name}; {} is all keys`,
-    });
+/** The bounds of a range that is read. One that is undefined is no bound, as `start` on the first page of a loop. */
+export function checkedRange(range: KeyRange): KeyRange {
+  return knownFields('the range', range, bounds);
+}
+
+/**
+ * The bounds of a range that is deleted. Refuses everything by which it would take more keys than were meant. `beside`
+ * is the operation or the options, and may be the same object as the range.
+ */
+export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
+  const range = checkedRange(given);
+  for (const name of boundNames) {
+    if (given[name] === null) throw mustBe(name, 'a string', null);
+    if (name in given && given[name] === undefined) {
+      throw new MokvError('USAGE', `${name} of the range is undefined`, {
+        hint: `leave it out when keys are meant without regard to their ${name}; {} is all keys`,
+      });
+    }
   }
+  const unheeded = restraints.filter(
+    (name) => Reflect.get(beside, name) !== Reflect.get(given, name),
+  );
+  refuseFields('the range', given, [...unheeded, ...narrowings]);
+  if (range.prefix || (range.start && range.end)) return range;
+  // The range is open, so any further field may be meant to close it.
+  checkFields('the range', given, bounds);
+  const misplaced = boundNames.find((name) => !range[name] && restrains(beside, name));
+  if (misplaced !== undefined) {
+    throw new MokvError('USAGE', `${misplaced} stands beside the range, and belongs in it`);
+  }
+  return range;
 }
 
 const comparison: Checks = {
@@ -157,50 +237,53 @@ const comparison: Checks = {
   },
 };
 
-const ofKeyWrite: Checks = Object.fromEntries(
-  Object.entries(options).filter(([name]) => keyWriteOptions.includes(name)),
-);
+interface Shape extends Options {
+  readonly required: Checks;
+}
 
-/** The fields that each operation must have, and others that it may have. */
-const operations: Readonly<Record<string, { readonly parts: Checks; readonly others?: Checks }>> = {
-  get: { parts: { key: isText } },
-  set: { parts: { key: isText, value: isBytes }, others: ofKeyWrite },
-  delete: { parts: { key: isText }, others: ofKeyWrite },
-  deleteRange: { parts: { range: isObject } },
-  touch: { parts: { key: isText, ttlMs: isMilliseconds } },
-};
+function shapeOf(required: Checks, others: Checks = {}, refused = restraints): Shape {
+  return { required, ...optionsOf({ type: isText, ...required, ...others }, refused) };
+}
 
-export function checkOperation(operation: unknown): void {
+const operations: Readonly<Record<string, Shape>> = {
+  get: shapeOf({ key: isText }, {}, []),
+  set: shapeOf({ key: isText, value: isBytes }, ofSet),
+  delete: shapeOf({ key: isText }, ofDelete),
+  deleteRange: shapeOf({ range: isObject }, {}, [...restraints, 'limit']),
+  touch: shapeOf({ key: isText, ttlMs: isDuration }),
+} satisfies Record<Operation['type'], Shape>;
+
+export function checkOperation(operation: Operation<Bytes>): void {
   const type = isPlainObject(operation) ? operation.type : undefined;
-  const known = typeof type === 'string' ? operations[type] : undefined;
-  if (known === undefined) {
+  const shape = typeof type === 'string' ? operations[type] : undefined;
+  if (shape === undefined) {
     const expected = isOneOf(...Object.keys(operations))(undefined) ?? '';
     throw mustBe('type of the operation', expected, type);
   }
-  checkParts('the operation', operation, known.parts, known.others);
-  if (type === 'deleteRange' && isPlainObject(operation)) checkRange(operation.range);
+  checkParts('the operation', operation, shape.required, shape.known);
+  refuseFields('the operation', operation, shape.refused);
+  if (operation.type === 'deleteRange') checkedDeleteRange(operation.range, operation);
 }
 
-export function checkList(what: string, list: unknown): void {
-  if (!Array.isArray(list)) throw mustBe(what, 'an array', list);
-}
+export const isList: Check = (value) => (Array.isArray(value) ? undefined : 'an array');
+
+const lists: Checks = { compares: isList, success: isList, failure: isList };
 
 export function checkTransaction(transaction: Partial<Transaction<Bytes>>): void {
-  const isList: Check = (value) => (Array.isArray(value) ? undefined : 'an array');
-  const lists = { compares: isList, success: isList, failure: isList };
-  checkFields('the transaction', transaction, lists);
-  const { compares = [], success = [], failure = [] } = transaction;
-  for (const one of compares) checkParts('a comparison', one, comparison);
-  for (const operation of [...success, ...failure]) checkOperation(operation);
+  const { compares, success, failure } = knownFields('the transaction', transaction, lists);
+  // While a list is missing, any further field may be meant for it: `if` for `compares`.
+  if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);
+  refuseFields('the transaction', transaction, restraints);
+  for (const one of compares ?? []) checkParts('a comparison', one, comparison);
+  for (const operation of [...(success ?? []), ...(failure ?? [])]) checkOperation(operation);
 }
 
-/** Checks an object that must have all `required` fields. Besides them it may have a type and the `allowed` ones. */
-function checkParts(what: string, value: unknown, required: Checks, allowed: Checks = {}): void {
-  checkFields(what, value, { type: isText, ...allowed, ...required });
-  if (!isPlainObject(value)) return;
+/** Checks an object that must have all `required` fields, and may have the other `known` ones. */
+function checkParts(what: string, value: unknown, required: Checks, known = required): void {
+  if (!isPlainObject(value)) throw mustBe(what, 'an object', value);
+  knownFields(what, value, known);
   for (const [name, check] of Object.entries(required)) {
-    if (value[name] === undefined) {
-      throw mustBe(`${name} of ${what}`, check(undefined) ?? 'given', undefined);
-    }
+    if (!isAbsent(value[name])) continue;
+    throw mustBe(`${name} of ${what}`, check(undefined) ?? 'given', value[name]);
   }
 }

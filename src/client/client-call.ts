@@ -1,6 +1,6 @@
 import { tracingChannel } from 'node:diagnostics_channel';
-import { checkKey, checkOptions, checkRange } from './check-arguments.ts';
-import type { CallOptions, KeyRange } from './kv-api.ts';
+import { checkedOptions, checkKey, type Method } from './check-arguments.ts';
+import type { CallOptions } from './kv-api.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
 /** What subscribers of the channel `mokv:call` get of each call, besides its result or error. */
@@ -14,40 +14,33 @@ export interface CallRecord {
 /** A diagnostics channel of Node, to which OpenTelemetry and others subscribe. Without subscribers it costs nothing. */
 const callChannel = tracingChannel<string, CallRecord>('mokv:call');
 
-/** Runs a call of a program: checks its options, publishes a record of it, and gives the program an error of its own. */
-export async function clientCall<Result>(
-  record: CallRecord,
-  options: CallOptions,
-  run: () => Promise<Result>,
+/**
+ * Runs a call of a program: checks its options, publishes a record of it, and gives the program an error of its own.
+ * `run` gets only the options that the method has.
+ */
+export async function clientCall<Options extends CallOptions, Result>(
+  record: CallRecord & { readonly method: Method },
+  given: Options,
+  run: (options: Partial<Options>) => Promise<Result>,
 ): Promise<Result> {
-  checkOptions(options, record.method);
+  const options = checkedOptions(record.method, given);
   try {
-    return await (callChannel.hasSubscribers ? callChannel.tracePromise(run, record) : run());
+    return await (callChannel.hasSubscribers
+      ? callChannel.tracePromise(() => run(options), record)
+      : run(options));
   } catch (error) {
     throw errorForCaller(error, options.signal);
   }
 }
 
-export function keyCall<Result>(
-  method: string,
+export function keyCall<Options extends CallOptions, Result>(
+  method: Method,
   key: string,
-  options: CallOptions,
-  run: () => Promise<Result>,
+  given: Options,
+  run: (options: Partial<Options>) => Promise<Result>,
 ): Promise<Result> {
-  return clientCall({ method, key }, options, async () => {
+  return clientCall({ method, key }, given, async (options) => {
     checkKey(key);
-    return run();
-  });
-}
-
-export function rangeCall<Result>(
-  method: string,
-  range: KeyRange,
-  options: CallOptions,
-  run: () => Promise<Result>,
-): Promise<Result> {
-  return clientCall({ method, key: range?.prefix }, options, async () => {
-    checkRange(range);
-    return run();
+    return run(options);
   });
 }

@@ -33,6 +33,15 @@ describe('connect', () => {
     client.close();
   });
 
+  it('ignores further fields, unless they are nearly an option', async () => {
+    const settings = { tls: false, host: 'a', port: 1, ttl: 5, context: {}, tracer: {} } as const;
+    (await connect('a:1', settings)).close();
+    const misspelt = { ...settings, clusterID: 'x' };
+    await expect(connect('a:1', misspelt)).rejects.toMatchObject({
+      hint: 'did you mean "clusterId"?',
+    });
+  });
+
   it('refuses what is no address, and names what is no certificate', async () => {
     const pems = { ca: missing, cert: missing, key: missing };
     await expect(connect('nonsense', pems)).rejects.toMatchObject({ code: 'USAGE' });
@@ -98,6 +107,9 @@ describe('connect without certificates', () => {
     process.env.MOKV_INSECURE = 'true';
     await expect(untyped('a:1', { tls: true })).rejects.toMatchObject({
       message: 'the option "tls: true" and env MOKV_INSECURE contradict each other',
+    });
+    await expect(untyped({ servers: 'a:1' })).rejects.toMatchObject({
+      message: 'there is no "servers" in the options',
     });
     await expect(untyped({ timeout: 5 })).rejects.toMatchObject({
       message: 'there is no "timeout" in the options',

@@ -7,6 +7,7 @@ import {
   isPlainObject,
   isText,
   isTime,
+  knownFields,
   mustBe,
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
@@ -65,7 +66,6 @@ const known: Checks = {
   cert: isPem,
   key: isPem,
   serverName: isText,
-  context: isText,
   home: (value) => (isPlainObject(value) ? undefined : 'an address'),
   clusterId: isText,
   clientId: isText,
@@ -91,21 +91,23 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
   const isTarget = typeof first === 'string';
   if (!isTarget && second !== undefined) throw mustBe('the address', 'a string', first);
   const options = (isTarget ? second : first) ?? {};
-  checkFields('the options', options, known);
   // The client keeps `rest`, which has no private key.
-  const { tls, ca, cert, key, serverName, context, ...rest } = options;
+  const { tls, ca, cert, key, serverName, ...rest } = knownFields('the options', options, known);
   const target = isTarget ? first.replace(/^mokv:\/\/\//, '') : undefined;
   const endpoints = target?.split(',').map(endpointOf);
   const identity = givenSecurity({ tls, ca, cert, key, serverName });
   if (endpoints !== undefined && identity !== undefined) {
     return new KvClient(endpoints, identity, rest);
   }
+  // A further field may be meant for what is missing. To ignore `servers` or `certFile` would lead to the cluster or to
+  // the user that the environment names.
+  checkFields('the options', options, { ...known, context: isText });
   const [{ readConnectionEnvironment }, { resolveConnection }] = await Promise.all([
     import('./contexts/connection-environment.ts'),
     import('./contexts/resolve-connection.ts'),
   ]);
   const resolved = await resolveConnection(readConnectionEnvironment(), {
-    context,
+    context: options.context,
     endpoints: target,
     serverName,
   });

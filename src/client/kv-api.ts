@@ -98,36 +98,20 @@ export interface DeleteResult {
   readonly previous: Item | undefined;
 }
 
-/** The keys that match every field that is given; without any field, all keys. */
+/**
+ * The keys that match every field that is given; without any field, all keys. A read ignores a field that is undefined.
+ * A delete refuses it, because `{ prefix: tenant }` would mean all keys when `tenant` is undefined.
+ */
 export interface KeyRange {
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
   /** The first key. */
-  readonly start?: string;
+  readonly start?: string | undefined;
   /** The end of the range; this key itself is not in it. */
-  readonly end?: string;
+  readonly end?: string | undefined;
 }
 
-/**
- * A range whose bounds cannot be undefined: `{ prefix: tenant }` would mean all keys when `tenant` is undefined.
- */
-export type Bounded<Range extends KeyRange> = Range & NoInfer<WithoutUndefined<Range>>;
-
-type WithoutUndefined<Range> = {
-  readonly [Name in keyof Range]: Name extends keyof KeyRange
-    ? MayBeUndefined<Range, Name> extends true
-      ? never
-      : unknown
-    : never;
-};
-
-/** False for an optional field, and for every field in a program without strict null checks. */
-type MayBeUndefined<Range, Name extends keyof Range> = undefined extends string
-  ? false
-  : Partial<Pick<Range, Name>> extends Pick<Range, Name>
-    ? false
-    : undefined extends Range[Name]
-      ? true
-      : false;
+/** @deprecated Use `KeyRange`. This type and the type parameter of the calls on ranges are kept for programs of 0.2.0. */
+export type Bounded<Range extends KeyRange> = Range;
 
 export interface MatchOptions extends ReadOptions {
   /**

@@ -1,5 +1,6 @@
 import type { mokv } from '../api/gen/messages.js';
 import { keysService, kvService } from '../api/services.ts';
+import { isMilliseconds, isWholeNumber } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/host-port.ts';
 import { serialQueue } from '../shared/serial-queue.ts';
@@ -8,17 +9,19 @@ import { ClusterClient } from './administration/cluster-client.ts';
 import { GossipClient } from './administration/gossip-client.ts';
 import { NodeCalls } from './administration/node-calls.ts';
 import {
+  checkedDeleteRange,
+  checkedOptions,
+  checkedRange,
   checkGiven,
   checkKey,
-  checkList,
   checkOperation,
-  checkOptions,
-  checkRange,
   checkTransaction,
-  checkWriteOptions,
-  keyWriteOptions,
+  isDuration,
+  isList,
+  isRequestId,
+  wireNumber,
 } from './check-arguments.ts';
-import { clientCall, keyCall, rangeCall } from './client-call.ts';
+import { clientCall, keyCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
 import { runBatch } from './keys/batch.ts';
 import { importItems } from './keys/import-items.ts';
@@ -51,7 +54,6 @@ import { jsonCodec, textCodec } from './keys/value-codec.ts';
 import { watchRange } from './keys/watch-range.ts';
 import { Writes } from './keys/writes.ts';
 import type {
-  Bounded,
   Bytes,
   CallOptions,
   Consistency,
@@ -150,14 +152,14 @@ export class KvClient implements AsyncDisposable {
 
   /** NOT_FOUND when the key is absent. Linearizable by default. */
   get(key: string, options: ReadOptions = {}): Promise<ItemRead> {
-    return keyCall('get', key, options, () => this.#get(key, options));
+    return keyCall('get', key, options, (call) => this.#get(key, call));
   }
 
   /** As `get`, but undefined when the key is absent. */
   find(key: string, options: ReadOptions = {}): Promise<ItemRead | undefined> {
-    return keyCall('find', key, options, async () => {
+    return keyCall('find', key, options, async (call) => {
       try {
-        return await this.#get(key, options);
+        return await this.#get(key, call);
       } catch (error) {
         if (error instanceof MokvError && error.code === 'NOT_FOUND') return undefined;
         throw error;
@@ -166,69 +168,68 @@ export class KvClient implements AsyncDisposable {
   }
 
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
-    return keyCall('set', key, options, async () => {
-      checkWriteOptions(options, keyWriteOptions);
-      const operation = { set: setRequest(key, value, options) };
-      return setResultOf((await this.#run({ key, operation, options })).set ?? {});
+    return keyCall('set', key, options, async (call) => {
+      const operation = { set: setRequest(key, value, call) };
+      return setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
     });
   }
 
   /** Deleting an absent key succeeds. */
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
-    return keyCall('delete', key, options, async () => {
-      checkWriteOptions(options, keyWriteOptions);
-      const operation = { delete: deleteRequest(key, options) };
-      return deleteResultOf((await this.#run({ key, operation, options })).delete ?? {});
+    return keyCall('delete', key, options, async (call) => {
+      const operation = { delete: deleteRequest(key, call) };
+      return deleteResultOf((await this.#run({ key, operation, options: call })).delete ?? {});
     });
   }
 
   /** Gives a key another time to live; 0 stands for ever. NOT_FOUND when it is absent. */
   touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
-    return keyCall('touch', key, options, async () => {
-      checkGiven({ ttlMs });
-      checkWriteOptions(options, keyWriteOptions);
-      const operation = { touch: touchRequest(key, ttlMs, options) };
-      const touched = (await this.#run({ key, operation, options })).touch ?? {};
+    return keyCall('touch', key, options, async (call) => {
+      checkGiven('ttlMs', ttlMs, isDuration);
+      const operation = { touch: touchRequest(key, ttlMs, call) };
+      const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
       // An older server does not say what remains. Right after the write that is all of it, whatever the clocks show.
       return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
     });
   }
 
   /** One page, at most `limit` entries. */
-  range<Range extends KeyRange>(
-    range: Bounded<Range>,
+  range<Range extends KeyRange = KeyRange>(
+    range: NoInfer<Range>,
     options: RangeOptions = {},
   ): Promise<RangeResult> {
-    return rangeCall('range', range, options, () => readRange(this.#calls, range, options));
+    return clientCall({ method: 'range', key: range?.prefix }, options, async (call) =>
+      readRange(this.#calls, checkedRange(range), call),
+    );
   }
 
   /** All entries from one revision, as they come, up to `limit`. */
-  rangeAll<Range extends KeyRange>(
-    range: Bounded<Range>,
+  rangeAll<Range extends KeyRange = KeyRange>(
+    range: NoInfer<Range>,
     options: RangeOptions = {},
   ): AsyncGenerator<RangeEntry, void, void> {
-    checkRange(range);
-    checkOptions(options, 'rangeAll');
-    const call = withOneDeadline(options);
-    return stoppable(options.signal, (signal) => readAll(this.#calls, range, { ...call, signal }));
+    const bounds = checkedRange(range);
+    const call = withOneDeadline(checkedOptions('rangeAll', options));
+    return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
-  count<Range extends KeyRange>(
-    range: Bounded<Range>,
+  count<Range extends KeyRange = KeyRange>(
+    range: NoInfer<Range>,
     options: MatchOptions = {},
   ): Promise<{ readonly count: number; readonly revision: number }> {
-    return rangeCall('count', range, options, () => countRange(this.#calls, range, options));
+    return clientCall({ method: 'count', key: range?.prefix }, options, async (call) =>
+      countRange(this.#calls, checkedRange(range), call),
+    );
   }
 
   /** Deletes all keys of the range at one revision. With `dryRun` it only counts them. */
-  deleteRange<Range extends KeyRange>(
-    range: Bounded<Range>,
+  deleteRange<Range extends KeyRange = KeyRange>(
+    range: NoInfer<Range>,
     options: RequestOptions & { readonly dryRun?: boolean | undefined } = {},
   ): Promise<DeleteRangeResult> {
-    return rangeCall('deleteRange', range, options, async () => {
-      checkWriteOptions(options, ['requestId', 'dryRun']);
-      const { dryRun = false, ...call } = options;
-      const request = { range: rangeField(range), dryRun };
+    return clientCall({ method: 'deleteRange', key: range?.prefix }, options, async (checked) => {
+      const { dryRun = false, ...call } = checked;
+      const request = { range: rangeField(checkedDeleteRange(range, options)), dryRun };
       const response = dryRun
         ? await this.#calls.unary(keysService.deleteRange, request, callKinds.leaderQuery, call)
         : await this.#writes.unary(keysService.deleteRange, request, call);
@@ -238,11 +239,10 @@ export class KvClient implements AsyncDisposable {
 
   /** Compares, then does one of two lists of operations at one revision. Either all of them take effect or none. */
   txn(transaction: Partial<Transaction<Bytes>>, options: RequestOptions = {}): Promise<TxnResult> {
-    return clientCall({ method: 'txn' }, options, async () => {
-      checkWriteOptions(options, ['requestId']);
+    return clientCall({ method: 'txn' }, options, async (call) => {
       checkTransaction(transaction);
       const request = txnRequest(transaction);
-      return txnResultOf(await this.#writes.unary(keysService.txn, request, options));
+      return txnResultOf(await this.#writes.unary(keysService.txn, request, call));
     });
   }
 
@@ -251,15 +251,14 @@ export class KvClient implements AsyncDisposable {
     operations: readonly Operation<Bytes>[],
     options: CallOptions = {},
   ): Promise<readonly OperationResult[]> {
-    return clientCall({ method: 'batch' }, options, async () => {
-      checkWriteOptions(options, []);
-      checkList('operations', operations);
+    return clientCall({ method: 'batch' }, options, async (call) => {
+      checkGiven('operations', operations, isList);
       const batched = operations.map((operation) => {
         checkOperation(operation);
         const requestId = 'requestId' in operation ? operation.requestId : undefined;
-        return { message: operationMessage(operation), requestId };
+        return { message: operationMessage(operation), requestId: requestId ?? undefined };
       });
-      const results = await runBatch(this.#calls, this.#writes, batched, options);
+      const results = await runBatch(this.#calls, this.#writes, batched, call);
       return results.map(operationResultOf);
     });
   }
@@ -269,31 +268,28 @@ export class KvClient implements AsyncDisposable {
     items: AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>,
     options: ImportOptions & CallOptions = {},
   ): Promise<ImportResult> {
-    return clientCall({ method: 'import' }, options, async () => {
-      checkWriteOptions(options, ['ifAbsent', 'dryRun', 'onProgress']);
-      return importItems(this.#calls, items, options);
-    });
+    return clientCall({ method: 'import' }, options, (call) =>
+      importItems(this.#calls, items, call),
+    );
   }
 
   /** Every change, without a gap. It ends when the loop is left, or with CANCELLED when the signal comes. */
-  watch<Range extends KeyRange>(
-    range: Bounded<Range>,
+  watch<Range extends KeyRange = KeyRange>(
+    range: NoInfer<Range>,
     options: WatchOptions = {},
   ): AsyncGenerator<WatchMessage, void, void> {
-    checkRange(range);
-    checkOptions(options);
-    return stoppable(options.signal, (signal) =>
-      watchRange(this.#calls, range, { ...options, signal }),
-    );
+    const bounds = checkedRange(range);
+    const call = checkedOptions('watch', options);
+    return stoppable(call.signal, (signal) => watchRange(this.#calls, bounds, { ...call, signal }));
   }
 
   /** The outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
   outcome(requestId: RequestId, options: CallOptions = {}): Promise<Outcome> {
-    return clientCall({ method: 'outcome' }, options, async () => {
-      checkGiven({ requestId });
+    return clientCall({ method: 'outcome' }, options, async (call) => {
+      checkGiven('requestId', requestId, isRequestId);
       const request = { requestId };
       const kind = callKinds.leaderQuery;
-      const answer = await this.#calls.unary(keysService.outcome, request, kind, options);
+      const answer = await this.#calls.unary(keysService.outcome, request, kind, call);
       return answer.known
         ? { known: true, result: operationResultOf(answer.result ?? {}) }
         : { known: false };
@@ -302,30 +298,29 @@ export class KvClient implements AsyncDisposable {
 
   /** The clients whose request ids the cluster remembers, at most 1,000. Those of other users need `observe`. */
   sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
-    return clientCall({ method: 'sessions' }, options, async () => {
-      const request = { limit: options.limit ?? 0 };
+    return clientCall({ method: 'sessions' }, options, async (call) => {
+      const request = { limit: wireNumber(call.limit ?? 0) };
       const { sessions, total } = await this.#calls
-        .unary(keysService.sessions, request, callKinds.leaderQuery, options)
+        .unary(keysService.sessions, request, callKinds.leaderQuery, call)
         .catch(explainNoSessions);
       return { sessions: sessions.map(sessionOf), total };
     });
   }
 
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
-    return clientCall({ method: 'grantLease' }, options, async () => {
-      checkGiven({ ttlMs });
-      checkWriteOptions(options, ['requestId']);
-      const granted = await this.#writes.unary(keysService.grantLease, { ttlMs }, options);
+    return clientCall({ method: 'grantLease' }, options, async (call) => {
+      checkGiven('ttlMs', ttlMs, isMilliseconds);
+      const granted = await this.#writes.unary(keysService.grantLease, { ttlMs }, call);
       return { id: granted.leaseId, ttlMs: granted.ttlMs, revision: granted.revision };
     });
   }
 
   /** Renews a lease. @returns its time to live in milliseconds. NOT_FOUND when it has ended. */
   keepLease(leaseId: number, options: CallOptions = {}): Promise<number> {
-    return clientCall({ method: 'keepLease' }, options, async () => {
-      checkGiven({ leaseId });
+    return clientCall({ method: 'keepLease' }, options, async (call) => {
+      checkGiven('leaseId', leaseId, isWholeNumber);
       const kind = callKinds.leaderQuery;
-      return (await this.#calls.unary(keysService.keepLease, { leaseId }, kind, options)).ttlMs;
+      return (await this.#calls.unary(keysService.keepLease, { leaseId }, kind, call)).ttlMs;
     });
   }
 
@@ -339,10 +334,9 @@ export class KvClient implements AsyncDisposable {
 
   /** Ends a lease at once, and deletes its keys. NOT_FOUND when it has ended. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
-    return clientCall({ method: 'revokeLease' }, options, async () => {
-      checkGiven({ leaseId });
-      checkWriteOptions(options, ['requestId']);
-      const answer = await this.#writes.unary(keysService.revokeLease, { leaseId }, options);
+    return clientCall({ method: 'revokeLease' }, options, async (call) => {
+      checkGiven('leaseId', leaseId, isWholeNumber);
+      const answer = await this.#writes.unary(keysService.revokeLease, { leaseId }, call);
       return deleteRangeResultOf(answer);
     });
   }
@@ -355,18 +349,18 @@ export class KvClient implements AsyncDisposable {
     options: CallOptions &
       Pick<RangeOptions, 'limit'> & { readonly leaseId?: number | undefined } = {},
   ): Promise<readonly LeaseInfo[]> {
-    return clientCall({ method: 'leases' }, options, async () => {
-      const request = { leaseId: options.leaseId ?? 0, limit: options.limit ?? 0 };
+    return clientCall({ method: 'leases' }, options, async (call) => {
+      const request = { leaseId: call.leaseId ?? 0, limit: wireNumber(call.limit ?? 0) };
       const kind = callKinds.leaderQuery;
-      const { leases } = await this.#calls.unary(keysService.leases, request, kind, options);
+      const { leases } = await this.#calls.unary(keysService.leases, request, kind, call);
       // An older server ignores the limit.
-      return leases.slice(0, options.limit || undefined).map(leaseOf);
+      return leases.slice(0, request.limit || undefined).map(leaseOf);
     });
   }
 
   getServers(options: CallOptions = {}): Promise<readonly ServerInfo[]> {
-    return clientCall({ method: 'getServers' }, options, async () => {
-      const response = await this.#calls.unary(kvService.getServers, {}, callKinds.query, options);
+    return clientCall({ method: 'getServers' }, options, async (call) => {
+      const response = await this.#calls.unary(kvService.getServers, {}, callKinds.query, call);
       return response.servers.map(({ id, rpcAddr, isLeader }) => ({
         id: id ?? '',
         address: rpcAddr ?? '',
@@ -379,8 +373,8 @@ export class KvClient implements AsyncDisposable {
   list(
     options: CallOptions & { readonly consistency?: Consistency | undefined } = {},
   ): AsyncGenerator<KeyValue, void, void> {
-    checkOptions(options);
-    return stoppable(options.signal, (signal) => this.#list({ ...options, signal }));
+    const call = checkedOptions('list', options);
+    return stoppable(call.signal, (signal) => this.#list({ ...call, signal }));
   }
 
   /** Ends all calls. */

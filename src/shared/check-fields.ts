@@ -1,5 +1,5 @@
 import { MokvError } from './errors.ts';
-import { nearestName } from './nearest-name.ts';
+import { isOtherSpelling, isSlip, nearestName } from './nearest-name.ts';
 import { quoted } from './quoted.ts';
 
 /** Returns what the value must be, for example "a number", or undefined if it is right. */
@@ -16,11 +16,60 @@ export function checkFields(what: string, fields: unknown, checks: Checks): void
   for (const name in fields) {
     const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
     const value = fields[name];
-    if (check === undefined) throw unknownField(what, name, checks);
+    if (check === undefined) throw unknownField(what, name, Object.keys(checks));
     if (value === undefined) continue;
     const expected = check(value);
     if (expected !== undefined) throw mustBe(name, expected, value);
   }
+}
+
+/**
+ * The fields that `checks` contains, without those that are null. Others are ignored, because TypeScript lets a program
+ * pass an object that has more: its settings, or an item that it has read.
+ * @throws USAGE for a wrong value, and for a field that is a misspelling of a known one.
+ */
+export function knownFields<Fields extends object>(
+  what: string,
+  fields: Fields,
+  checks: Checks,
+): Partial<Fields> {
+  if (!isPlainObject(fields)) throw mustBe(what, 'an object', fields);
+  for (const name in fields) {
+    const meant = Object.hasOwn(checks, name) ? undefined : meantField(fields, name, checks);
+    if (meant !== undefined) throw unknownField(what, name, [meant], meant);
+  }
+  const known: Partial<Fields> = {};
+  for (const name in checks) {
+    const value = fields[name];
+    if (isAbsent(value)) continue;
+    const expected = checks[name]?.(value);
+    if (expected !== undefined) throw mustBe(name, expected, value);
+    Reflect.set(known, name, value);
+  }
+  return known;
+}
+
+/**
+ * The known field that was meant by the unknown field `written`, if any. A field that is given was not meant a second
+ * time. A similar name is an accident if its value would not do: an object `tracer` is no function `trace`.
+ */
+export function meantField(
+  fields: Readonly<Record<string, unknown>>,
+  written: string,
+  checks: Checks,
+): string | undefined {
+  const value = fields[written];
+  if (isAbsent(value)) return undefined;
+  return Object.keys(checks).find(
+    (name) =>
+      isAbsent(fields[name]) &&
+      (isOtherSpelling(written, name) ||
+        (isSlip(written, name) && checks[name]?.(value) === undefined)),
+  );
+}
+
+export function isAbsent(value: unknown): value is null | undefined {
+  return value === undefined || value === null;
 }
 
 /**
@@ -62,9 +111,12 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function unknownField(what: string, name: string, checks: Checks): MokvError {
-  const names = Object.keys(checks);
-  const nearest = nearestName(name, names);
+function unknownField(
+  what: string,
+  name: string,
+  names: readonly string[],
+  nearest = nearestName(name, names),
+): MokvError {
   return new MokvError('USAGE', `there is no ${quoted(name)} in ${what}`, {
     hint: nearest ? `did you mean "${nearest}"?` : `there is ${names.join(', ')}`,
   });

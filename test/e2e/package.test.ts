@@ -102,7 +102,7 @@ describe('the installed package without what is optional', () => {
       import('mokv').then(async (imported) => {
         const ofImport = await imported.connect('no address', { tls: false }).catch((error) => error);
         const ofRequire = await required.connect('no address', { tls: false }).catch((error) => error);
-        const ofNode = await startNode({ config: { 'no-key': '' } }).catch((error) => error);
+        const ofNode = await startNode({ config: { rpcPort: '1' } }).catch((error) => error);
         const errors = [ofImport, ofRequire, ofNode];
         console.log(
           imported.MokvError === required.MokvError,

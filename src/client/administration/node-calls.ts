@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
-import { checkOptions } from '../check-arguments.ts';
+import { checkedOptions } from '../check-arguments.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
@@ -36,9 +36,9 @@ export class NodeCalls {
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
     kind: CallKind,
-    { at, ...options }: NodeCallOptions,
+    given: NodeCallOptions,
   ): Promise<Response> {
-    checkOptions(options);
+    const { at, ...options } = checkedOptions('node', given);
     try {
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
       const call = this.#calls.limitsOf(options);
@@ -53,11 +53,13 @@ export class NodeCalls {
   async *stream<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
-    { at, ...given }: NodeCallOptions,
+    given: NodeCallOptions,
   ): AsyncGenerator<Response, void, void> {
-    checkOptions(given);
+    const { at, ...checked } = checkedOptions('node', given);
     const options =
-      given.patienceMs === undefined ? { deadline: Number.POSITIVE_INFINITY, ...given } : given;
+      checked.patienceMs === undefined
+        ? { deadline: Number.POSITIVE_INFINITY, ...checked }
+        : checked;
     const kind = callKinds.query;
     try {
       if (at === undefined) {
@@ -76,10 +78,10 @@ export class NodeCalls {
   async upload<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     requests: () => AsyncIterable<RequestShape>,
-    options: CallOptions,
+    given: CallOptions,
     timeoutMs: number,
   ): Promise<Response> {
-    checkOptions(options);
+    const options = checkedOptions('node', given);
     try {
       const call = { ...options, ...this.#calls.limitsOf(options, timeoutMs) };
       return await this.#calls.run(method, callKinds.leaderChange, call, (connection, part) =>

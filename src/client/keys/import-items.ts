@@ -1,9 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { mustBe } from '../../shared/check-fields.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { knownFields, mustBe } from '../../shared/check-fields.ts';
 import { afterWrites } from '../../shared/leader-errors.ts';
-import { bytesOf, checkGiven, checkKey } from '../check-arguments.ts';
+import { bytesOf, checkKey, isDuration, wireNumber } from '../check-arguments.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import { streamTimeoutMs, whileProgressing, withOneDeadline } from '../routing/call-limits.ts';
@@ -17,6 +16,8 @@ const limits = {
 
 /** A part has no request id. It goes to another server only when nothing of it was applied. */
 const kind = { ...callKinds.write, repeat: 'never' } as const;
+
+const optionalFields = { ttlMs: isDuration };
 
 type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
 
@@ -77,13 +78,11 @@ async function* partsOf(items: Items, over: AbortSignal): AsyncGenerator<Part, P
   let bytes = 0;
   for await (const item of items) {
     if (over.aborted) break;
-    const { key, ttlMs } = item;
-    // Other fields are ignored, for instance those of an item that was read. But `ttl` is meant as a time to live.
-    if ('ttl' in item) throw new MokvError('USAGE', 'an item has "ttlMs", and no "ttl"');
+    const { key } = item;
+    const { ttlMs } = knownFields('an item', item, optionalFields);
     checkKey(key);
-    if (ttlMs !== undefined) checkGiven({ ttlMs });
     const value = bytesOf(item.value);
-    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs }) });
+    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs: wireNumber(ttlMs) }) });
     bytes += key.length + value.byteLength;
     if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
     yield part;

@@ -1,6 +1,6 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorOfFailure } from '../../api/status.ts';
-import { bytesOf } from '../check-arguments.ts';
+import { bytesOf, wireNumber } from '../check-arguments.ts';
 import type {
   Bytes,
   Compare,
@@ -41,7 +41,7 @@ export function consistencyFields({
   if (consistency !== 'stale') return {};
   return {
     consistency: api.Consistency.CONSISTENCY_STALE,
-    ...(maxLagMs === undefined ? {} : { maxLagMs }),
+    ...(maxLagMs === undefined ? {} : { maxLagMs: wireNumber(maxLagMs) }),
   };
 }
 
@@ -49,7 +49,7 @@ export function getRequest(key: string, options: ReadOptions): api.IGetRequest {
   const { revision, consistency } = options;
   const request: api.IGetRequest = { key };
   if (consistency === 'stale') Object.assign(request, consistencyFields(options));
-  if (revision !== undefined) request.revision = revision;
+  if (revision !== undefined) request.revision = wireNumber(revision);
   return request;
 }
 
@@ -59,8 +59,8 @@ export function setRequest(
   { condition, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
 ): api.ISetRequest {
   const request: api.ISetRequest = { key, value: bytesOf(value) };
-  if (condition !== undefined) request.condition = conditionMessage(condition);
-  if (ttlMs !== undefined) request.ttlMs = ttlMs;
+  if (condition) request.condition = conditionMessage(condition);
+  if (ttlMs) request.ttlMs = wireNumber(ttlMs);
   if (keepTtl !== undefined) request.keepTtl = keepTtl;
   if (leaseId !== undefined) request.leaseId = leaseId;
   if (returnPrevious !== undefined) request.returnPrevious = returnPrevious;
@@ -72,7 +72,7 @@ export function deleteRequest(
   { condition, returnPrevious }: DeleteOptions<Bytes>,
 ): api.IDeleteRequest {
   const request: api.IDeleteRequest = { key };
-  if (condition !== undefined) request.condition = conditionMessage(condition);
+  if (condition) request.condition = conditionMessage(condition);
   if (returnPrevious !== undefined) request.returnPrevious = returnPrevious;
   return request;
 }
@@ -82,7 +82,7 @@ export function touchRequest(
   ttlMs: number,
   { condition }: { readonly condition?: Condition<Bytes> | undefined },
 ): mokv.v1.ITouchRequest {
-  return { key, ttlMs, ...conditionField(condition) };
+  return { key, ttlMs: wireNumber(ttlMs), ...conditionField(condition) };
 }
 
 export function rangeField({ prefix, start, end }: KeyRange): mokv.v1.IKeyRange {
@@ -101,12 +101,12 @@ export function rangeRequest(
   return {
     range: rangeField(range),
     ...consistencyFields(options),
-    ...(limit === undefined ? {} : { limit }),
+    ...(limit === undefined ? {} : { limit: wireNumber(limit) }),
     ...(reverse === undefined ? {} : { reverse }),
     ...(keysOnly === undefined ? {} : { keysOnly }),
     ...(countOnly === undefined ? {} : { countOnly }),
     ...(delimiter === undefined ? {} : { delimiter }),
-    ...(revision === undefined ? {} : { revision }),
+    ...(revision === undefined ? {} : { revision: wireNumber(revision) }),
     ...(match === undefined ? {} : { match, ignoreCase: ignoreCase ?? false }),
   };
 }
@@ -148,7 +148,9 @@ export function watchRequest(
     ...from,
     ...(keysOnly === undefined ? {} : { keysOnly }),
     ...(previous === undefined ? {} : { previous }),
-    ...(progressIntervalMs === undefined ? {} : { progressIntervalMs }),
+    ...(progressIntervalMs === undefined
+      ? {}
+      : { progressIntervalMs: wireNumber(progressIntervalMs) }),
   };
 }
 

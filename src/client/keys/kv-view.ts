@@ -3,7 +3,7 @@ import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapePattern } from '../../shared/key-pattern.ts';
 import type { serialQueue } from '../../shared/serial-queue.ts';
-import { bytesOf, checkKey, checkOptions } from '../check-arguments.ts';
+import { bytesOf, checkedOptions, checkedRange, checkKey } from '../check-arguments.ts';
 import type {
   Bytes,
   CallOptions,
@@ -29,9 +29,9 @@ const limits = {
 export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId'>;
 export type ViewOptions = Omit<RangeOptions, 'keysOnly' | 'delimiter'> & {
   /** The first name. */
-  readonly start?: string;
+  readonly start?: string | undefined;
   /** The end of the range; this name itself is not in it. */
-  readonly end?: string;
+  readonly end?: string | undefined;
 };
 
 type Turns = ReturnType<typeof serialQueue>;
@@ -132,8 +132,8 @@ export class KvView<Value> {
    * until it resolves, by default 30 s.
    */
   async follow(options: FollowOptions = {}): Promise<FollowedMap<Value>> {
-    checkOptions(options);
-    return FollowedMap.start(this.#client, this.prefix, this.#codec, options);
+    const checked = checkedOptions('follow', options);
+    return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
   }
 
   /** Refuses undefined, which would else become the key "undefined". */
@@ -165,15 +165,15 @@ export class KvView<Value> {
   }
 
   async *#entries(given: ViewOptions): AsyncGenerator<[string, Value], void, void> {
-    const { start, end, ...options } = given;
+    const { start, end } = checkedRange(given);
     const range = {
-      ...(this.prefix === '' ? {} : { prefix: this.prefix }),
-      ...('start' in given ? { start: this.#nameOf(start) } : {}),
-      ...('end' in given ? { end: this.#nameOf(end) } : {}),
+      prefix: this.prefix || undefined,
+      start: start === undefined ? undefined : this.#nameOf(start),
+      end: end === undefined ? undefined : this.#nameOf(end),
     };
-    if (typeof options.match === 'string')
-      options.match = escapePattern(this.prefix) + options.match;
-    for await (const entry of this.#client.rangeAll(range, options)) {
+    const match =
+      typeof given.match === 'string' ? escapePattern(this.prefix) + given.match : given.match;
+    for await (const entry of this.#client.rangeAll(range, { ...given, match })) {
       if (entry.type !== 'item' || entry.rawKey) continue;
       yield [entry.key.slice(this.prefix.length), this.#codec.decode(entry.value, entry.key)];
     }

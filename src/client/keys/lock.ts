@@ -1,7 +1,7 @@
 import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { checkKey, checkOptions, checkWriteOptions } from '../check-arguments.ts';
+import { checkedOptions, checkKey } from '../check-arguments.ts';
 import type { Bytes, CallOptions } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { deadlineOf } from '../routing/call-limits.ts';
@@ -90,14 +90,13 @@ export class LockKey {
   static async acquire(
     client: KvClient,
     { name, value }: { readonly name: string; readonly value: Bytes },
-    options: PlaceOptions,
+    given: PlaceOptions,
   ): Promise<LockKey> {
     if (typeof client?.grantLease !== 'function') {
       throw mustBe('client', 'what connect() gave', client);
     }
     checkKey(name);
-    checkOptions(options);
-    checkWriteOptions(options, ['ttlMs']);
+    const options = checkedOptions('lock', given);
     const { ttlMs = limits.defaultTtlMs } = options;
     const deadline = deadlineOf(options);
     const timer = new AbortController();

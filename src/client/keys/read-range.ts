@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { wireNumber } from '../check-arguments.ts';
 import type { Connection } from '../connection/connection.ts';
 import type {
   KeyRange,
@@ -101,7 +102,7 @@ class RangePosition {
   constructor(range: KeyRange, options: RangeOptions) {
     this.#range = range;
     this.#options = options;
-    this.revision = options.revision;
+    this.revision = wireNumber(options.revision ?? 0) || undefined;
   }
 
   /** The request for the rest. */

@@ -20,6 +20,9 @@ describe('checkOptions', () => {
     [{ datadir: '/tmp' }, 'startNode has no option "datadir": did you mean dataDir?'],
     [{ nodeName: 'n1' }, `startNode has no option "nodeName": in config it is 'node-name'`],
     [{ colour: 'red' }, 'startNode has no option "colour": it has port, dataDir, logger, '],
+    [{ config: {}, nodeName: 'n1' }, `startNode has no option "nodeName": in config it is `],
+    [{ config: {}, onfailure() {} }, 'startNode has no option "onfailure": did you mean onF'],
+    [{ config: { insecur: true } }, `config has no key "insecur": did you mean 'insecure'?`],
     [{ port: '8400' }, 'port must be a whole number from 0 to 65535, and is a string'],
     [{ port: 65_536 }, 'port must be a whole number from 0 to 65535, and is 65536'],
     [{ dataDir: null }, 'dataDir must be the path of a directory, and is null'],
@@ -43,6 +46,8 @@ describe('checkOptions', () => {
     {},
     { port: undefined, dataDir: undefined },
     { port: 8400, config: { 'rpc-port': '8400' } },
+    { host: 'a', nodeName: 'n1', config: { 'node-name': 'n1', nodeName: 'n1', colour: 'red' } },
+    { dataDir: '/tmp', config: { 'data-dir': '/tmp' } },
     { config: { 'config-file': 'a.yaml', bootstrap: true, founders: ['a', 'b'] }, home: '/tmp' },
   ])('accepts %j', (options) => {
     expect(refusalOf(options)).toBe('accepted');

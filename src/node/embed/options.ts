@@ -3,10 +3,11 @@ import {
   isFunction,
   isPlainObject,
   isWholeNumber,
+  meantField,
   mustBe,
 } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { nearestName } from '../../shared/nearest-name.ts';
+import { isOtherSpelling, isSlip, nearestName } from '../../shared/nearest-name.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { configFileKey, configKeyNames } from '../config/config-keys.ts';
 import { logLevels } from '../observability/logger.ts';
@@ -39,12 +40,17 @@ export interface EmbeddedNodeOptions {
    * Called when the node has failed and serves nothing any more. The program should then stop it. Without this
    * function the error is thrown as an uncaught exception, which ends the process unless it has a handler for them.
    */
-  readonly onFailure?: ((error: unknown) => void) | undefined;
+  readonly onFailure?: FailureListener | undefined;
   /** Called when the node has left the cluster at somebody's request. The program should then stop it. */
   readonly onLeft?: (() => void) | undefined;
 }
 
+/** The type of a method, which unlike that of a function also takes `(error: Error) => void`. */
+type FailureListener = { listen(error: unknown): void }['listen'];
+
 export type EmbeddedConfig = Readonly<Record<string, string | boolean | readonly string[]>>;
+
+const keyNames: readonly string[] = [configFileKey, ...configKeyNames];
 
 const isDirectory: Check = (value) =>
   typeof value === 'string' && value !== '' ? undefined : 'the path of a directory';
@@ -66,17 +72,36 @@ const checks: Readonly<Record<keyof EmbeddedNodeOptions, Check>> = {
   onLeft: isFunction,
 };
 
-/** Checks the options, because callers in JavaScript have no types. @throws USAGE before anything is opened. */
+/**
+ * Checks the options, because callers in JavaScript have no types. Beside `config` further fields are ignored, unless
+ * they are nearly the name of an option or of a key. @throws USAGE before anything is opened.
+ */
 export function checkOptions(options: EmbeddedNodeOptions): void {
   const given: unknown = options;
   if (!isPlainObject(given)) throw mustBe('what startNode is given', 'an object', given);
   for (const [name, value] of Object.entries(given)) {
-    if (!isOption(name)) throw unknownOption(name);
-    const expected = value === undefined ? undefined : checks[name](value);
-    if (expected !== undefined) throw mustBe(name, expected, value);
+    if (value === undefined) continue;
+    if (isOption(name)) {
+      const expected = checks[name](value);
+      if (expected !== undefined) throw mustBe(name, expected, value);
+    } else if (mayBeMeant(given, name)) throw unknownOption(name);
   }
   refuseContradictions(options);
   if (options.config !== undefined) checkConfig(options.config, options.port);
+}
+
+/** Without `config` every further field may be meant for the node, which would else keep nothing of its data. */
+function mayBeMeant(given: Readonly<Record<string, unknown>>, name: string): boolean {
+  const { config } = given;
+  if (!isPlainObject(config)) return true;
+  const flag = asFlag(name);
+  const isMissingKey = keyNames.includes(flag) && !(flag in config);
+  return isMissingKey || meantField(given, name, checks) !== undefined;
+}
+
+/** The fields of `config` that are no keys, and have no effect. */
+export function ignoredKeys(config: EmbeddedConfig): readonly string[] {
+  return Object.keys(config).filter((key) => !keyNames.includes(key));
 }
 
 function isOption(name: string): name is keyof EmbeddedNodeOptions {
@@ -98,7 +123,7 @@ function unknownOption(name: string): MokvError {
   const nearest = flag === 'rpc-port' ? 'port' : nearestName(name, names);
   let advice = `it has ${names.join(', ')}`;
   if (nearest !== undefined) advice = `did you mean ${nearest}?`;
-  else if (configKeyNames.some((key) => key === flag)) advice = `in config it is '${flag}'`;
+  else if (keyNames.includes(flag)) advice = `in config it is '${flag}'`;
   return new MokvError('USAGE', `startNode has no option ${quoted(name)}: ${advice}`);
 }
 
@@ -110,7 +135,7 @@ function refuseContradictions(options: EmbeddedNodeOptions): void {
   if (config === undefined && home !== undefined) {
     refuse('home is for the defaults of config: without it, dataDir says where everything is kept');
   }
-  if (config !== undefined && dataDir !== undefined) {
+  if (config !== undefined && dataDir !== undefined && dataDir !== config['data-dir']) {
     refuse("dataDir and config contradict each other: say it in config, as 'data-dir'");
   }
   if (logger !== undefined && logFileDescriptor !== undefined) {
@@ -119,9 +144,16 @@ function refuseContradictions(options: EmbeddedNodeOptions): void {
 }
 
 function checkConfig(config: EmbeddedConfig, port: number | undefined): void {
-  const names = [configFileKey, ...configKeyNames];
-  for (const [key, value] of Object.entries(config)) {
-    if (!names.includes(key)) throw unknownKey(key, nearestName(asFlag(key), names));
+  for (const written of ignoredKeys(config)) {
+    const missing = keyNames.filter((key) => !(key in config));
+    const meant =
+      missing.find((key) => isOtherSpelling(written, key)) ??
+      missing.find((key) => isSlip(written, key));
+    if (meant === undefined) continue;
+    throw new MokvError('USAGE', `config has no key ${quoted(written)}: did you mean '${meant}'?`);
+  }
+  for (const key of keyNames) {
+    const value = config[key];
     if (value === undefined || isFlagValue(value)) continue;
     throw mustBe(`'${key}' in config`, 'a string, as the flag has it', value);
   }
@@ -136,10 +168,4 @@ function checkConfig(config: EmbeddedConfig, port: number | undefined): void {
 function isFlagValue(value: unknown): boolean {
   const isList = Array.isArray(value) && value.every((item) => typeof item === 'string');
   return isList || typeof value === 'string' || typeof value === 'boolean';
-}
-
-function unknownKey(key: string, nearest: string | undefined): MokvError {
-  const advice =
-    nearest === undefined ? 'the keys are the flags of mokv serve' : `did you mean '${nearest}'?`;
-  return new MokvError('USAGE', `config has no key ${quoted(key)}: ${advice}`);
 }

@@ -12,7 +12,7 @@ import { prepareStart } from '../start/prepare-start.ts';
 import type { Shutdown } from '../start/shutdown.ts';
 import { startNode } from '../start/start-node.ts';
 import { receiverFor } from './log-target.ts';
-import type { EmbeddedConfig, EmbeddedNodeOptions } from './options.ts';
+import { type EmbeddedConfig, type EmbeddedNodeOptions, ignoredKeys } from './options.ts';
 
 const limits = {
   /** The time limit for a cluster of one node to become the leader and to apply its log. */
@@ -57,6 +57,9 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const file = { fileDescriptor, isTerminal: false, isUnbuffered: true };
   const logger = createLogger(config, target === undefined ? file : receiverFor(target));
   shutdown.add(() => logger.close());
+  for (const key of ignoredKeys(flags)) {
+    logger.log.warn({ key }, 'ignoring a key of config that is no flag of mokv serve');
+  }
   const made = await prepareStart(loaded, logger.log);
   const clients = new EmbeddedClients(loaded);
   shutdown.add(() => clients.close());
