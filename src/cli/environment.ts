@@ -61,6 +61,6 @@ export function workingDirectory(): string | undefined {
 }
 
 /** The environment of a program that mokv runs. */
-export function variablesOfChild(added: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+export function variablesOfChild(added: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
   return { ...process.env, ...added };
 }

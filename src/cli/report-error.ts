@@ -1,4 +1,5 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { jsonText } from '../shared/quoted.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf, exitCodeOfBug } from './exit-codes.ts';
@@ -31,7 +32,7 @@ export function errorReport(
   const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
   const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
   const lines = json
-    ? `${JSON.stringify({ error: { code, exit, message, hint, request_id } })}\n`
+    ? `${jsonText({ error: { code, exit, message, hint, request_id } })}\n`
     : `mokv: ${escapeLine(message)}\n${hintLine}`;
   return { text: stack + lines, exit };
 }

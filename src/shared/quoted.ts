@@ -5,8 +5,13 @@ const limits = { quotedBytesMax: 128 } as const;
  * 128 bytes, so that nobody can forge a line or flood the log.
  */
 export function quoted(text: string): string {
-  return JSON.stringify(shortened(text)).replace(
-    /[\u007f-\u009f\u2028\u2029]/g,
+  return jsonText(shortened(text));
+}
+
+/** JSON that a terminal only shows: JSON.stringify leaves the controls above U+001F, and those that reorder text. */
+export function jsonText(value: unknown): string {
+  return JSON.stringify(value).replace(
+    /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }

@@ -6,6 +6,7 @@ import {
 } from '../../client/administration/member-records.ts';
 import { countVoters, isInContact, isVoter, quorumRecord } from '../cluster/quorum.ts';
 import { count, formatContact } from '../output/format-quantity.ts';
+import { wordToPaste } from '../output/shell-word.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
 
 export function quorumFindings(view: ClusterView, members: readonly MemberRecord[]): Finding[] {
@@ -212,14 +213,17 @@ function nonMemberFinding(view: ClusterView, member: MemberRecord): Finding {
       severity: 'warning',
       what: `${id} is in the gossip pool and not in the cluster`,
       evidence,
-      remedy: `mokv member add ${id} ${addr}; if it was removed on purpose, stop it`,
+      remedy: `mokv member add ${wordToPaste(id, 'NAME')} ${wordToPaste(addr, 'HOST:PORT')}; if it was removed on purpose, stop it`,
     };
   }
   return {
     severity: 'notice',
     what: `${id} is in the gossip pool and no node of the cluster`,
     evidence,
-    remedy: gossip === 'alive' ? `stop it if it is not yours` : `mokv gossip force-leave ${id}`,
+    remedy:
+      gossip === 'alive'
+        ? `stop it if it is not yours`
+        : `mokv gossip force-leave ${wordToPaste(id, 'NAME')}`,
   };
 }
 

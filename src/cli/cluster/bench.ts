@@ -23,6 +23,7 @@ import { formatTable } from '../output/format-table.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';
+import { shellWord } from '../output/shell-word.ts';
 import { keyOf, type Load, type LoadResult, prepareKeys, runLoad } from './bench-load.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
 
@@ -181,7 +182,7 @@ async function cleanUp(
     await client.deleteRange({ prefix }, call);
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;
-    const remedy = `mokv delete --prefix ${prefix}`;
+    const remedy = `mokv delete --prefix ${shellWord(prefix)}`;
     await write(stderr, `${escapeLine(`keys stay behind: ${error.message}; ${remedy}`)}\n`);
   }
 }

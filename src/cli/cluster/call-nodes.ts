@@ -1,5 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { majorityOf } from '../../shared/majority.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import type { NodeTarget } from '../arguments/node-targets.ts';
 import type { CommandContext } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
@@ -55,9 +56,9 @@ export async function printOutcomes<Answer>(
       ? { id: outcome.id, error: null, ...view.record(outcome.answer) }
       : { id: outcome.id, error: errorRecord(outcome.failure) },
   );
-  if (output === 'json') await write(stdout, `${JSON.stringify({ nodes: records })}\n`);
+  if (output === 'json') await write(stdout, `${jsonText({ nodes: records })}\n`);
   else if (output === 'ndjson') {
-    await write(stdout, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+    await write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
   } else if (!quiet) {
     const lines = answersOf(outcomes).map(
       ({ id, answer }) => `${escapeLine(`${id}: ${view.text(answer)}`)}\n`,

@@ -4,6 +4,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -75,7 +76,7 @@ type ClusterEvent = mokv.v1.ClusterEvent;
 async function printEvents(context: CommandContext, options: EventsOptions): Promise<void> {
   const print = async (event: ClusterEvent): Promise<void> => {
     const line = isJson(options.output)
-      ? JSON.stringify(clusterEventRecord(event))
+      ? jsonText(clusterEventRecord(event))
       : clusterEventText(event);
     await write(context.stdout, `${line}\n`);
   };

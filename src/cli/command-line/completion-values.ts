@@ -4,6 +4,7 @@ import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { CommandContext } from '../command-context.ts';
 import { shownCommands } from '../command-context.ts';
+import { isPlainWord } from '../output/shell-word.ts';
 
 const limits = {
   /** How long the user waits for the cluster at most. */
@@ -78,7 +79,7 @@ async function keysUnder(
 
 async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<string[]> {
   const { servers } = await cluster.status(call);
-  return servers.map(({ id }) => id ?? '');
+  return servers.map(({ id }) => id ?? '').filter(isPlainWord);
 }
 
 /** Returns nothing if a call fails, because an error would disturb the line that the user is typing. */
@@ -122,10 +123,8 @@ export async function completeKeys(
     keysOnly: true,
     delimiter,
   });
-  return entries.map((entry) => (entry.type === 'item' ? entry.key : entry.prefix)).filter(isPlain);
-}
-
-/** Whether a key needs no quotes in any shell. Others are not offered, because each shell quotes differently. */
-function isPlain(key: string): boolean {
-  return /^[^\s\p{Cc}\\'"`$&|;<>()*?[\]{}!#~]+$/u.test(key);
+  // Others are not offered, because each shell quotes differently.
+  return entries
+    .map((entry) => (entry.type === 'item' ? entry.key : entry.prefix))
+    .filter(isPlainWord);
 }

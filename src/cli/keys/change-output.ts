@@ -1,4 +1,5 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import type { OutputStream } from '../command-context.ts';
 import { isJson } from '../output/output.ts';
 import {
@@ -6,9 +7,9 @@ import {
   metaFields,
   renderKey,
   renderValue,
-  type ValueOutputOptions,
   valueFields,
 } from '../output/value-output.ts';
+import type { KeyRecord, RecordOptions } from './left-out-keys.ts';
 
 /** A change as `watch` and `history` print it. */
 export type KeyChange =
@@ -20,10 +21,6 @@ export type KeyChange =
       readonly revision: number;
       readonly isExpired: boolean;
     };
-
-export interface ChangeOutputOptions extends ValueOutputOptions {
-  readonly null?: boolean;
-}
 
 export function changesOf(message: WatchMessage): readonly KeyChange[] {
   switch (message.type) {
@@ -48,6 +45,10 @@ export function keyOf(change: KeyChange): string {
   return change.type === 'set' ? change.item.key : change.key;
 }
 
+export function partsOf(change: KeyChange): KeyRecord {
+  return { ...(change.type === 'set' ? change.item : change), hasFields: true };
+}
+
 export function revisionOf(change: KeyChange): number {
   return change.type === 'set' ? change.item.modRevision : change.revision;
 }
@@ -55,10 +56,10 @@ export function revisionOf(change: KeyChange): number {
 /** Formats a change as a line: revision, type, key, and the value or "expired". */
 export function renderChange(
   change: KeyChange,
-  options: ChangeOutputOptions,
+  options: RecordOptions,
   stdout: OutputStream,
 ): string | Uint8Array {
-  if (isJson(options.output)) return `${JSON.stringify(recordOf(change))}\n`;
+  if (isJson(options.output)) return `${jsonText(recordOf(change))}\n`;
   const key = renderKey(keyOf(change), options, stdout);
   const head = `${revisionOf(change)}\t${change.type}\t${key}`;
   const end = options.null ? '\0' : '\n';

@@ -48,7 +48,7 @@ export function register(program: Command, context: CommandContext): void {
       'mokv delete --prefix tmp/ --dry-run',
       "mokv delete --match 'session/*/tmp'",
       'mokv delete --range log/2024 log/2025 -y',
-      'mokv list tmp/ -0 | xargs -0 mokv delete',
+      'mokv list tmp/ -0 | xargs -0 mokv delete --',
     ],
     exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   });

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { type Command, Option } from 'commander';
 import type { ElectedLeader, Leadership } from '../../client/keys/election.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { jsonText, quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -124,7 +124,7 @@ async function printLeader(
 ): Promise<void> {
   if (isJson(output)) {
     const shown = leader && { token: leader.fencingToken, ...valueFields(leader.value) };
-    await write(stdout, `${JSON.stringify({ leader: shown ?? null })}\n`);
+    await write(stdout, `${jsonText({ leader: shown ?? null })}\n`);
     return;
   }
   if (leader === undefined) {

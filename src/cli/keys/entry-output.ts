@@ -1,5 +1,6 @@
+import { jsonText } from '../../shared/quoted.ts';
 import { ageField } from '../arguments/consistency-option.ts';
-import type { OutputStream } from '../command-context.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
 import { BufferedOutput, isJson } from '../output/output.ts';
 import {
   expiryText,
@@ -7,34 +8,43 @@ import {
   metaFields,
   renderKey,
   renderValue,
-  type ValueOutputOptions,
   valueFields,
 } from '../output/value-output.ts';
+import { type KeyRecord, LeftOutKeys, type RecordOptions } from './left-out-keys.ts';
 import type { ListedEntry } from './list-entries.ts';
 
-export interface EntryOutputOptions extends ValueOutputOptions {
+export interface EntryOutputOptions extends RecordOptions {
   readonly values?: boolean;
   readonly meta?: boolean;
-  readonly null?: boolean;
 }
 
-/** Prints a line for each entry, as they come. Returns how many there were. */
+/** Prints a line for each entry, as they come. Returns how many there were, unless one had to be left out. */
 export async function printEntries(
-  stdout: OutputStream,
+  context: CommandContext,
   options: EntryOutputOptions,
   entries: AsyncIterable<ListedEntry> | Iterable<ListedEntry>,
 ): Promise<number> {
+  const { stdout } = context;
   const output = new BufferedOutput(stdout);
+  const leftOut = new LeftOutKeys(context, options);
   let printed = 0;
   try {
     for await (const entry of entries) {
+      if (!(await leftOut.admits(partsOf(entry, options)))) continue;
       await output.add(renderEntry(entry, options, stdout));
       printed += 1;
     }
   } finally {
     await output.flush();
   }
+  leftOut.end();
   return printed;
+}
+
+function partsOf(entry: ListedEntry, { values, meta }: EntryOutputOptions): KeyRecord {
+  if (entry.type === 'group') return { key: entry.prefix };
+  const { key, rawKey, value } = entry;
+  return { key, rawKey, hasFields: values || meta, value: values && !meta ? value : undefined };
 }
 
 function renderEntry(
@@ -42,7 +52,7 @@ function renderEntry(
   options: EntryOutputOptions,
   stdout: OutputStream,
 ): string | Uint8Array {
-  if (isJson(options.output)) return `${JSON.stringify(recordOf(entry, options))}\n`;
+  if (isJson(options.output)) return `${jsonText(recordOf(entry, options))}\n`;
   const shown = renderKey(entry.type === 'item' ? entry.key : entry.prefix, options, stdout);
   const end = options.null ? '\0' : '\n';
   if (entry.type === 'group') return `${shown}${end}`;

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { jsonText } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -72,7 +73,7 @@ async function allExist(
   );
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));
   if (isJson(options.output)) {
-    await write(context.stdout, records.map((record) => `${JSON.stringify(record)}\n`).join(''));
+    await write(context.stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
   }
   const absent = records.filter(({ exists }) => !exists).map(({ key }) => key);
   if (absent.length === 0) return;
@@ -91,7 +92,7 @@ async function anyExists(
   const exists = await withClient(context, options, (client, call) =>
     hasKey(client, selection, { ...call, ...read }),
   );
-  if (isJson(options.output)) await write(context.stdout, `${JSON.stringify({ exists })}\n`);
+  if (isJson(options.output)) await write(context.stdout, `${jsonText({ exists })}\n`);
   if (exists) return;
   const { message, hint } = noneSelected('exists', selection);
   if (hint !== undefined) await printNote(context, options, message, hint);

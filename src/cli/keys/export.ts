@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import type { CallOptions, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import {
   addTransferOptions,
   type ClientCommandOptions,
@@ -23,6 +23,7 @@ import {
   type SelectionOptions,
   selectionOf,
 } from './key-selection.ts';
+import { LeftOutKeys } from './left-out-keys.ts';
 import { namesNoKeys } from './list-entries.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
 
@@ -75,16 +76,17 @@ async function exportKeys(
   const names = keysFrom === undefined ? undefined : await readKeyNames(context, keysFrom);
   const output = new BufferedOutput(context.stdout);
   const progress = createProgress(context, options, { label: 'exporting', unit: 'keys' });
+  const leftOut = new LeftOutKeys(context, options);
   let isEmpty = true;
   try {
     await withTransferClient(context, options, async (client, call) => {
       await refusePattern(client, call, { command: 'export', argument });
-      const lines =
+      const items =
         names === undefined
-          ? rangeLines(client, selection, call)
-          : namedLines(client, selection, names, call);
-      for await (const line of lines) {
-        await output.add(line);
+          ? rangeItems(client, selection, call)
+          : namedItems(client, selection, names, call);
+      for await (const item of items) {
+        await output.add(await exportedLine(item, leftOut));
         progress.add(1);
         isEmpty = false;
       }
@@ -93,6 +95,7 @@ async function exportKeys(
     progress.end();
     await output.flush();
   }
+  leftOut.end();
   if (!isEmpty) return;
   // An empty file that passes for a backup is worth a note, although the output is JSON.
   const { message, hint } = noneSelected('export', selection);
@@ -104,17 +107,17 @@ async function exportKeys(
   );
 }
 
-async function* rangeLines(client: KvClient, { range, matching }: Selection, call: CallOptions) {
+async function* rangeItems(client: KvClient, { range, matching }: Selection, call: CallOptions) {
   try {
     for await (const entry of client.rangeAll(range, { ...call, ...matching })) {
-      if (entry.type !== 'group') yield exportedLine(entry);
+      if (entry.type !== 'group') yield entry;
     }
   } catch (error) {
     throw error instanceof MokvError && error.code === 'UNIMPLEMENTED' ? namesNoKeys(error) : error;
   }
 }
 
-async function* namedLines(
+async function* namedItems(
   client: KvClient,
   selection: Selection,
   names: readonly string[],
@@ -122,7 +125,7 @@ async function* namedLines(
 ) {
   const isSelected = keyTest(selection);
   for await (const item of readNamedKeys(client, names, call)) {
-    if (isSelected(item.key)) yield exportedLine(item);
+    if (isSelected(item.key)) yield item;
   }
 }
 
@@ -130,18 +133,19 @@ async function* namedLines(
  * Formats a line of an export. It contains the remaining TTL, because the expiry time may have passed by the time of
  * the import. `now` is for an item from a disk, of which no server says what remains.
  */
-export function exportedLine(item: Item, now?: number): string {
+export async function exportedLine(
+  item: Item,
+  leftOut: LeftOutKeys,
+  now?: number,
+): Promise<string> {
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
-    throw new MokvError(
-      'INVALID_ARGUMENT',
-      `the key ${quoted(key)} is not UTF-8, and an export cannot hold it`,
-      {
-        hint: "a snapshot holds every key: 'mokv snapshot save FILE', or of a stopped node 'mokv data save FILE'",
-      },
-    );
+    const hint =
+      "a snapshot holds every key: 'mokv snapshot save FILE', or of a stopped node 'mokv data save FILE'";
+    await leftOut.add(key, 'is not UTF-8', hint);
+    return '';
   }
   const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;
   const ttl = left === undefined ? {} : { ttl_ms: Math.max(left, 1) };
-  return `${JSON.stringify({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
+  return `${jsonText({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
 }

@@ -102,7 +102,7 @@ async function getSelected(
   const read = { ...consistencyOf(options), revision: options.rev, keysOnly };
   const printed = await withClient(context, options, (client, call) => {
     const entries = listEntries(client, selection, { ...call, ...read });
-    return printEntries(context.stdout, { ...options, values: true }, entries);
+    return printEntries(context, { ...options, values: true }, entries);
   });
   if (printed === 0) throw noneSelected('get', selection);
 }
@@ -122,7 +122,7 @@ async function getNamed(
     await printAlone(context, options, only);
   } else {
     const entries = found.filter((one) => one !== undefined);
-    await printEntries(context.stdout, { ...options, values: true }, entries);
+    await printEntries(context, { ...options, values: true }, entries);
   }
   const absent = keys.filter((_, index) => found[index] === undefined);
   if (absent.length > 0) throw keysNotFound('get', absent);

@@ -14,13 +14,7 @@ import { addHelp } from '../help/command-help.ts';
 import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
-import {
-  type ChangeOutputOptions,
-  changesOf,
-  type KeyChange,
-  keyOf,
-  renderChange,
-} from './change-output.ts';
+import { changesOf, type KeyChange, keyOf, partsOf, renderChange } from './change-output.ts';
 import {
   addSelectionOptions,
   keyTest,
@@ -30,13 +24,14 @@ import {
   selectionText,
   watchedRange,
 } from './key-selection.ts';
+import { LeftOutKeys, type RecordOptions } from './left-out-keys.ts';
 
 const limits = {
   /** The shortest interval of progress messages that a server accepts. */
   progressMs: 100,
 } as const;
 
-interface HistoryOptions extends ConnectionOptions, SelectionOptions, ChangeOutputOptions {}
+interface HistoryOptions extends ConnectionOptions, SelectionOptions, RecordOptions {}
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('history').argument('[key]', 'key to look at');
@@ -68,6 +63,7 @@ async function history(
   const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
   const isSelected = selection ? keyTest(selection) : () => true;
   const { stdout } = context;
+  const leftOut = new LeftOutKeys(context, options);
   let isEmpty = true;
   const from = await withClient(context, options, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
@@ -76,8 +72,9 @@ async function history(
     const oldest = await oldestRevision(client, range, bounds);
     for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
       if (!isSelected(keyOf(change))) continue;
-      await write(stdout, renderChange(change, options, stdout));
       isEmpty = false;
+      if (await leftOut.admits(partsOf(change)))
+        await write(stdout, renderChange(change, options, stdout));
     }
     return oldest;
   });
@@ -87,6 +84,7 @@ async function history(
     await printNote(context, options, `no change of ${subject} is known`, hint);
   }
   if (from > 1) await printNote(context, options, `changes before revision ${from} are forgotten`);
+  leftOut.end();
 }
 
 interface Bounds {

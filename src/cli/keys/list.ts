@@ -54,7 +54,7 @@ export function register(program: Command, context: CommandContext): void {
       'mokv list cfg/ --limit 100 --after cfg/k99',
       'mokv list log/ -r --limit 1',
       'mokv list cfg/ -j | jq -r .key',
-      'mokv list tmp/ -0 | xargs -0 mokv delete',
+      'mokv list tmp/ -0 | xargs -0 mokv delete --',
     ],
     exitCodes: [0, 2, 5, 6],
   });
@@ -112,7 +112,7 @@ async function list(
   const printed = await withClient(context, options, async (client, call) => {
     await refusePattern(client, { ...read, ...call }, { command: 'list', argument });
     const request = { ...options, ...read, ...call, keysOnly: !options.values };
-    return printEntries(stdout, options, listEntries(client, selection, request));
+    return printEntries(context, options, listEntries(client, selection, request));
   });
   const isPage = (options.after ?? options.from ?? options.to) !== undefined;
   if (printed === 0 && !isPage) await noteNone(context, options, noneSelected('list', selection));

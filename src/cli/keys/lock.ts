@@ -16,6 +16,7 @@ import type { CommandContext } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote } from '../output/output.ts';
+import { wordToPaste } from '../output/shell-word.ts';
 import { runChild } from './run-child.ts';
 
 export function register(program: Command, context: CommandContext): void {
@@ -160,7 +161,7 @@ async function holderOf(
 }
 
 function alreadyHeld(name: string, holder: Item | undefined): MokvError {
-  const since = holder && `mokv get ${holder.key} --meta tells since when`;
+  const since = holder && `mokv get ${wordToPaste(holder.key, 'KEY')} --meta tells since when`;
   return new MokvError('CONDITION_FAILED', `somebody else holds the lock ${quoted(name)}`, {
     hint: holder?.leaseId === 0 ? strayHint(holder) : since,
   });

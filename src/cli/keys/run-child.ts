@@ -14,7 +14,7 @@ const limits = {
 export interface ChildRun {
   /** The program and its arguments. */
   readonly words: readonly string[];
-  readonly variables: Readonly<Record<string, string>>;
+  readonly variables: Readonly<Record<string, string | undefined>>;
   /** What the program reads from stdin. Undefined: it shares stdin with mokv. */
   readonly input?: Uint8Array;
   /** Passed on to the program; its abort reason is the name of the signal. */

@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import type { CallOptions, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import { addConfirmOptions, type ConfirmOptions, requireAnswer } from '../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -31,6 +32,7 @@ import {
   type SelectionOptions,
   selectionInsteadOf,
 } from './key-selection.ts';
+import { LeftOutKeys } from './left-out-keys.ts';
 
 interface TtlOptions
   extends ClientCommandOptions,
@@ -186,19 +188,22 @@ async function showSelected(
 ): Promise<void> {
   const { stdout } = context;
   const output = new BufferedOutput(stdout);
+  const leftOut = new LeftOutKeys(context, options);
   let leases: LeaseTimes | undefined;
   let isEmpty = true;
   await withClient(context, options, async (client, call) => {
     const read = { ...call, ...selection.matching, keysOnly: true };
     for await (const item of client.rangeAll(selection.range, read)) {
       if (item.type === 'group') continue;
+      if (!(await leftOut.admits({ ...item, hasFields: true }))) continue;
       if (item.leaseId !== 0) leases ??= await leaseTimes(client, call);
       const { text, record } = answerOf(item, leases ?? noLeases);
       const line = `${renderKey(item.key, options, stdout)}\t${text}`;
-      await output.add(`${isJson(options.output) ? JSON.stringify(record) : line}\n`);
+      await output.add(`${isJson(options.output) ? jsonText(record) : line}\n`);
       isEmpty = false;
     }
   }).finally(() => output.flush());
+  leftOut.end();
   if (isEmpty) throw noneSelected('ttl', selection);
 }
 

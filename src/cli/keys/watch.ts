@@ -16,10 +16,10 @@ import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
 import {
-  type ChangeOutputOptions,
   changesOf,
   type KeyChange,
   keyOf,
+  partsOf,
   renderChange,
   revisionOf,
 } from './change-output.ts';
@@ -36,6 +36,7 @@ import {
   selectionText,
   watchedRange,
 } from './key-selection.ts';
+import { LeftOutKeys, type RecordOptions, whyNoArgument } from './left-out-keys.ts';
 import { runChild } from './run-child.ts';
 
 export function register(program: Command, context: CommandContext): void {
@@ -51,7 +52,7 @@ export function register(program: Command, context: CommandContext): void {
       'mokv watch cfg/ --initial -j',
       "mokv watch --match 'user/*/email'",
       'mokv watch --from-rev 48214',
-      "mokv watch cfg/ --exec 'echo $MOKV_WATCH_KEY is now $MOKV_WATCH_VALUE'",
+      `mokv watch cfg/ --exec 'echo "$MOKV_WATCH_KEY is now $MOKV_WATCH_VALUE"'`,
       'mokv watch jobs/done --count 1 --idle 30s',
     ],
     exitCodes: [0, 2, 3, 5, 6],
@@ -84,7 +85,7 @@ const execHelp = `What --exec runs gets MOKV_WATCH_TYPE (set or delete), MOKV_WA
 MOKV_WATCH_EXPIRED (1 for a key whose time was over) and, of text that is not too long,
 MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`;
 
-interface WatchOptions extends ConnectionOptions, SelectionOptions, ChangeOutputOptions {
+interface WatchOptions extends ConnectionOptions, SelectionOptions, RecordOptions {
   readonly fromRev?: number;
   readonly initial?: boolean;
   readonly exec?: string;
@@ -105,13 +106,14 @@ async function watchKeys(
 ): Promise<void> {
   const selection = selectionOf(argument, options);
   const idle = new IdleTimer(options.idle);
+  const leftOut = new LeftOutKeys(context, options);
   try {
     await withClient(context, options, async (client, call) => {
       // A watch has no deadline. This read has one, and fails if the cluster does not answer.
       const isUsed = await hasKey(client, { range: watchedRange(selection), matching: {} }, call);
       if (!isUsed && options.match === undefined) await checkPrefix(context, options, argument);
       idle.restart();
-      await follow(context, client, { selection, idle, options });
+      await follow(context, client, { selection, idle, leftOut, options });
     });
   } catch (error) {
     if (!idle.signal.aborted || context.signal.aborted) throw error;
@@ -119,6 +121,7 @@ async function watchKeys(
   } finally {
     idle.stop();
   }
+  leftOut.end();
 }
 
 /** For a prefix that no key has. Keys that match it as a pattern may be still to come, so none need exist. */
@@ -135,13 +138,14 @@ async function checkPrefix(
 interface Following {
   readonly selection: Selection;
   readonly idle: IdleTimer;
+  readonly leftOut: LeftOutKeys;
   readonly options: WatchOptions;
 }
 
 async function follow(
   context: CommandContext,
   client: KvClient,
-  { selection, idle, options }: Following,
+  { selection, idle, leftOut, options }: Following,
 ): Promise<void> {
   const messages = client.watch(watchedRange(selection), {
     fromRevision: options.fromRev,
@@ -159,7 +163,7 @@ async function follow(
     }
     for (const change of changesOf(message).filter((one) => isSelected(keyOf(one)))) {
       idle.stop();
-      await handleChange(context, change, options);
+      await handleChange(context, change, leftOut, options);
       remaining -= 1;
       if (remaining === 0) return;
       idle.restart();
@@ -170,12 +174,16 @@ async function follow(
 async function handleChange(
   { stdout, signal }: CommandContext,
   change: KeyChange,
+  leftOut: LeftOutKeys,
   options: WatchOptions,
 ): Promise<void> {
+  const parts = partsOf(change);
   if (options.exec === undefined) {
-    await write(stdout, renderChange(change, options, stdout));
+    if (await leftOut.admits(parts)) await write(stdout, renderChange(change, options, stdout));
     return;
   }
+  const why = whyNoArgument(parts);
+  if (why) return leftOut.add(parts.key, why, 'no variable can hold it; -o json prints every key');
   const code = await runChild({
     words: ['sh', '-c', options.exec],
     variables: variablesOf(change),
@@ -185,16 +193,15 @@ async function handleChange(
   if (code !== 0) throw new ReportedExit(code);
 }
 
-function variablesOf(change: KeyChange): Record<string, string> {
+/** Those that are undefined are not inherited either, as from the --exec of another watch. */
+function variablesOf(change: KeyChange): Record<string, string | undefined> {
   const value = change.type === 'set' ? change.item.value : undefined;
   return {
     MOKV_WATCH_TYPE: change.type,
     MOKV_WATCH_KEY: keyOf(change),
     MOKV_WATCH_REVISION: `${revisionOf(change)}`,
-    ...(change.type === 'delete' && change.isExpired ? { MOKV_WATCH_EXPIRED: '1' } : {}),
-    ...(value !== undefined && fitsVariable(value)
-      ? { MOKV_WATCH_VALUE: Buffer.from(value).toString() }
-      : {}),
+    MOKV_WATCH_EXPIRED: change.type === 'delete' && change.isExpired ? '1' : undefined,
+    MOKV_WATCH_VALUE: value && fitsVariable(value) ? Buffer.from(value).toString() : undefined,
   };
 }
 

@@ -1,3 +1,4 @@
+import { jsonText } from '../../shared/quoted.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import type { ColorOptions } from './color.ts';
 import { escapeLine } from './escape-control.ts';
@@ -34,7 +35,7 @@ export async function printResult(
   options: OutputOptions,
   result: { readonly text: string; readonly record: object },
 ): Promise<void> {
-  if (isJson(options.output)) await write(context.stdout, `${JSON.stringify(result.record)}\n`);
+  if (isJson(options.output)) await write(context.stdout, `${jsonText(result.record)}\n`);
   else if (!options.quiet) await write(context.stdout, `${result.text}\n`);
 }
 
@@ -48,6 +49,16 @@ export async function printNote(
   if (quiet || isJson(output)) return;
   const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
   await write(stderr, `mokv: ${escapeLine(note)}\n${hintLine}`);
+}
+
+/** Tells what of the input was not taken as it stands. A script with JSON on stdout hears it, too. */
+export async function printWarnings(
+  context: Pick<CommandContext, 'stderr'>,
+  options: OutputOptions,
+  warnings: readonly string[],
+): Promise<void> {
+  for (const warning of warnings)
+    await printNote(context, { ...options, output: 'plain' }, warning);
 }
 
 export function isJson(format: OutputFormat | undefined): boolean {
@@ -91,9 +102,9 @@ async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promi
   const cellsOf = (item: Item): string[] => listing.cells(item).map(escapeLine);
   switch (format) {
     case 'json':
-      return `${JSON.stringify(listing.document(items.map(listing.record)))}\n`;
+      return `${jsonText(listing.document(items.map(listing.record)))}\n`;
     case 'ndjson':
-      return items.map((item) => `${JSON.stringify(listing.record(item))}\n`).join('');
+      return items.map((item) => `${jsonText(listing.record(item))}\n`).join('');
     case 'table': {
       const { formatTable } = await import('./format-table.ts');
       const footer = listing.footer === undefined ? '' : `${escapeLine(listing.footer)}\n`;

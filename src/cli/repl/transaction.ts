@@ -1,6 +1,6 @@
 import type { Operation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { jsonText, quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { checkKey } from '../arguments/key-argument.ts';
@@ -166,7 +166,7 @@ async function print(
   const { key } = operation;
   const { output = 'plain' } = environment;
   if (isOutputFormat(output) && isJson(output)) {
-    await write(stdout, `${JSON.stringify(recordOf(operation, result))}\n`);
+    await write(stdout, `${jsonText(recordOf(operation, result))}\n`);
     return;
   }
   switch (result.type) {

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
+import { jsonText } from '../../../shared/quoted.ts';
 import { addConfirmOptions } from '../../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -176,7 +177,7 @@ async function printPolicy(context: CommandContext, options: GetPolicyOptions): 
     return access.getPolicy({ ...call, at });
   });
   const { policy, model, digest, file, refusal } = found;
-  const json = `${JSON.stringify({ policy, model, digest, file })}\n`;
+  const json = `${jsonText({ policy, model, digest, file })}\n`;
   await write(context.stdout, isJson(options.output) ? json : policy);
   if (refusal === '' || options.quiet) return;
   const note = `this is the policy in force; when the node last read its files: ${refusal}`;
@@ -241,7 +242,7 @@ async function diffPolicy(
   }));
   if (isJson(options.output)) {
     const records = differences.map(({ id, lines }) => ({ id, differs: lines.length > 0, lines }));
-    await write(context.stdout, `${JSON.stringify({ nodes: records })}\n`);
+    await write(context.stdout, `${jsonText({ nodes: records })}\n`);
   } else {
     await write(context.stdout, differenceText(differences));
   }

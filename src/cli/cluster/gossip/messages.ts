@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
+import { jsonText } from '../../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -101,7 +102,7 @@ async function followEvents(context: CommandContext, options: EventsOptions): Pr
     const until = options.follow ? Number.POSITIVE_INFINITY : deadline;
     try {
       for await (const event of gossip.events({ deadline: until, signal })) {
-        const line = isJson(options.output) ? JSON.stringify(eventRecord(event)) : eventText(event);
+        const line = isJson(options.output) ? jsonText(eventRecord(event)) : eventText(event);
         await write(context.stdout, `${line}\n`);
       }
     } catch (error) {
@@ -141,9 +142,7 @@ async function queryPool(
       const isAnswer = type === 'response';
       const record = { name, type, ...(isAnswer ? payloadRecord(answer.payload) : {}) };
       const cells = [name, type, ...(isAnswer ? [payloadText(answer.payload)] : [])];
-      const line = isJson(options.output)
-        ? JSON.stringify(record)
-        : cells.map(escapeLine).join('\t');
+      const line = isJson(options.output) ? jsonText(record) : cells.map(escapeLine).join('\t');
       await write(context.stdout, `${line}\n`);
     }
   });

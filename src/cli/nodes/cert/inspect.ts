@@ -6,6 +6,7 @@ import { type CertificateFacts, readCertificateFile } from '../../../pki/inspect
 import { isRevocationList } from '../../../pki/revocation-list.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
+import { jsonText } from '../../../shared/quoted.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { escapeLine } from '../../output/escape-control.ts';
 import { isJson, write } from '../../output/output.ts';
@@ -65,7 +66,7 @@ async function inspectCertificates(
   }
   const records = certificates.map(certificateRecord);
   const lines = options.output === 'json' ? [{ certificates: records }] : records;
-  await write(context.stdout, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+  await write(context.stdout, lines.map((line) => `${jsonText(line)}\n`).join(''));
 }
 
 async function certificatesIn(directory: string): Promise<string[]> {

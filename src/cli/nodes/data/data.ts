@@ -22,6 +22,7 @@ import {
 } from '../../cluster/save-snapshot.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { exportedLine } from '../../keys/export.ts';
+import { LeftOutKeys } from '../../keys/left-out-keys.ts';
 import { escapeLine } from '../../output/escape-control.ts';
 import { formatBytes } from '../../output/format-quantity.ts';
 import { BufferedOutput, printResult } from '../../output/output.ts';
@@ -136,12 +137,14 @@ async function exportData(
 ): Promise<void> {
   const { store } = await dataOf(context, options);
   const output = new BufferedOutput(context.stdout);
+  const leftOut = new LeftOutKeys(context, options);
   const start = byteStringOfText(prefix);
   for (const [key, item] of store.view().entries(start)) {
     if (!key.startsWith(start)) break;
-    await output.add(exportedLine(itemOf(key, item), Date.now()));
+    await output.add(await exportedLine(itemOf(key, item), leftOut, Date.now()));
   }
   await output.flush();
+  leftOut.end();
 }
 
 async function saveData(

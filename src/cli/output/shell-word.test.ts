@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { isPlainWord, wordToPaste } from './shell-word.ts';
+
+it.each([
+  ['jobs/1', 'jobs/1'],
+  ['$(reboot)', "'$(reboot)'"],
+  ["\\';reboot;'", 'KEY'],
+  ['a\nb', 'KEY'],
+  ['--all', 'KEY'],
+])('%j is pasted as %s', (text, word) => {
+  expect(wordToPaste(text, 'KEY')).toBe(word);
+});
+
+it('takes no flag, expansion or hidden character for a plain word', () => {
+  const words = ['cfg/é=1', 'a-b', '--all', '=ls', 'a b', '$a', 'a\u202e', 'a\ufffd', 'a\x1b'];
+  expect(words.filter(isPlainWord)).toEqual(['cfg/é=1', 'a-b']);
+});
