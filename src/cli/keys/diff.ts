@@ -1,11 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
-import { quoted } from '../../shared/quoted.ts';
+import { jsonText, quoted } from '../../shared/quoted.ts';
 import { addTransferOptions } from '../arguments/connection-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
+import { escapeBytes } from '../output/escape-control.ts';
 import { formatBytes } from '../output/format-quantity.ts';
+import { lineDifferences } from '../output/line-differences.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { valueFields } from '../output/value-output.ts';
@@ -76,10 +78,49 @@ function valuesText(change: PlannedChange): string {
     case 'create':
       return `\t${shown(change.after)}`;
     case 'update':
-      return `\t${shown(change.before.value)} -> ${shown(change.after)}`;
+      return updateText(Buffer.from(change.before.value), Buffer.from(change.after));
     case 'delete':
       return `\t${shown(change.before.value)}`;
   }
+}
+
+const limits = {
+  /** Of a long line with one change, so many characters are shown before it and after it. */
+  contextChars: 40,
+} as const;
+
+/** Both values if they are short, or else the lines that differ. */
+function updateText(before: Buffer, after: Buffer): string {
+  const both = `\t${shown(before)} -> ${shown(after)}`;
+  if (!isUtf8(before) || !isUtf8(after)) {
+    return `${both}, from offset ${commonLength(before, after)} on`;
+  }
+  const [old, next] = [before.toString(), after.toString()];
+  if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
+  const lines = narrowed(lineDifferences(old, next));
+  if (old.endsWith('\n') !== next.endsWith('\n')) {
+    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
+  }
+  return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
+}
+
+/** If one line replaces one, cuts off what both begin and end with: JSON without blanks is one long line. */
+function narrowed(lines: string[]): string[] {
+  const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
+  if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
+  const head = commonLength(old, next);
+  const tail = commonLength(old.slice(head).reverse(), next.slice(head).reverse());
+  const start = Math.max(head - limits.contextChars, 0);
+  const cut = Math.max(tail - limits.contextChars, 0);
+  const part = (line: string[]): string =>
+    `${start > 0 ? '…' : ''}${line.slice(start, line.length - cut).join('')}${cut > 0 ? '…' : ''}`;
+  return [`-${part(old)}`, `+${part(next)}`];
+}
+
+function commonLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length += 1;
+  return length;
 }
 
 /** The beginning of a text in quotes, or the size of bytes. */
