@@ -4,6 +4,7 @@ import { type FileHandle, open, rename, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
+import { refuseDatabaseOfEtcd } from '../shared/text.ts';
 import { mokv } from './gen/messages.js';
 import { RecordSplitter } from './record-splitter.ts';
 import { magic, type SnapshotOrigin, snapshotHead } from './snapshot-head.ts';
@@ -176,17 +177,22 @@ async function headOf(path: string): Promise<{
   readonly fileBytes: number;
 }> {
   const head = await readHead(path, limits.headBytesMax);
-  if (head.subarray(0, magicOfNode.length).equals(Buffer.from(magicOfNode))) throw ofNode(path);
-  if (!head.subarray(0, magic.length).equals(Buffer.from(magic))) {
-    throw new MokvError('INVALID_ARGUMENT', `${path} is no snapshot of mokv`, {
-      hint: "'mokv snapshot save FILE' makes one",
-    });
-  }
+  checkMagic(head, path);
   const lineEnd = head.indexOf('\n', magic.length);
   if (lineEnd === -1) throw damaged(path, 'its summary has no end');
   const origin = parseOrigin(path, head.toString('utf8', magic.length, lineEnd));
   const { size } = await stat(path);
   return { headBytes: lineEnd + 1, origin, fileBytes: size };
+}
+
+/** Throws INVALID_ARGUMENT unless a snapshot begins with these bytes. */
+export function checkMagic(head: Buffer, name: string): void {
+  if (head.subarray(0, magic.length).equals(Buffer.from(magic))) return;
+  if (head.subarray(0, magicOfNode.length).equals(Buffer.from(magicOfNode))) throw ofNode(name);
+  refuseDatabaseOfEtcd(head, { name, code: 'INVALID_ARGUMENT' });
+  throw new MokvError('INVALID_ARGUMENT', `${name} is no snapshot of mokv`, {
+    hint: "'mokv snapshot save FILE' makes one",
+  });
 }
 
 async function readHead(path: string, bytes: number): Promise<Buffer> {

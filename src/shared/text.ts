@@ -1,9 +1,10 @@
 import { TextDecoder } from 'node:util';
-import { MokvError } from './errors.ts';
+import { type ErrorCode, MokvError } from './errors.ts';
 
 const limits = {
   /** A whole document of JSON may be one line. */
   lineCharsMax: 32 * 1024 * 1024,
+  pieceChars: 1024 * 1024,
 } as const;
 
 export interface TextSource {
@@ -12,6 +13,8 @@ export interface TextSource {
   readonly code: 'CONFIG' | 'USAGE';
   /** A line that begins with # may be part of a value. Otherwise it is a comment, which may be in any encoding. */
   readonly isVerbatim?: boolean;
+  /** A long line comes in several pieces, and so has no limit. */
+  readonly isInPieces?: boolean;
 }
 
 /**
@@ -65,6 +68,7 @@ class LineDecoder {
   #hasWrongBytes = false;
   #rest = '';
   #number = 1;
+  #isWithinLine = false;
 
   constructor(source: TextSource) {
     this.#source = source;
@@ -82,7 +86,10 @@ class LineDecoder {
     if (this.#rest.length > limits.lineCharsMax) {
       throw this.#wrong(`the line is longer than ${limits.lineCharsMax} characters`);
     }
-    if (isLast && this.#rest !== '') yield this.#checked(this.#rest);
+    const isPiece = this.#source.isInPieces && this.#rest.length > limits.pieceChars;
+    if (isLast ? this.#rest === '' : !isPiece || this.#rest.endsWith('\r')) return;
+    yield this.#checked(this.#rest);
+    this.#rest = '';
   }
 
   #decode(chunk: Uint8Array, isLast: boolean): string {
@@ -96,6 +103,7 @@ class LineDecoder {
       if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
         throw this.#wrong('this is compressed with gzip', "unpack it with 'gunzip' or 'zcat'");
       }
+      refuseDatabaseOfEtcd(bytes, this.#source);
       const encoding = encodingOf(bytes);
       const strict = new TextDecoder(encoding, { fatal: true });
       this.#decoders = { lenient: new TextDecoder(encoding), strict };
@@ -110,7 +118,7 @@ class LineDecoder {
 
   #checked(text: string): string {
     // Each of several files that were joined may begin with a byte-order mark.
-    const line = text.startsWith('\uFEFF') ? text.slice(1) : text;
+    const line = text.startsWith('\uFEFF') && !this.#isWithinLine ? text.slice(1) : text;
     const encoding = this.#decoders?.strict.encoding === 'utf-8' ? 'UTF-8' : 'UTF-16';
     const isWrong = this.#hasWrongBytes && line.includes('\uFFFD');
     if (isWrong && (this.#source.isVerbatim || !/^\s*#/.test(line))) {
@@ -120,7 +128,8 @@ class LineDecoder {
     if (/^[^\0]?\0[^\0]?\0/.test(line)) {
       throw this.#wrong(`the line has zero bytes, and is no text in ${encoding}`, encodingHint);
     }
-    this.#number += 1;
+    this.#isWithinLine = !line.endsWith('\n') && !line.endsWith('\r');
+    if (!this.#isWithinLine) this.#number += 1;
     return line;
   }
 
@@ -128,6 +137,25 @@ class LineDecoder {
     const { name, code } = this.#source;
     return new MokvError(code, `${name}:${this.#number}: ${what}`, { hint });
   }
+}
+
+/** The magic number of BoltDB, after the header of its first page. */
+const boltMagic = { offset: 16, bytes: Buffer.from([0xed, 0xda, 0x0c, 0xed]) } as const;
+
+/** Throws if these are the first bytes of what `etcdctl snapshot save` writes, or of `member/snap/db`. */
+export function refuseDatabaseOfEtcd(
+  head: Uint8Array,
+  { name, code }: { readonly name: string; readonly code: ErrorCode },
+): void {
+  const { offset, bytes } = boltMagic;
+  if (!bytes.equals(head.subarray(offset, offset + bytes.length))) return;
+  throw new MokvError(
+    code,
+    `${name} is a snapshot of etcd, or another BoltDB file, which mokv does not read`,
+    {
+      hint: "take the keys from an etcd that runs on it: etcdctl get '' --prefix -w json | mokv import -",
+    },
+  );
 }
 
 const encodingHint = "save it as UTF-8; 'file' tells what it is now, and 'iconv' converts it";

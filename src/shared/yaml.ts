@@ -1,6 +1,7 @@
 import {
   type Document,
   type DocumentOptions,
+  type ErrorCode,
   isScalar,
   LineCounter,
   type ParseOptions,
@@ -46,23 +47,36 @@ interface Mistake {
 
 const noBreakSpace = 'a no-break space (U+00A0) stands where YAML needs a plain one';
 
-/** What comes along with a text from a web page. The parser would blame something else, on another line. */
+/** What comes from a web page, or from another format. The parser would blame something else, on another line. */
 const pasted = [
   { pattern: /^```/m, what: '``` is the fence of Markdown, and no YAML' },
   { pattern: /\u00A0(?<=^[ -]*(?:[^\s#:]+:)?.)/m, what: noBreakSpace },
+  {
+    pattern: /^(export\s+)?[\w.-]+[ \t]*=\S*?(?<!:)(\s|$)/m,
+    what: 'YAML has NAME: value, and not NAME=value',
+  },
+  { pattern: /^\[[\w.-]+\]\s*$/m, what: 'YAML has no [section], as INI and TOML have' },
+  { pattern: /^(\/[/*]|;)\s/m, what: 'a comment of YAML begins with #' },
 ] as const;
+
+/** In place of messages that speak of the options of the library. */
+const ownWords: Partial<Record<ErrorCode, string>> = {
+  MULTIPLE_DOCS: 'a second document starts here',
+  NON_STRING_KEY:
+    'this is no text, as a key must be; put one that begins with ! * [ or { in quotes',
+};
 
 function syntaxMistakeIn({ errors, contents }: Document.Parsed, text: string): Mistake | undefined {
   const [error] = errors;
   if (error === undefined && !isScalar(contents)) return undefined;
-  for (const { pattern, what } of pasted) {
-    const offset = text.search(pattern);
-    if (offset !== -1) return { offset, what };
-  }
+  const [first] = pasted
+    .map(({ pattern, what }) => ({ offset: text.search(pattern), what }))
+    .filter(({ offset }) => offset !== -1)
+    .sort((a, b) => a.offset - b.offset);
+  if (first !== undefined) return first;
   if (error === undefined) return undefined;
   const [message = ''] = error.message.split('\n', 1);
-  const what = error.code === 'MULTIPLE_DOCS' ? 'a second document starts here' : message;
-  return { offset: error.pos[0], what };
+  return { offset: error.pos[0], what: ownWords[error.code] ?? message };
 }
 
 function scalarMistakeIn(document: Document.Parsed): Mistake | undefined {

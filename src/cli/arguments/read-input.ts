@@ -14,6 +14,8 @@ import { checkText } from './key-argument.ts';
 const limits = {
   /** Of a document that is parsed as a whole. */
   documentCharsMax: 32 * 1024 * 1024,
+  /** Enough to tell the format of a file. */
+  headBytes: 64,
 } as const;
 
 export type InputContext = Pick<CommandContext, 'stdin' | 'signal'>;
@@ -46,6 +48,15 @@ export async function* readLines(
     }
   }
   if (text !== '') yield { number, text };
+}
+
+/** Reads the lines of a file or of stdin with their ends, and a long line in pieces. */
+export function readPieces(context: InputContext, file: string): AsyncIterable<readonly string[]> {
+  return decodeLines(bytesOf(context, file), {
+    name: nameOf(file),
+    code: 'USAGE',
+    isInPieces: true,
+  });
 }
 
 /** Reads a whole file, or stdin if the file is `-` or undefined. */
@@ -207,9 +218,13 @@ function valueTooLong(): MokvError {
   });
 }
 
-/** Copies stdin to a temporary file that only this user can read, and passes its path to `use`. */
+/**
+ * Copies stdin to a temporary file that only this user can read, and passes its path to `use`. `checkHead` sees the
+ * first bytes, so that an endless stream of something else does not fill the disk.
+ */
 export async function withSpooledStdin<Result>(
   { stdin, signal }: CommandContext,
+  checkHead: (head: Buffer) => void,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
   if (stdin.isTTY) {
@@ -220,11 +235,30 @@ export async function withSpooledStdin<Result>(
   const directory = await mkdtemp(join(tmpdir(), 'mokv-stdin-'));
   const path = join(directory, 'data');
   try {
-    await pipeline(stdin, createWriteStream(path, { mode: 0o600 }), { signal }).catch((error) => {
-      throw fileErrorOf(error, 'write', path);
-    });
+    const file = createWriteStream(path, { mode: 0o600 });
+    await pipeline(stdin, (chunks) => withHeadChecked(chunks, checkHead), file, { signal }).catch(
+      (error) => {
+        throw error instanceof MokvError ? error : fileErrorOf(error, 'write', path);
+      },
+    );
     return await use(path);
   } finally {
     await rm(directory, { recursive: true });
   }
+}
+
+async function* withHeadChecked(
+  chunks: AsyncIterable<string | Uint8Array>,
+  check: (head: Buffer) => void,
+) {
+  let head: Buffer | undefined = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    head &&= Buffer.concat([head, Buffer.from(chunk)]);
+    if (head !== undefined && head.length >= limits.headBytes) {
+      check(head);
+      head = undefined;
+    }
+    yield chunk;
+  }
+  if (head !== undefined) check(head);
 }

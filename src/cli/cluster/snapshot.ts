@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
-import { readSnapshotFile, type SnapshotContents, snapshotData } from '../../api/snapshot-file.ts';
+import {
+  checkMagic,
+  readSnapshotFile,
+  type SnapshotContents,
+  snapshotData,
+} from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
@@ -241,7 +246,9 @@ export function withFile<Result>(
   file: string,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
-  return file === '-' ? withSpooledStdin(context, use) : use(file);
+  return file === '-'
+    ? withSpooledStdin(context, (head) => checkMagic(head, 'stdin'), use)
+    : use(file);
 }
 
 function nameOf(file: string): string {

@@ -1,5 +1,6 @@
 import type { CallOptions, Item, Operation, Transaction } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
@@ -7,6 +8,7 @@ import { type ClientCommandOptions, withTransferClient } from '../arguments/conn
 import { underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
+import { printWarnings } from '../output/output.ts';
 import { readDesired } from './desired-values.ts';
 
 const limits = {
@@ -35,15 +37,30 @@ export async function plan(
 ): Promise<Plan> {
   checkPrune(options);
   const { prefix = '', prune } = options;
-  const desired = await readDesired(context, path, prefix);
+  const { values: desired, blank, notes } = await readDesired(context, path, prefix);
+  await printWarnings(context, options, notes);
   return withTransferClient(context, options, async (client, call) => {
     const items = prune
       ? await readAllItems(client, prefix, call)
       : await readItems(client, desired, call);
     const planned = planChanges(desired, items);
+    refuseEmptying(planned, blank);
     const pruned = prune ? planPruning(desired, items) : [];
     return { changes: [...planned, ...pruned], unchanged: desired.size - planned.length };
   });
+}
+
+/** A template whose variable is not set leaves nothing after the colon. */
+function refuseEmptying(changes: readonly PlannedChange[], blank: ReadonlySet<string>): void {
+  const emptied = changes.find(({ action, key }) => action === 'update' && blank.has(key));
+  if (emptied === undefined) return;
+  throw new MokvError(
+    'USAGE',
+    `${quoted(emptied.key)} has a value, and the file gives none for it`,
+    {
+      hint: 'to empty it, write "" after its colon',
+    },
+  );
 }
 
 export function checkPrune({ prefix, prune }: PlanOptions): void {
@@ -173,7 +190,10 @@ function operationOf(change: PlannedChange): Operation {
 }
 
 function sorted(changes: PlannedChange[]): PlannedChange[] {
-  return changes.sort((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)));
+  return changes
+    .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
+    .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))
+    .map(({ change }) => change);
 }
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
@@ -211,7 +231,7 @@ export function summary(
 
 /** Explains the files of `apply` and `diff` in their help. */
 export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-A file .ndjson: what export printed. Any other file: a YAML or JSON map of keys and texts, as in
+An export: what import takes. Any other file: a YAML or JSON map of keys and texts, as in
   cfg/port: 8400
   cfg/greeting: |
     hello

@@ -63,3 +63,32 @@ it.each([
   expect([...cluster.store.items.keys()]).toEqual(['k']);
   expect(Buffer.from((await cluster.run(['get', 'k'])).stdout, 'latin1').toString()).toBe('é');
 });
+
+it('prunes no key that follows a comment in JSON', async () => {
+  cluster.setKeys({ 'p/port': '8400' });
+  const stdin = '{\n  // where we listen\n  "port": "8400"\n}\n';
+  expect(await cluster.run('apply - --prefix p/ --prune -y', { stdin })).toMatchObject({
+    exit: 0,
+    stdout: '0 created, 0 updated, 0 deleted, 1 unchanged\n',
+  });
+});
+
+it('takes a missing value as empty, unless that empties a key', async () => {
+  cluster.setKeys({ full: 'precious', empty: '' });
+  expect(await cluster.run('apply -', { stdin: 'new:\nfull:\n' })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
+  });
+  expect((await cluster.run('apply -', { stdin: 'new:\nempty:\nfull: ""\n' })).stdout).toContain(
+    '1 created, 1 updated, 0 deleted, 1 unchanged',
+  );
+});
+
+it('says what it does not take of an export', async () => {
+  const path = join(directory, 'keys.ndjson');
+  await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
+  expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
+    'mokv: 1 key ("a") without a time to live, which only import sets\n' +
+      'mokv: 1 key ("a") given again; the last value counts\n',
+  );
+});

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import type { CallOptions, OperationResult } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { parseJson } from '../../shared/json.ts';
-import { quoted } from '../../shared/quoted.ts';
+import { parseJsonRecord } from '../../shared/json.ts';
+import { jsonText, quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -97,7 +97,7 @@ function isInQuotes(text: string): boolean {
 function operationIn({ number, text }: InputLine): SingleOperation {
   try {
     return text.trimStart().startsWith('{')
-      ? parseOperation(parseJson(text))
+      ? parseOperation(parseJsonRecord(text))
       : operationOfWords(text);
   } catch (error) {
     throw malformedLine(number, error);
@@ -215,7 +215,7 @@ class ResultPrinter {
     if (note) await printNote(this.#context, this.#options, `line ${number}: ${note}`);
     if (isJson(this.#options.output)) {
       const record = { line: number, ...recordOfResult(operation, result) };
-      await this.#output.add(`${JSON.stringify(record)}\n`);
+      await this.#output.add(`${jsonText(record)}\n`);
     } else if (!this.#options.quiet || result.type === 'get') {
       await this.#output.add(lineOfResult(result, stdout));
     }

@@ -5,42 +5,69 @@ import { fileErrorOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
+import { jsonRecordsIn, readJsonRecords } from '../arguments/json-records.ts';
 import { checkKey, checkText } from '../arguments/key-argument.ts';
-import { type InputLine, readDocument, readLines } from '../arguments/read-input.ts';
+import { type InputLine, readDocument } from '../arguments/read-input.ts';
 import type { CommandContext } from '../command-context.ts';
 import { escapeLine } from '../output/escape-control.ts';
 import { write } from '../output/output.ts';
+import { KeyTally } from './key-selection.ts';
 
 const limits = { keysMax: 100_000 } as const;
 
+export interface Desired {
+  readonly values: ReadonlyMap<string, Uint8Array>;
+  /** The keys with nothing after their colon. They count as empty, but must not empty a key. */
+  readonly blank: ReadonlySet<string>;
+  /** What the file says that is not applied. */
+  readonly notes: readonly string[];
+}
+
 /**
- * Reads the keys and values that the cluster should have: the files of a directory by their paths, the lines of an
- * export (.ndjson), or a YAML or JSON document of keys and values. The prefix goes before every key.
+ * Reads the keys and values that the cluster should have: the files of a directory by their paths, an export, or a
+ * YAML or JSON document of keys and values. The prefix goes before every key.
  */
 export async function readDesired(
   context: CommandContext,
   path: string,
   prefix: string,
-): Promise<Map<string, Uint8Array>> {
-  const desired = new Map<string, Uint8Array>();
-  for await (const [name, value] of entriesOf(context, path)) {
+): Promise<Desired> {
+  const values = new Map<string, Uint8Array>();
+  const blank = new Set<string>();
+  const notes: string[] = [];
+  const repeated = new KeyTally();
+  for await (const [name, given] of entriesOf(context, path, notes)) {
     const key = checkKey(`${prefix}${name}`);
+    const value = given ?? new Uint8Array(0);
     if (value.length > sizes.valueBytesMax) throw tooLong(key, value.length);
-    desired.set(key, value);
-    if (desired.size > limits.keysMax) throw wrong(`more than ${limits.keysMax} keys in ${path}`);
+    if (given === null) blank.add(key);
+    if (values.has(key)) repeated.add(key);
+    values.set(key, value);
+    if (values.size > limits.keysMax) throw wrong(`more than ${limits.keysMax} keys in ${path}`);
   }
-  return desired;
+  const again = repeated.note('given again; the last value counts');
+  return { values, blank, notes: again === undefined ? notes : [...notes, again] };
 }
 
-type Entry = readonly [name: string, value: Uint8Array];
+type Entry = readonly [name: string, value: Uint8Array | null];
+
+/** How an array of keys begins, an answer of etcd, or a key of mokv, Consul or etcd with the fields that it has there. */
+const startOfExport =
+  /^\s*(\[\s*\{|\{\s*("header":\s*\{|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
 async function* entriesOf(
   context: CommandContext,
   path: string,
+  notes: string[],
 ): AsyncGenerator<Entry, void, void> {
-  if (path !== '-' && (await isDirectory(path))) yield* filesOf(context, path);
-  else if (/\.(ndjson|jsonl)$/i.test(path)) yield* exportedIn(readLines(context, path));
-  else yield* documentEntries(await readDocument(context, path));
+  if (path !== '-' && (await isDirectory(path))) return yield* filesOf(context, path);
+  if (/\.(ndjson|jsonl)$/i.test(path))
+    return yield* exportedIn(readJsonRecords(context, path), notes);
+  const text = await readDocument(context, path);
+  // An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`.
+  yield* startOfExport.test(text)
+    ? exportedIn(jsonRecordsIn(text), notes)
+    : documentEntries(text, notes);
 }
 
 async function isDirectory(path: string): Promise<boolean> {
@@ -87,31 +114,37 @@ async function leadsToFileIn(directory: string, link: string): Promise<boolean> 
 }
 
 async function* exportedIn(
-  lines: AsyncIterable<InputLine> | Iterable<InputLine>,
+  records: AsyncIterable<InputLine> | Iterable<InputLine>,
+  notes: string[],
 ): AsyncGenerator<Entry, void, void> {
-  const { parseExported } = await import('./import.ts');
-  for await (const line of lines) {
-    const item = parseExported(line);
-    if (item !== undefined) yield [item.key, item.value];
+  const { ExportReader } = await import('./read-export.ts');
+  const reader = new ExportReader();
+  const expiring = new KeyTally();
+  for await (const { key, value, ttlMs } of reader.items(records)) {
+    if (ttlMs !== undefined) expiring.add(key);
+    yield [key, value];
   }
+  reader.refuseBinaryKeys();
+  const lasting = expiring.note('without a time to live, which only import sets');
+  notes.push(...reader.notes(), ...(lasting === undefined ? [] : [lasting]));
 }
 
-/** An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`. */
-const lineOfExport = /^\{"key":".*","rev":\d+,"create_rev":\d+,/;
-
-async function* documentEntries(text: string): AsyncGenerator<Entry, void, void> {
-  if (lineOfExport.test(text)) {
-    const lines = text.split('\n').map((line, at) => ({ number: at + 1, text: line }));
-    return yield* exportedIn(lines.filter((line) => line.text.trim() !== ''));
-  }
+async function* documentEntries(text: string, notes: string[]): AsyncGenerator<Entry, void, void> {
   const { parseYaml } = await import('../arguments/parse-yaml.ts');
-  const document = parseYaml(text, 'the document');
+  const { value: document, notes: ofYaml } = parseYaml(text, 'the document');
+  notes.push(...ofYaml);
   if (document === null) return;
   if (typeof document !== 'object' || Array.isArray(document)) throw notAMap();
   for (const [name, value] of Object.entries(document)) {
-    if (typeof value !== 'string') throw wrong(`the value of ${quoted(name)} is not a text`);
-    yield [name, Buffer.from(value)];
+    if (typeof value === 'object' && value !== null) throw notAText(name);
+    yield [name, value === null ? null : Buffer.from(value)];
   }
+}
+
+function notAText(name: string): MokvError {
+  return new MokvError('USAGE', `the value of ${quoted(name)} is not a text`, {
+    hint: 'write nested keys in full, as in db/port: 5432, and put a text that begins with [ or { in quotes',
+  });
 }
 
 function tooLong(key: string, sizeBytes: number): MokvError {

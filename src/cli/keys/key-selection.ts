@@ -11,6 +11,7 @@ import {
 import { quoted } from '../../shared/quoted.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
+import { count } from '../output/format-quantity.ts';
 import { type OutputOptions, printNote } from '../output/output.ts';
 import { shellWord } from '../output/shell-word.ts';
 
@@ -146,6 +147,23 @@ export const samplesMax = 3;
 export function samplesText(keys: readonly string[], total: number): string {
   const shown = keys.slice(0, samplesMax).map(quoted);
   return (total > shown.length ? [...shown, '…'] : shown).join(', ');
+}
+
+/** Counts keys for a message, and keeps the first ones to name them. */
+export class KeyTally {
+  count = 0;
+  readonly #samples: string[] = [];
+
+  add(key: string): void {
+    this.count += 1;
+    if (this.#samples.length < samplesMax) this.#samples.push(key);
+  }
+
+  /** Such as `2 keys ("a", "b") left out`; undefined if there is none. */
+  note(what: string): string | undefined {
+    if (this.count === 0) return undefined;
+    return `${count(this.count, 'key')} (${samplesText(this.#samples, this.count)}) ${what}`;
+  }
 }
 
 /** Whether the selection has a key. */

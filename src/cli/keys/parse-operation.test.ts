@@ -12,8 +12,8 @@ describe('an operation', () => {
       { type: 'set', key: 'a', value: Buffer.from('1') },
     ],
     [
-      { op: 'set', key: 'a' },
-      { type: 'set', key: 'a', value: new Uint8Array(0) },
+      { op: 'set', key: 'a', if_absent: true },
+      { type: 'set', key: 'a', value: new Uint8Array(0), condition: { type: 'absent' } },
     ],
     [
       { op: 'set', key: 'a', value_b64: 'AP8=', ttl: '30s', if_rev: 7, request_id: 'job/2' },
@@ -48,6 +48,8 @@ describe('an operation', () => {
 
   it.each([
     [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a whole number'],
+    [{ op: 'set', key: 'a' }, 'there is no value for the key "a"'],
+    [{ op: 'set', key: 'a', value: null, if_rev: 3 }, 'there is no value'],
     [{ op: 'foo' }, 'op: '],
     [{ op: 'get', key: '' }, 'key: a key has 1 to 4096 bytes'],
     [{ op: 'get', key: 'a', vlaue: '1' }, 'Unrecognized key: "vlaue"'],
@@ -87,6 +89,13 @@ describe('a transaction', () => {
     });
   });
 
+  it('may leave out the value only of a key that it creates', () => {
+    const then = [{ op: 'set', key: 'a', value: null }];
+    const when = (exists: string) => parseTransaction({ compares: [{ key: 'a', exists }], then });
+    expect(when('false').success).toEqual([{ type: 'set', key: 'a', value: new Uint8Array(0) }]);
+    expect(() => when('true')).toThrow('there is no value');
+  });
+
   it('may be empty', () => {
     expect(parseTransaction({})).toEqual({ compares: [], success: [], failure: [] });
   });
@@ -99,6 +108,8 @@ describe('a transaction', () => {
     [{ compares: [{ key: 'a', rev: '' }] }, 'compares.0.rev: expected a whole number'],
     [{ compares: [{ key: 'a', exists: 'yes' }] }, 'compares.0.exists: expected true or false'],
     [{ compares: [{ key: 'a', exists: true, is: 'less' }] }, 'exists of "a" cannot be less'],
+    [{ else: [{ op: 'set', key: 'a' }] }, 'there is no value for the key "a"'],
+    [{ else: [{ op: 'delete_range', from: 'a', to: null }] }, 'else.0.to: '],
     [{ when: [] }, 'Unrecognized key: "when"'],
   ])('%j is refused', (document, message) => {
     expect(() => parseTransaction(document)).toThrowError(message);

@@ -2,6 +2,7 @@ import { InvalidArgumentError } from 'commander';
 import * as z from 'zod';
 import type { Compare, Condition, Operation, RequestId } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { limits } from '../../shared/size-limits.ts';
 import { parseTtl } from '../arguments/parse-argument.ts';
 import { parseRequestId } from '../arguments/write-options.ts';
@@ -22,7 +23,8 @@ const key = z
     error: `a key has 1 to ${limits.keyBytesMax} bytes`,
   });
 
-const valueShape = { value: z.string().optional(), value_b64: z.base64().optional() };
+/** Null comes from `value:` with nothing after it. */
+const valueShape = { value: z.string().nullish(), value_b64: z.base64().nullish() };
 
 const ttl = z.string().transform((text, context) => read(parseTtl, text, context));
 
@@ -94,8 +96,12 @@ export interface ParsedTransaction {
 export function parseOperation(document: unknown): SingleOperation {
   const fields = parsed(alone, document);
   switch (fields.op) {
-    case 'set':
-      return { ...setOf(fields), ...conditionFields(fields) };
+    case 'set': {
+      const conditions = conditionFields(fields);
+      // What only creates a key cannot empty one.
+      const isCreation = fields.if_absent === true || fields.if_rev === 0;
+      return { ...setOf(fields, isCreation), ...conditions };
+    }
     case 'delete':
       return { type: 'delete', key: fields.key, ...conditionFields(fields) };
     case 'get':
@@ -107,11 +113,18 @@ export function parseOperation(document: unknown): SingleOperation {
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
 export function parseTransaction(document: unknown): ParsedTransaction {
   const fields = parsed(transaction, document);
+  const compares = fields.compares.map(compareOf);
+  const isAbsent = (name: string) =>
+    compares.some((one) => one.key === name && demandsAbsence(one));
   return {
-    compares: fields.compares.map(compareOf),
-    success: fields.then.map(operationOf),
-    failure: fields.else.map(operationOf),
+    compares,
+    success: fields.then.map((one) => operationOf(one, isAbsent)),
+    failure: fields.else.map((one) => operationOf(one, () => false)),
   };
+}
+
+function demandsAbsence({ relation, target }: Compare): boolean {
+  return relation === 'equal' && 'number' in target && target.number === 0;
 }
 
 function parsed<Schema extends z.ZodType>(schema: Schema, document: unknown): z.output<Schema> {
@@ -132,10 +145,13 @@ function read<Read>(parse: (text: string) => Read, text: string, context: z.Refi
   }
 }
 
-function operationOf(fields: z.output<typeof inTransaction>): Operation {
+function operationOf(
+  fields: z.output<typeof inTransaction>,
+  isAbsent: (key: string) => boolean,
+): Operation {
   switch (fields.op) {
     case 'set':
-      return setOf(fields);
+      return setOf(fields, isAbsent(fields.key));
     case 'delete':
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
@@ -159,11 +175,20 @@ function simpleOf(fields: z.output<typeof get> | z.output<typeof touch>): Single
     : { type: 'touch', key: fields.key, ttlMs: fields.ttl ?? 0 };
 }
 
-function setOf(fields: z.output<typeof set>): Extract<Operation, { readonly type: 'set' }> {
+function setOf(
+  fields: z.output<typeof set>,
+  isCreation: boolean,
+): Extract<Operation, { readonly type: 'set' }> {
+  const value = bytesOf(fields);
+  if (value === undefined && !isCreation) {
+    throw new MokvError('USAGE', `there is no value for the key ${quoted(fields.key)}`, {
+      hint: 'give value or value_b64; an empty value is written ""',
+    });
+  }
   return {
     type: 'set',
     key: fields.key,
-    value: bytesOf(fields) ?? new Uint8Array(0),
+    value: value ?? new Uint8Array(0),
     ...(fields.ttl === undefined ? {} : { ttlMs: fields.ttl }),
     ...(fields.keep_ttl ? { keepTtl: true } : {}),
   };
@@ -197,7 +222,8 @@ const relations = {
 function compareOf(fields: z.output<typeof compare>): Compare {
   const relation = relations[fields.is];
   const { rev, create_rev, version, exists } = fields;
-  const value = bytesOf(fields);
+  const isBlank = fields.value === null || fields.value_b64 === null;
+  const value = bytesOf(fields) ?? (isBlank ? new Uint8Array(0) : undefined);
   const targets: Compare[] = [
     ...(rev === undefined ? [] : [numbered(fields.key, relation, 'modRevision', rev)]),
     ...(create_rev === undefined
@@ -211,18 +237,14 @@ function compareOf(fields: z.output<typeof compare>): Compare {
   ];
   const [target, second] = targets;
   if (target !== undefined && second === undefined) return target;
-  throw new MokvError(
-    'USAGE',
-    `the comparison of ${JSON.stringify(fields.key)} must be about one thing`,
-    {
-      hint: 'rev, create_rev, version, value, value_b64 or exists',
-    },
-  );
+  throw new MokvError('USAGE', `the comparison of ${quoted(fields.key)} must be about one thing`, {
+    hint: 'rev, create_rev, version, value, value_b64 or exists',
+  });
 }
 
 function existence(name: string, relation: Compare['relation'], exists: boolean): Compare {
   if (relation === 'less' || relation === 'greater') {
-    throw new MokvError('USAGE', `exists of ${JSON.stringify(name)} cannot be ${relation}`);
+    throw new MokvError('USAGE', `exists of ${quoted(name)} cannot be ${relation}`);
   }
   const mustExist = exists === (relation === 'equal');
   return numbered(name, mustExist ? 'greater' : 'equal', 'createRevision', 0);
@@ -237,14 +259,13 @@ function numbered(
   return { key: name, relation, target: { type, number: against } };
 }
 
-function bytesOf(fields: {
-  readonly value?: string | undefined;
-  readonly value_b64?: string | undefined;
-}): Uint8Array | undefined {
-  const { value, value_b64 } = fields;
-  if (value !== undefined && value_b64 !== undefined) {
+function bytesOf({
+  value,
+  value_b64,
+}: z.output<z.ZodObject<typeof valueShape>>): Uint8Array | undefined {
+  if (typeof value === 'string' && typeof value_b64 === 'string') {
     throw new MokvError('USAGE', 'value and value_b64 are both given');
   }
-  if (value !== undefined) return Buffer.from(value);
-  return value_b64 === undefined ? undefined : Buffer.from(value_b64, 'base64');
+  if (typeof value === 'string') return Buffer.from(value);
+  return typeof value_b64 === 'string' ? Buffer.from(value_b64, 'base64') : undefined;
 }

@@ -30,3 +30,11 @@ it('an empty pipe is a value, with a note unless - names it', async () => {
   expect((await cluster.run('set e=f', { stdin: 'g' })).stderr).toBe('');
   expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);
 });
+
+it('a command of a shell finds no value in a stdin that another one has read', async () => {
+  expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('there is no value for the key "b"'),
+  });
+  expect(cluster.store.applied).toEqual(['set a 1']);
+});

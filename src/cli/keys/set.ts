@@ -116,7 +116,9 @@ async function set(
     isBase64: options.base64 ?? false,
   });
   const isEmptyInput = argument === undefined && value.length === 0;
-  if (isEmptyInput && (isAssignment(key) || isDevice(context.stdin))) throw noValue(key);
+  // The stdin of a shell is that of all its commands, and may be used up.
+  const isUnmeant = isAssignment(key) || isDevice(context.stdin) || context.clients !== undefined;
+  if (isEmptyInput && isUnmeant) throw noValue(key);
   const setOptions = {
     ...(options.ttl === undefined ? {} : { ttlMs: options.ttl }),
     ...(options.keepTtl ? { keepTtl: true } : {}),

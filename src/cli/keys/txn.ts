@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { TxnResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { jsonText } from '../../shared/quoted.ts';
 import { limits } from '../../shared/size-limits.ts';
 import {
   addConnectionOptions,
@@ -11,7 +12,7 @@ import { readDocument } from '../arguments/read-input.ts';
 import { addRequestIdOption, doneText, type RequestIdOptions } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, printNote, write } from '../output/output.ts';
+import { isJson, printNote, printWarnings, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import type { ParsedTransaction } from './parse-operation.ts';
@@ -65,7 +66,7 @@ async function txn(
   file: string | undefined,
   options: TxnOptions,
 ): Promise<void> {
-  const transaction = await transactionOf(await readDocument(context, file));
+  const transaction = await transactionOf(context, file, options);
   checkSize(transaction);
   const { requestId } = options;
   const result = await withClient(context, options, (client, call) =>
@@ -78,14 +79,20 @@ async function txn(
   });
 }
 
-async function transactionOf(text: string): Promise<ParsedTransaction> {
+async function transactionOf(
+  context: CommandContext,
+  file: string | undefined,
+  options: TxnOptions,
+): Promise<ParsedTransaction> {
+  const text = await readDocument(context, file);
   const [{ malformedDocument, parseYaml }, { parseTransaction }] = await Promise.all([
     import('../arguments/parse-yaml.ts'),
     import('./parse-operation.ts'),
   ]);
-  const document = parseYaml(text, 'the transaction') ?? {};
+  const { value, notes } = parseYaml(text, 'the transaction');
+  await printWarnings(context, options, notes);
   try {
-    return parseTransaction(document);
+    return parseTransaction(value ?? {});
   } catch (error) {
     throw error instanceof MokvError ? malformedDocument('the transaction', error) : error;
   }
@@ -118,7 +125,7 @@ async function print(
       return result === undefined ? [] : [recordOfResult(operation, result)];
     });
     const record = { succeeded, rev: revision, results: records };
-    await write(stdout, `${JSON.stringify(record)}\n`);
+    await write(stdout, `${jsonText(record)}\n`);
     return;
   }
   if (options.quiet) return;

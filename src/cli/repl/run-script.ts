@@ -8,6 +8,8 @@ export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
 const limits = {
   /** The maximum of commands that run at the same time. */
   togetherMax: 64,
+  /** Of a command that goes over several lines. */
+  entryCharsMax: 32 * 1024 * 1024,
 } as const;
 
 interface ScriptRun {
@@ -104,10 +106,12 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
   let pending: string[] = [];
   let isInQuotes = false;
   let line = 0;
+  let chars = 0;
   for await (const lines of decodeLines(chunks, { name: 'script', code: 'USAGE' })) {
     const entries: ScriptEntry[] = [];
     for (const text of lines) {
       line += 1;
+      chars = checkLength(chars + text.length);
       pending.push(text);
       // Only a line with a quote or a backslash can close an open quote.
       if (isInQuotes && !/['"\\]/.test(text)) continue;
@@ -118,12 +122,18 @@ async function* entriesOf(chunks: ScriptText): AsyncGenerator<readonly ScriptEnt
       if (open !== undefined) continue;
       entries.push({ commands: wordsOf(commands), open, line: line - pending.length + 1 });
       pending = [];
+      chars = 0;
     }
     yield entries;
   }
   if (pending.length === 0) return;
   const { commands, open } = splitLines(pending);
   yield [{ commands: wordsOf(commands), open, line: line - pending.length + 1 }];
+}
+
+function checkLength(chars: number): number {
+  if (chars <= limits.entryCharsMax) return chars;
+  throw new MokvError('USAGE', `a quote is not closed within ${limits.entryCharsMax} characters`);
 }
 
 const lineEnd = /\r?\n$|\r$/;

@@ -1,0 +1,46 @@
+import { Readable } from 'node:stream';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { jsonRecordsIn, readJsonRecords } from './json-records.ts';
+
+it('finds the same objects in every layout', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'"\\{}[],#\na') });
+  const records = fc.array(
+    fc.record({ key: text, more: fc.array(fc.record({ kvs: fc.array(text) })) }),
+  );
+  fc.assert(
+    fc.property(records, fc.constantFrom(0, 2), (all, indent) => {
+      const write = (value: unknown) => JSON.stringify(value, undefined, indent);
+      const read = (json: string) => [...jsonRecordsIn(json)].map((one) => JSON.parse(one.text));
+      expect(read(all.map(write).join('\n'))).toEqual(all);
+      expect(read(write(all))).toEqual(all);
+      expect(read(write({ header: {}, kvs: all, count: 1 }))).toEqual([
+        ...all,
+        { header: {}, kvs: [], count: 1 },
+      ]);
+    }),
+  );
+});
+
+it('reads a line that is longer than any other input may have, and counts it as one', async () => {
+  const record = JSON.stringify({ key: `${'\uFEFF'.repeat(70_000)}${'x'.repeat(1_000_000)}\\"` });
+  const bytes = Buffer.from(`[${Array(33).fill(record).join(',')}]\n{}`);
+  const size = 65_537;
+  const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
+    bytes.subarray(at * size, (at + 1) * size),
+  );
+  const context = { stdin: Readable.from(chunks), signal: new AbortController().signal };
+  const found: [number, boolean][] = [];
+  for await (const { number, text } of readJsonRecords(context, '-'))
+    found.push([number, text === record]);
+  expect(found).toEqual([...Array(33).fill([1, true]), [2, false]]);
+});
+
+it.each([
+  ['\n[\n{"a":1},\n', 'line 2: the array that begins here does not end in the file'],
+  ['{"kvs":[{"a":1}]', 'line 1: the object that begins here does not end in the file'],
+  ['{}\n{"a":1\n{"b":2}\n', 'line 2: the object that begins here does not end in the file'],
+  ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: a text has no closing quote'],
+])('refuses %j', (text, message) => {
+  expect(() => [...jsonRecordsIn(text)]).toThrow(message);
+});

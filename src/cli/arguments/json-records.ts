@@ -1,0 +1,140 @@
+import { MokvError } from '../../shared/errors.ts';
+import { endOfString } from '../../shared/json.ts';
+import { type InputContext, type InputLine, readPieces } from './read-input.ts';
+
+const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
+
+/**
+ * Yields the objects of a file of JSON with their first lines, however the file is laid out: one on each line, indented,
+ * or in an array. Only one object is held at a time, so the file may have any size. Other text comes as it stands, for
+ * the parser to refuse.
+ */
+export async function* readJsonRecords(
+  context: InputContext,
+  file: string,
+): AsyncGenerator<InputLine, void, void> {
+  const splitter = new RecordSplitter();
+  for await (const pieces of readPieces(context, file)) {
+    for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
+  }
+  splitter.finish();
+}
+
+export function* jsonRecordsIn(text: string): Generator<InputLine, void, void> {
+  const splitter = new RecordSplitter();
+  for (const line of text.split(/(?<=\n)/)) yield* splitter.push(line);
+  splitter.finish();
+}
+
+interface OpenRecord {
+  readonly number: number;
+  text: string;
+  depth: number;
+}
+
+/** The objects in the list `kvs` of an answer of etcd come one by one, and then the answer with an empty list. */
+class RecordSplitter {
+  #number = 1;
+  #record: OpenRecord | undefined;
+  #list: { readonly number: number; readonly around: OpenRecord | undefined } | undefined;
+  /** The beginning of a string that goes on in the next piece. */
+  #rest = '';
+
+  /** Takes a line, or a piece of a long one. */
+  *push(piece: string): Generator<InputLine, void, void> {
+    const text = this.#rest + piece;
+    const endsLine = /[\r\n]/.test(text.slice(-1));
+    this.#rest = '';
+    for (let at = 0; at < text.length; ) {
+      at = this.#record ? this.#readWithin(this.#record, text, at) : this.#readBetween(text, at);
+      const record = this.#record;
+      if (record?.depth === 0) {
+        this.#record = undefined;
+        yield record;
+      }
+    }
+    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'a text has no closing quote');
+    if ((this.#record?.text.length ?? 0) + this.#rest.length > limits.recordCharsMax) {
+      throw this.#endless(`within ${limits.recordCharsMax} characters`);
+    }
+    if (endsLine) this.#number += 1;
+  }
+
+  finish(): void {
+    if (this.#record ?? this.#list) throw this.#endless('in the file, which may be cut off');
+  }
+
+  /** Reads one thing outside of a record, and returns the offset after it. */
+  #readBetween(text: string, from: number): number {
+    const at = search(/[^\s,]/g, text, from);
+    const character = text.charAt(at);
+    if (character === '' || character === '#' || text.startsWith('//', at)) return text.length;
+    if (character === '[' && this.#list === undefined) {
+      this.#list = { number: this.#number, around: undefined };
+      return at + 1;
+    }
+    if (character === ']' && this.#list !== undefined) {
+      this.#record = this.#list.around;
+      this.#list = undefined;
+      return this.#record ? at : at + 1;
+    }
+    const isObject = character === '{';
+    const end = isObject ? at + 1 : text.length;
+    this.#record = {
+      number: this.#number,
+      text: text.slice(at, end).trimEnd(),
+      depth: isObject ? 1 : 0,
+    };
+    return end;
+  }
+
+  /** Reads up to the end of the record, of the text, or up to the list of etcd. Returns that offset. */
+  #readWithin(record: OpenRecord, text: string, from: number): number {
+    let at = from;
+    do {
+      at = search(marks, text, at);
+      const mark = text[at];
+      if (mark === undefined) break;
+      const end = mark === '"' ? endOfString(text, at) : at + 1;
+      if (end === 0) {
+        this.#rest = text.slice(at);
+        record.text += text.slice(from, at);
+        return text.length;
+      }
+      at = end;
+      if (mark === '{') record.depth += 1;
+      else if (mark === '}') record.depth -= 1;
+      else if (mark === '[' && this.#opensList(record, text.slice(from, at))) break;
+    } while (record.depth > 0);
+    record.text += text.slice(from, at);
+    return at;
+  }
+
+  #opensList(record: OpenRecord, latest: string): boolean {
+    if (this.#list !== undefined || record.depth !== 1) return false;
+    if (!/"kvs"\s*:\s*\[$/.test(record.text.slice(-100) + latest.slice(-100))) return false;
+    this.#list = { number: this.#number, around: record };
+    this.#record = undefined;
+    return true;
+  }
+
+  #endless(where: string): MokvError {
+    const number = (this.#record ?? this.#list)?.number ?? this.#number;
+    return wrong(
+      number,
+      `the ${this.#record ? 'object' : 'array'} that begins here does not end ${where}`,
+    );
+  }
+}
+
+const marks = /["{}[]/g;
+
+/** The offset of the next character that matches, or the length of the text. */
+function search(pattern: RegExp, text: string, from: number): number {
+  pattern.lastIndex = from;
+  return pattern.test(text) ? pattern.lastIndex - 1 : text.length;
+}
+
+function wrong(number: number, what: string): MokvError {
+  return new MokvError('USAGE', `line ${number}: ${what}`);
+}
