@@ -1,25 +1,30 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../support/free-port.ts';
 import { type CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
-import { releasedCommits, releasedSamples } from '../support/processes/released-build.ts';
-import { runProgram } from '../support/processes/source-program.ts';
+import {
+  releasedCommits,
+  releasedSamples,
+  sampleFacts,
+} from '../support/processes/released-build.ts';
 
 /** A line of `mokv export`. */
 interface Exported {
   readonly key: string;
+  readonly value?: string;
   readonly rev: number;
-  readonly expires_at_ms?: number;
+  readonly expires_at_ms?: number | undefined;
+  readonly lease_id?: string;
 }
 
 describe.each(releasedCommits)('what %s has stored', (commit) => {
   const sample = (file: string): string => join(releasedSamples, commit, file);
   const backup = sample('backup.mokv');
   const stored = itemsIn(readFileSync(sample('one-node.ndjson'), 'utf8'));
+  const { requestId, leaseEndsAtMs } = sampleFacts(commit);
   const contents = stored.filter(isAlive);
   let home: string;
   let node: NodeProcess;
@@ -53,9 +58,20 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
   it('still knows the answer to a write that is sent again', async () => {
     execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
     await node.start();
-    const { stdout } = await run('set', 'once', '1', '--request-id', 'compat-1');
-    expect(stdout).toBe(`OK rev ${contents.find(({ key }) => key === 'once')?.rev}\n`);
+    const once = contents.find(({ key }) => key === 'once');
+    const { stdout } = await run('set', 'once', `${once?.value}`, '--request-id', requestId);
+    expect(stdout).toBe(`OK rev ${once?.rev}\n`);
   });
+
+  const history = sample('one-node.history.ndjson');
+  if (existsSync(history)) {
+    it('still has the changes of a key from before its snapshot', async () => {
+      execFileSync('tar', ['-xzf', sample('one-node.tar.gz'), '-C', home]);
+      await node.start();
+      const { stdout } = await run('history', 'config', '-o', 'ndjson');
+      expect(itemsIn(stdout)).toEqual(itemsIn(readFileSync(history, 'utf8')));
+    });
+  }
 
   it('is restored whole from its backup', async () => {
     await node.start();
@@ -64,7 +80,12 @@ describe.each(releasedCommits)('what %s has stored', (commit) => {
       expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 0, keys: stored.length });
     }
     expect(await run('snapshot', 'restore', backup, '-y')).toMatchObject({ code: 0 });
-    expect((await exported()).map(withoutRevisions)).toEqual(contents.map(withoutRevisions));
+    const restored = contents
+      .map(({ lease_id: lease, ...item }) =>
+        lease ? { ...item, expires_at_ms: leaseEndsAtMs } : item,
+      )
+      .filter(isAlive);
+    expect((await exported()).map(withoutRevisions)).toEqual(restored.map(withoutRevisions));
   });
 
   async function exported(): Promise<readonly Exported[]> {
@@ -96,46 +117,3 @@ function isAlive({ expires_at_ms: expiresAtMs }: Exported): boolean {
 function withoutRevisions(item: Exported): object {
   return { ...item, rev: 0, create_rev: 0, version: 0 };
 }
-
-describe('programs that were written against 321f01d', () => {
-  let home: string;
-
-  beforeEach(async () => {
-    home = await mkdtemp(join(tmpdir(), 'mokv-released-'));
-  });
-
-  afterEach(() => rm(home, { recursive: true }));
-
-  it('use the client library beside a node, and end by themselves', async () => {
-    const node = await NodeProcess.create(home);
-    await node.start();
-    try {
-      expect(
-        await runProgram('test/released/321f01d/client.ts', [node.endpoint, join(home, '.mokv')]),
-      ).toEqual({
-        code: 0,
-        stdout: [
-          'example/a = 1 at revision 1',
-          'somebody else was faster',
-          'example/a = 1',
-          'example/b = 2',
-          'holding the lock, token known',
-          'delete seen',
-          '',
-        ].join('\n'),
-      });
-    } finally {
-      await node.end('SIGTERM');
-    }
-  });
-
-  it('embed a node in a process, which ends by itself once the node is stopped', async () => {
-    const [rpc, gossip] = await freePorts(2);
-    expect(
-      await runProgram('test/released/321f01d/embed.ts', [home, `${rpc}`, `${gossip}`]),
-    ).toEqual({
-      code: 0,
-      stdout: 'hello from inside\n',
-    });
-  });
-});

@@ -89,6 +89,10 @@ function upgradesFrom(commit: string): void {
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
+      const ofRelease = { program: released.path };
+      const follower = await cluster.follower();
+      expect(await follower.run(['set', 'late', '3'], ofRelease)).toMatchObject({ code: 0 });
+      expect(await follower.run(['get', 'late'], ofRelease)).toMatchObject({ stdout: '3' });
     },
     timeoutMs,
   );
@@ -112,59 +116,94 @@ function upgradesFrom(commit: string): void {
     timeoutMs,
   );
 
-  it(
-    'names the leader to clients that do not look for it, until that one takes calls from other nodes',
-    async () => {
-      const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-      for (const node of [first, second]) await restart(node, presentProgram);
-      await cluster.makeLeader(old);
-      const unaware = new RawClient(second.endpoint, cluster.home);
-      const refusal = await unaware.set('unaware', '1').then(() => expect.fail(), errorOfStatus);
-      expect(refusal).toMatchObject({
-        ...{ code: 'NOT_LEADER', metadata: { leader_id: 'n1', leader_addr: old.endpoint } },
-      });
-      await cluster.makeLeader(first);
-      await until('a write through another node', () =>
-        unaware.set('unaware', '2').then(
-          () => true,
-          () => undefined,
-        ),
-      );
-      unaware.close();
-    },
-    timeoutMs,
-  );
+  if (commit === '321f01d') gainsFeatures();
+  else keepsFeatures();
 
-  it(
-    "serves etcd's API once the last member can, with the keys and leases from before",
-    async () => {
-      const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
-      const { id: leaseId } = await client.grantLease(3_600_000);
-      const { revision } = await client.set('leased', '1', { leaseId });
-      for (const node of [first, second]) await restart(node, presentProgram);
-      const ofEtcd = new RawClient(second.endpoint, cluster.home);
-      const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
-      for (const leader of [old, first]) {
-        await cluster.makeLeader(leader);
-        await expect(put()).rejects.toThrow("not every member of the cluster can take etcd's API");
-      }
-      await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
-        'not every member',
-      );
-      await restart(old, presentProgram);
-      await untilOneCluster();
-      expect((await put()).header?.revision).toBe(revision + 1);
-      expect(
-        await ofEtcd.unary(leaseMethods.timeToLive, { ID: BigInt(leaseId), keys: true }),
-      ).toMatchObject({
-        TTL: expect.toSatisfy((seconds) => seconds > 3600 - timeoutMs / 1000 && seconds < 3600),
-        keys: [Buffer.from('leased')],
-      });
-      ofEtcd.close();
-      await expectEqualHashes();
-    },
-    timeoutMs,
-  );
+  function keepsFeatures(): void {
+    it(
+      "passes calls on and serves etcd's API between both programs, whichever of them leads",
+      async () => {
+        const [old, upgraded] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+        await restart(upgraded, presentProgram);
+        for (const [leader, follower] of [
+          [old, upgraded],
+          [upgraded, old],
+        ] as const) {
+          await cluster.makeLeader(leader);
+          const unaware = new RawClient(follower.endpoint, cluster.home);
+          const key = Buffer.from(`through/${cluster.nameOf(follower)}`);
+          await until('a write through a follower', () =>
+            unaware.set(key.toString(), '1').catch(() => undefined),
+          );
+          const put = { key, value: Buffer.from('2'), prevKv: true };
+          const { prevKv } = await unaware.unary(kvMethods.put, put, 30_000);
+          expect(prevKv?.value).toEqual(Buffer.from('1'));
+          unaware.close();
+        }
+        await expectEqualHashes();
+      },
+      timeoutMs,
+    );
+  }
+
+  /** The first release passes no calls on, and does not have etcd's API. */
+  function gainsFeatures(): void {
+    it(
+      'names the leader to clients that do not look for it, until that one takes calls from other nodes',
+      async () => {
+        const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+        for (const node of [first, second]) await restart(node, presentProgram);
+        await cluster.makeLeader(old);
+        const unaware = new RawClient(second.endpoint, cluster.home);
+        const refusal = await unaware.set('unaware', '1').then(() => expect.fail(), errorOfStatus);
+        expect(refusal).toMatchObject({
+          ...{ code: 'NOT_LEADER', metadata: { leader_id: 'n1', leader_addr: old.endpoint } },
+        });
+        await cluster.makeLeader(first);
+        await until('a write through another node', () =>
+          unaware.set('unaware', '2').then(
+            () => true,
+            () => undefined,
+          ),
+        );
+        unaware.close();
+      },
+      timeoutMs,
+    );
+
+    it(
+      "serves etcd's API once the last member can, with the keys and leases from before",
+      async () => {
+        const [old, first, second] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+        const { id: leaseId } = await client.grantLease(3_600_000);
+        const { revision } = await client.set('leased', '1', { leaseId });
+        for (const node of [first, second]) await restart(node, presentProgram);
+        const ofEtcd = new RawClient(second.endpoint, cluster.home);
+        const put = () => ofEtcd.unary(kvMethods.put, { key: Buffer.of(0xff) }, 30_000);
+        for (const leader of [old, first]) {
+          await cluster.makeLeader(leader);
+          await expect(put()).rejects.toThrow(
+            "not every member of the cluster can take etcd's API",
+          );
+        }
+        await expect(ofEtcd.set('long', Buffer.alloc(2 ** 20 + 1))).rejects.toThrow(
+          'not every member',
+        );
+        await restart(old, presentProgram);
+        await untilOneCluster();
+        expect((await put()).header?.revision).toBe(revision + 1);
+        expect(
+          await ofEtcd.unary(leaseMethods.timeToLive, { ID: BigInt(leaseId), keys: true }),
+        ).toMatchObject({
+          TTL: expect.toSatisfy((seconds) => seconds > 3600 - timeoutMs / 1000 && seconds < 3600),
+          keys: [Buffer.from('leased')],
+        });
+        ofEtcd.close();
+        await expectEqualHashes();
+      },
+      timeoutMs,
+    );
+  }
 
   /** Followers first. */
   async function nextToUpgrade(): Promise<NodeProcess | undefined> {
@@ -218,7 +257,7 @@ function upgradesFrom(commit: string): void {
 interface Status {
   readonly node: { readonly ready: boolean };
   readonly leader: { readonly id: string } | null;
-  /** Released nodes have none. */
+  /** Nodes of 321f01d have none. */
   readonly cluster?: { readonly id: string | null };
 }
 
