@@ -14,7 +14,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { declareTypes } from '../../scripts/build/declare-types.ts';
 import { writeChecksums } from '../../scripts/build/package-contents.ts';
 import { freePorts } from '../support/free-port.ts';
 
@@ -29,8 +28,7 @@ interface Ended {
 /** Of a program that has this package and nothing else. */
 let directory: string;
 
-beforeAll(async () => {
-  await declareTypes();
+beforeAll(() => {
   // The second time finds the sums of the first, which are none of the files to list.
   writeChecksums();
   writeChecksums();

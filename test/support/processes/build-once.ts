@@ -11,5 +11,5 @@ export function setup(): void {
   if (process.env.MOKV_TEST_IS_BUILT === 'true') return;
   Object.assign(globalThis, { [isBuilt]: true });
   const root = fileURLToPath(new URL('../../..', import.meta.url));
-  execFileSync(process.execPath, ['scripts/build.ts'], { cwd: root, stdio: 'inherit' });
+  execFileSync(process.execPath, ['scripts/build.ts', '--types'], { cwd: root, stdio: 'inherit' });
 }

@@ -1,0 +1,216 @@
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { PassThrough, type Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import type { Command, Option } from 'commander';
+import protobuf from 'protobufjs';
+import type { Fact } from './list.ts';
+
+/** The tables of a checkout. The program does not print all that they hold, such as hidden flags. */
+interface Modules {
+  'cli/command-table': typeof import('../../../src/cli/command-table.ts');
+  'cli/environment': typeof import('../../../src/cli/environment.ts');
+  'cli/exit-codes': typeof import('../../../src/cli/exit-codes.ts');
+  'cli/program': typeof import('../../../src/cli/program.ts');
+  'node/config/config-keys': typeof import('../../../src/node/config/config-keys.ts');
+  'node/server/gateway/routes': typeof import('../../../src/node/server/gateway/routes.ts');
+  'shared/errors': typeof import('../../../src/shared/errors.ts');
+}
+
+export function load<Name extends keyof Modules>(
+  checkout: string,
+  name: Name,
+): Promise<Modules[Name]> {
+  return import(pathToFileURL(join(checkout, 'src', `${name}.ts`)).href);
+}
+
+/** What a checkout declares, by the name of each list. */
+export async function declaredLists(checkout: string): Promise<Record<string, Fact[]>> {
+  return {
+    commands: await commands(checkout),
+    configuration: await configuration(checkout),
+    'exit-codes': await exitCodes(checkout),
+    protobuf: protobufs(checkout),
+    schemas: await schemas(checkout),
+  };
+}
+
+/** The command line of a checkout, in this process: a process for each schema would take a minute. */
+async function programOf(checkout: string, stdout: Writable, only?: string): Promise<Command> {
+  const { commandTable } = await load(checkout, 'cli/command-table');
+  const { readEnvironment } = await load(checkout, 'cli/environment');
+  const { loadProgram } = await load(checkout, 'cli/program');
+  const { stdin, stderr } = process;
+  const { signal } = new AbortController();
+  const context = { argv: [], commands: commandTable, stdin, stdout, stderr, signal };
+  const entries = commandTable.filter(({ name }) => name === (only ?? name));
+  return loadProgram({ ...context, environment: readEnvironment() }, entries);
+}
+
+/** Each command with its aliases, the numbers of arguments that it takes, its flags and their choices. */
+async function commands(checkout: string): Promise<Fact[]> {
+  const { commandTable } = await load(checkout, 'cli/command-table');
+  const program = await programOf(checkout, new PassThrough());
+  return [
+    ...commandTable.flatMap(({ name, aliases = [] }) =>
+      aliases.map((alias): Fact => [name, `alias=${alias}`]),
+    ),
+    ...program.commands.flatMap((command) => factsOfCommand(command, command.name())),
+  ];
+}
+
+function factsOfCommand(command: Command, path: string): Fact[] {
+  const given = command.registeredArguments;
+  const least = given.filter(({ required }) => required).length;
+  const counts = [0, 1, 2, 3, 4].filter(
+    (count) => count >= least && (count <= given.length || given.at(-1)?.variadic),
+  );
+  const items = [
+    ...command.aliases().map((alias) => `alias=${alias}`),
+    ...counts.map((count) => `args=${count}`),
+    ...command.options.flatMap(formsOf),
+  ];
+  return [
+    ...items.map((item): Fact => [path, item]),
+    ...command.commands.flatMap((below) => factsOfCommand(below, `${path} ${below.name()}`)),
+  ];
+}
+
+/** The ways to write a flag: alone, with any value, or with one of its choices. */
+function formsOf({ short, long, required, optional, argChoices = [''] }: Option): string[] {
+  return [
+    ...(short && long ? [`${short}(${long})`] : []),
+    ...(required ? [] : [`${long ?? short}`]),
+    ...(required || optional ? argChoices.map((choice) => `${long ?? short}=${choice}`) : []),
+  ];
+}
+
+async function exitCodes(checkout: string): Promise<Fact[]> {
+  const { errorCodes } = await load(checkout, 'shared/errors');
+  const { exitCodeOf, exitCodeOfSignal } = await load(checkout, 'cli/exit-codes');
+  return [
+    ...errorCodes.flatMap((code): Fact[] => [
+      [code, `command=${exitCodeOf(code, 'client')}`],
+      [code, `serve=${exitCodeOf(code, 'daemon')}`],
+    ]),
+    ...['SIGINT', 'SIGTERM'].map((signal): Fact => [signal, `command=${exitCodeOfSignal(signal)}`]),
+  ];
+}
+
+/** The keys of a node with their variables and forms, and the variables of the other commands. */
+async function configuration(checkout: string): Promise<Fact[]> {
+  const { configFileKey, configKeyNames, configKeys, environmentNameOf } = await load(
+    checkout,
+    'node/config/config-keys',
+  );
+  const { variableNames } = await load(checkout, 'cli/environment');
+  return [
+    [configFileKey, environmentNameOf(configFileKey)],
+    ...configKeyNames.flatMap((key): Fact[] => [
+      [key, environmentNameOf(key)],
+      [key, configKeys[key].rule.form],
+    ]),
+    ...Object.values(variableNames).map((name): Fact => ['variables of commands', name]),
+  ];
+}
+
+interface JsonSchema {
+  readonly type?: string | readonly string[];
+  readonly const?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly anyOf?: readonly JsonSchema[];
+  readonly oneOf?: readonly JsonSchema[];
+  readonly items?: JsonSchema;
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly additionalProperties?: JsonSchema | boolean;
+  readonly required?: readonly string[];
+}
+
+/** What `mokv schema` prints, with one subject for each object in a document. */
+async function schemas(checkout: string): Promise<Fact[]> {
+  const print = async (...words: string[]): Promise<string> => {
+    const stdout = new PassThrough();
+    const printed = text(stdout);
+    const program = await programOf(checkout, stdout, 'schema');
+    await program.parseAsync(['schema', ...words], { from: 'user' });
+    stdout.end();
+    return printed;
+  };
+  const facts: Fact[] = [];
+  for (const path of (await print()).trimEnd().split('\n')) {
+    for (const flags of [[], ['--lines']]) {
+      const schema: JsonSchema = JSON.parse(await print(...path.split(' '), ...flags));
+      const subject = [path, ...flags].join(' ');
+      facts.push([subject, typeOf(schema)], ...factsOfSchema(schema, `${subject} `));
+    }
+  }
+  return facts;
+}
+
+function factsOfSchema(schema: JsonSchema, subject: string): Fact[] {
+  const { items, properties = {}, additionalProperties: values, required = [] } = schema;
+  return [
+    ...(schema.anyOf ?? schema.oneOf ?? []).flatMap((one) => factsOfSchema(one, subject)),
+    ...(items ? factsOfSchema(items, `${subject}[]`) : []),
+    ...(typeof values === 'object' ? factsOfSchema(values, `${subject}.*`) : []),
+    ...Object.entries(properties).flatMap(([name, field]): Fact[] => [
+      [subject.trimEnd(), `${name}${required.includes(name) ? '' : '?'}:${typeOf(field)}`],
+      ...wordsOf(field).map((word): Fact => [subject.trimEnd(), `${name}=${word}`]),
+      ...factsOfSchema(field, `${subject}.${name}`),
+    ]),
+  ];
+}
+
+function typeOf({ type = 'any', anyOf, oneOf = anyOf, items }: JsonSchema): string {
+  if (items) return `[${typeOf(items)}]`;
+  return [...new Set(oneOf?.map(typeOf) ?? [type].flat())].sort().join('|');
+}
+
+/** The values that a script may compare a field with. */
+function wordsOf(schema: JsonSchema): string[] {
+  const own = schema.enum ?? ('const' in schema ? [schema.const] : []);
+  const words = own.map((word) => encodeURI(String(word)));
+  return [...words, ...(schema.anyOf ?? schema.oneOf ?? []).flatMap(wordsOf)];
+}
+
+/** The files in `proto/`, with the methods of their services, the fields of their messages, and their enumerations. */
+export function protobufs(checkout: string): Fact[] {
+  const files = globSync('**/*.proto', { cwd: join(checkout, 'proto') });
+  const root = new protobuf.Root();
+  root.resolvePath = (_origin, target) => join(checkout, 'proto', target);
+  root.loadSync(files, { keepCase: true }).resolveAll();
+  return [...files.map((file): Fact => ['files', file]), ...factsOfNamespace(root)];
+}
+
+function factsOfNamespace({ nestedArray }: protobuf.Namespace): Fact[] {
+  return nestedArray.flatMap((one) => {
+    const kind = one instanceof protobuf.Service ? 'service' : 'type';
+    return [
+      ...membersOf(one).map((member): Fact => [`${kind} ${nameOf(one)}`, member]),
+      ...(one instanceof protobuf.Namespace ? factsOfNamespace(one) : []),
+    ];
+  });
+}
+
+function membersOf(one: protobuf.ReflectionObject): string[] {
+  if (one instanceof protobuf.Enum) return Object.entries(one.values).map((pair) => pair.join('='));
+  if (one instanceof protobuf.Service) return one.methodsArray.map(signatureOf);
+  if (!(one instanceof protobuf.Type)) return [];
+  return one.fieldsArray.map((field) => {
+    const type = field.resolvedType ? nameOf(field.resolvedType) : field.type;
+    const key = field instanceof protobuf.MapField ? field.keyType : '';
+    return `${field.id}=${field.name}:${type}${field.repeated || field.map ? `[${key}]` : ''}`;
+  });
+}
+
+function signatureOf(method: protobuf.Method): string {
+  const side = (type: protobuf.Type | null, isStream = false): string =>
+    `${isStream ? 'stream:' : ''}${type && nameOf(type)}`;
+  const request = side(method.resolvedRequestType, method.requestStream);
+  return `${method.name}(${request})${side(method.resolvedResponseType, method.responseStream)}`;
+}
+
+function nameOf({ fullName }: protobuf.ReflectionObject): string {
+  return fullName.slice(1);
+}
