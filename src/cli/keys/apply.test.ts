@@ -92,3 +92,7 @@ it('says what it does not take of an export', async () => {
       'mokv: 1 key ("a") given again; the last value counts\n',
   );
 });
+
+it('says so if the input is empty, as after a program that failed', async () => {
+  expect((await cluster.run('diff -')).stderr).toBe('mokv: there is no key in stdin\n');
+});

@@ -45,6 +45,7 @@ export async function readDesired(
     values.set(key, value);
     if (values.size > limits.keysMax) throw wrong(`more than ${limits.keysMax} keys in ${path}`);
   }
+  if (values.size === 0) notes.push(`there is no key in ${path === '-' ? 'stdin' : path}`);
   const again = repeated.note('given again; the last value counts');
   return { values, blank, notes: again === undefined ? notes : [...notes, again] };
 }

@@ -86,6 +86,7 @@ describe('an export of Consul', () => {
     ['as it comes', JSON.stringify(records, undefined, '\t')],
     ['on one line', JSON.stringify(records)],
     ['after jq', lines(records)],
+    ['with flags as text', lines(records.map((one) => ({ ...one, flags: `${one.flags}` })))],
     ['from its API', JSON.stringify(ofApi)],
   ])('is decoded %s', async (_, stdin) => {
     expect(await imported(stdin)).toEqual({
@@ -152,6 +153,14 @@ describe('an export of etcd', () => {
         '1 key ("p/\ufffd") left out, because a key that is not UTF-8',
       ),
       keys: { empty: '', 'e/db': 'postgres' },
+    });
+  });
+
+  it('is refused if a script has decoded only its keys', async () => {
+    expect(await imported(lines([{ key: 'e/x', ...revisions, value: 'AP8=' }]))).toEqual({
+      exit: 2,
+      stderr: expect.stringContaining('line 1: the key is not Base64'),
+      keys: {},
     });
   });
 

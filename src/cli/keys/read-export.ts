@@ -13,6 +13,8 @@ const limits = {
   /** So many keys of another store, or so many characters, tell whether its export is still in Base64. */
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
+  /** An export counts as decoded if it has more than so many plain texts for each that looks like Base64. */
+  plainPerEncoded: 4,
   fieldNamesMax: 10,
 } as const;
 
@@ -106,7 +108,7 @@ export class ExportReader {
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
     if (value.length > sizes.valueBytesMax) {
-      throw new MokvError('USAGE', `the value has ${value.length} bytes`, {
+      throw new MokvError('USAGE', `the value of ${quoted(key)} has ${value.length} bytes`, {
         hint: `a value has at most ${sizes.valueBytesMax} bytes`,
       });
     }
@@ -154,13 +156,13 @@ const ofMokv = z
 
 /** Of `consul kv export`. */
 const ofConsul = z
-  .object({ key: z.string(), flags: z.number(), value: z.string().nullable() })
+  .object({ key: z.string(), flags: z.unknown(), value: z.string().nullable() })
   .transform(
     ({ key, flags, value }): Fields => ({
       store: 'Consul',
       key,
       value: value ?? '',
-      hasFlags: flags !== 0,
+      hasFlags: Number(flags) !== 0,
     }),
   );
 
@@ -208,7 +210,7 @@ const answerOfEtcd = z.strictObject({
 function formatOf(fields: Readonly<Record<string, unknown>>) {
   if ('value_b64' in fields || 'ttl_ms' in fields || 'rev' in fields) return ofMokv;
   if ('create_revision' in fields || 'mod_revision' in fields) return ofEtcd;
-  if (typeof fields.flags === 'number') return ofConsul;
+  if (/^(\d[\d.e+]*|null)$/.test(String(fields.flags))) return ofConsul;
   return 'Key' in fields && 'Flags' in fields ? ofConsulApi : ofMokv;
 }
 
@@ -243,7 +245,8 @@ class Sample {
     const texts = held.flatMap(({ store, key, value = '' }) =>
       store === 'etcd' ? [key, value] : store ? [value] : [],
     );
-    this.isDecoded ||= texts.some((text) => !isBase64(text)) && !texts.some(isEncodedText);
+    const plain = texts.filter((text) => !isBase64(text)).length;
+    this.isDecoded ||= plain > limits.plainPerEncoded * texts.filter(looksEncoded).length;
     return held;
   }
 }
@@ -252,9 +255,11 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 }
 
-/** A word such as `true` is Base64 of bytes, but hardly ever of a text. */
-function isEncodedText(text: string): boolean {
-  return text !== '' && isBase64(text) && isUtf8(Buffer.from(text, 'base64'));
+/** A word such as `true` is Base64 of bytes, but seldom of a text, and it has no padding. */
+function looksEncoded(text: string): boolean {
+  return (
+    text !== '' && isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')))
+  );
 }
 
 function decode(field: string, text: string): Buffer {

@@ -1,3 +1,4 @@
+import { jsonText } from '../../shared/quoted.ts';
 import { Polling } from '../source/polling.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
@@ -48,7 +49,7 @@ export async function printOnce(options: TextOptions, columns: number): Promise<
   const state = options.store.getState();
   const text =
     options.format === 'json'
-      ? JSON.stringify(snapshotRecord(state))
+      ? jsonText(snapshotRecord(state))
       : snapshotText(state, columns).join('\n');
   await options.print(`${text}\n`);
 }
@@ -65,7 +66,7 @@ export async function printBatch(
     if (signal.aborted) return;
     const state = store.getState();
     if (format === 'json') {
-      await print(`${JSON.stringify(snapshotRecord(state))}\n`);
+      await print(`${jsonText(snapshotRecord(state))}\n`);
       continue;
     }
     if (header === 'shown' && line % headerEvery === 0) await print(`${statHeader()}\n`);
