@@ -19,6 +19,7 @@ export const derTags = {
   sequence: 0x30,
   /** The context-specific tag [0], which contains another value. */
   numbered0: 0xa0,
+  numbered2: 0xa2,
 } as const;
 
 /** Splits bytes into consecutive DER values. @throws CONFIG if the bytes are not DER. */

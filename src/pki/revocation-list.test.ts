@@ -59,6 +59,19 @@ describe('readRevocationFile', () => {
     },
   );
 
+  it.each([
+    ['sha256', 'digest'],
+    ['sha512', 'max'],
+    ['sha1', '20'],
+  ])('reads a list that is signed with RSA-PSS and %s, and checks it', async (hash, salt) => {
+    const options = ['rsa_padding_mode:pss', `rsa_pss_saltlen:${salt}`];
+    const signing = ['-md', hash, ...options.flatMap((option) => ['-sigopt', option])];
+    const der = derOf(await authority.crl([{ serial: 'C0FFEE' }], { signing }));
+    expect([...((await read(der))[0]?.revoked.keys() ?? [])]).toEqual(['C0FFEE']);
+    der.writeUInt8(0xef, der.indexOf('c0ffee', 0, 'hex') + 2);
+    await expect(read(der)).rejects.toThrow('signed by none of the CAs');
+  });
+
   it('takes what a list has released for not revoked', async () => {
     const released = await authority.crl([
       { serial: '01', reason: 'removeFromCRL' },

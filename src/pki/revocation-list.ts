@@ -1,4 +1,4 @@
-import { type KeyObject, verify, type X509Certificate } from 'node:crypto';
+import { constants, type KeyObject, verify, type X509Certificate } from 'node:crypto';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { derOf, isDer, type PemBlock, parsePem } from '../shared/pem.ts';
 import { readSmallFile } from '../shared/small-file.ts';
@@ -197,20 +197,56 @@ const hashOfSignature: Readonly<Record<string, string | null>> = {
   '1.3.101.113': null,
 };
 
+/** RSA-PSS names its hash in parameters (RFC 4055 §3.1). */
+const rsaPss = '1.2.840.113549.1.1.10';
+
+const hashes: Readonly<Record<string, string>> = {
+  '2.16.840.1.101.3.4.2.1': 'sha256',
+  '2.16.840.1.101.3.4.2.2': 'sha384',
+  '2.16.840.1.101.3.4.2.3': 'sha512',
+};
+
+interface SignatureScheme {
+  readonly hash: string | null;
+  readonly padding?: number;
+  readonly saltLength?: number;
+}
+
+function schemeOf(algorithm: DerValue | undefined): SignatureScheme {
+  const [name, parameters] = derValues(contentOf(algorithm, derTags.sequence));
+  const id = objectIdentifierOf(name);
+  if (id !== rsaPss) return { hash: known(hashOfSignature, id) };
+  const fields = derValues(contentOf(parameters, derTags.sequence));
+  const [hash, salt] = [derTags.numbered0, derTags.numbered2].map(
+    (tag) => fields.filter((one) => one.tag === tag).flatMap((one) => derValues(one.content))[0],
+  );
+  const hashId = hash && objectIdentifierOf(derValues(contentOf(hash, derTags.sequence))[0]);
+  return {
+    // Without these fields, they are SHA-1 and its length.
+    hash: hashId === undefined ? 'sha1' : known(hashes, hashId),
+    saltLength: salt ? Number.parseInt(contentOf(salt, derTags.integer).toString('hex'), 16) : 20,
+    padding: constants.RSA_PKCS1_PSS_PADDING,
+  };
+}
+
+function known<Value>(byId: Readonly<Record<string, Value>>, id: string): Value {
+  const value = byId[id];
+  if (value === undefined) throw unusable(`its signature is of a kind that is not known (${id})`);
+  return value;
+}
+
 function signatureCheck(
   signed: Buffer,
   algorithm: DerValue | undefined,
   signature: DerValue | undefined,
 ): (key: KeyObject) => boolean {
-  const id = objectIdentifierOf(derValues(contentOf(algorithm, derTags.sequence))[0]);
-  const hash = hashOfSignature[id];
-  if (hash === undefined) throw unusable(`its signature is of a kind that is not known (${id})`);
+  const { hash, ...options } = schemeOf(algorithm);
   // The first byte is the number of unused bits in the last byte.
   const [unused, ...bits] = contentOf(signature, derTags.bitString);
   if (unused !== 0) throw unusable('it is damaged');
   return (key) => {
     try {
-      return verify(hash, signed, key, Buffer.from(bits));
+      return verify(hash, signed, { key, ...options }, Buffer.from(bits));
     } catch {
       return false; // the key is of another kind
     }

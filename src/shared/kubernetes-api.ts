@@ -3,7 +3,9 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { MokvError, messageOf } from './errors.ts';
+import { certificatesIn } from './pem.ts';
 import { readSmallText } from './small-file.ts';
+import { trustedPemOf } from './trusted-authorities.ts';
 
 const limits = { callMs: 5000 } as const;
 
@@ -71,9 +73,10 @@ async function call(
   { method, query, body }: { method: string; query: string; body?: string },
 ): Promise<Answer> {
   try {
-    const [ca, token, namespace] = await Promise.all(
+    const [content = '', token, namespace] = await Promise.all(
       ['ca.crt', 'token', 'namespace'].map((file) => readSmallText(join(accountDirectory, file))),
     );
+    const ca = trustedPemOf(certificatesIn({ name: 'ca.crt', content }), Date.now());
     const group = apiVersion.includes('/') ? 'apis' : 'api';
     const path = `/${group}/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s/${encodeURIComponent(name)}${query}`;
     const headers = {

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { createAuthority, issueIdentity } from '../pki/authority.ts';
 import { builtInProfiles } from '../pki/profiles.ts';
 import { certificatesIn, keyPairIn, privateKeyIn, tlsPemsOf } from './pem.ts';
+import { trustedPemOf } from './trusted-authorities.ts';
 
 const now = new Date();
 const ca = await createAuthority(builtInProfiles.ca, now);
@@ -33,7 +34,8 @@ describe('a certificate, its CA and its key', () => {
     ['with the line breaks of JSON', (pem) => pem.replaceAll('\n', '\\n')],
   ])('are read from one file %s', (_, written) => {
     const source = file(written(chain + user.keyPem));
-    const pems = tlsPemsOf(keyPairIn(source, source), certificatesIn(source).slice(1));
+    const trusted = trustedPemOf(certificatesIn(source).slice(1), Date.now());
+    const pems = { ...tlsPemsOf(keyPairIn(source, source)), ca: trusted };
     expect([pems.cert, pems.key, pems.ca].map(String)).toEqual([
       ...[chain, user.keyPem, ca.certificatePem],
     ]);

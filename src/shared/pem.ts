@@ -147,15 +147,12 @@ export function keyPairIn(certificates: PemSource, privateKey: PemSource): KeyPa
   });
 }
 
-/** The options `cert`, `key` and `ca` of TLS. */
-export function tlsPemsOf(
-  { chain, key }: KeyPair,
-  authorities: readonly PemCertificate[],
-): Readonly<Record<'cert' | 'key' | 'ca', Buffer>> {
-  const joined = (all: readonly PemCertificate[]) =>
-    Buffer.from(all.map(({ pem }) => pem).join(''));
-  const keyPem = Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }));
-  return { cert: joined(chain), key: keyPem, ca: joined(authorities) };
+/** The options `cert` and `key` of TLS. trusted-authorities.ts makes `ca`. */
+export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'key', Buffer>> {
+  return {
+    cert: Buffer.from(chain.map(({ pem }) => pem).join('')),
+    key: Buffer.from(key.export({ type: 'pkcs8', format: 'pem' })),
+  };
 }
 
 /** @throws CONFIG if OpenSSL refuses what it is given, such as a key that is too short. */

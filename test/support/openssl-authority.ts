@@ -17,6 +17,8 @@ interface CrlOptions {
   /** A line of an OpenSSL configuration. */
   readonly extension?: string;
   readonly days?: number;
+  /** Further arguments of `openssl ca`. */
+  readonly signing?: readonly string[];
 }
 
 /** A CA that makes revocation lists with openssl, in a directory of its own. */
@@ -58,7 +60,7 @@ export class OpensslAuthority {
   /** What `openssl ca -gencrl` writes: PEM. */
   async crl(
     revoked: readonly IndexEntry[],
-    { extension = 'authorityKeyIdentifier = keyid', days = 30 }: CrlOptions = {},
+    { extension = 'authorityKeyIdentifier = keyid', days = 30, signing = [] }: CrlOptions = {},
   ): Promise<string> {
     const lines = revoked.map(({ serial, reason }) => {
       const revokedAt = `260101000000Z${reason === undefined ? '' : `,${reason}`}`;
@@ -73,7 +75,7 @@ export class OpensslAuthority {
     await this.#write('ca.cnf', config.join('\n'));
     await this.#openssl(
       ...['ca', '-config', 'ca.cnf', '-gencrl', '-cert', 'ca.pem', '-keyfile', 'ca-key.pem'],
-      ...['-crldays', `${days}`, '-out', 'crl.pem'],
+      ...['-crldays', `${days}`, '-out', 'crl.pem', ...signing],
     );
     return readFile(join(this.directory, 'crl.pem'), 'utf8');
   }

@@ -1,7 +1,8 @@
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { issued } from '../../../test/support/issued-certificate.ts';
 import { rootReadsAll } from '../../../test/support/prerequisites.ts';
 import { issueIdentity } from '../../pki/authority.ts';
 import { readAuthority, writeKeyedCertificate } from '../../pki/certificate-files.ts';
@@ -17,6 +18,17 @@ beforeAll(async () => {
 });
 
 afterAll(() => rm(home, { recursive: true }));
+
+it('makes a new context when an issuing CA ends, because OpenSSL does not look at its dates', async () => {
+  const office = await issued('office', await issued('company'), { isCa: true, days: 1 });
+  await writeFile(file('office.pem'), office.pem);
+  const { secureContext } = await readCredentials(identity({ cacert: 'office.pem' }));
+  const first = secureContext();
+  expect(secureContext()).toBe(first);
+  vi.setSystemTime(Date.now() + 2 * 86_400_000);
+  onTestFinished(() => void vi.useRealTimers());
+  expect(secureContext()).not.toBe(first);
+});
 
 it('reads an identity', async () => {
   await expect(readCredentials(identity({}), 'kv')).resolves.toMatchObject({

@@ -12,9 +12,16 @@ import { timeDefectOf } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import { anyServerName } from '../../shared/names.ts';
-import { certificatesIn, keyPairIn, secureContextOf, tlsPemsOf } from '../../shared/pem.ts';
+import {
+  certificatesIn,
+  keyPairIn,
+  type PemCertificate,
+  secureContextOf,
+  tlsPemsOf,
+} from '../../shared/pem.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { readSmallFileSync } from '../../shared/small-file.ts';
+import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import type { ResolvedSecurity } from '../contexts/resolve-connection.ts';
 import { optionNames } from '../option-names.ts';
 
@@ -79,6 +86,9 @@ export function credentialsOf(
       // The files are not replaced at one moment. Until they fit together, the last ones count.
       if (!(error instanceof MokvError)) throw error;
     }
+    if (!trustedPemOf(identity.trusted, Date.now()).equals(identity.ca)) {
+      identity = identityOf(identity.pems, files);
+    }
     return identity.context;
   };
   return {
@@ -91,6 +101,9 @@ export function credentialsOf(
 interface Identity {
   readonly pems: Pems<Buffer>;
   readonly context: SecureContext;
+  readonly trusted: readonly PemCertificate[];
+  /** What the context has of them. */
+  readonly ca: Buffer;
   readonly certificate: X509Certificate;
   /** The certificate and the others of its file. */
   readonly chain: readonly X509Certificate[];
@@ -104,9 +117,10 @@ function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
     { name: files.cert, content: pems.cert },
     { name: files.key, content: pems.key },
   );
+  const ca = trustedPemOf(trusted, Date.now());
   return {
-    pems,
-    context: secureContextOf({ ...tlsPemsOf(pair, trusted), minVersion: 'TLSv1.2' }, files.cert),
+    ...{ pems, trusted, ca },
+    context: secureContextOf({ ...tlsPemsOf(pair), ca, minVersion: 'TLSv1.2' }, files.cert),
     certificate: pair.chain[0].certificate,
     chain: pair.chain.map(({ certificate }) => certificate),
     authorities: trusted.map(({ certificate }) => certificate),

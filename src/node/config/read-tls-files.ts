@@ -13,6 +13,7 @@ import {
 } from '../../shared/pem.ts';
 import { readPemFile } from '../../shared/small-file.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
+import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import type { TlsFiles } from './node-config.ts';
 
 const limits = { keyBytesMax: 1024 * 1024 } as const;
@@ -24,6 +25,8 @@ export interface TlsContent {
   readonly certificate: X509Certificate;
   /** All of the CA file. */
   readonly authorities: readonly X509Certificate[];
+  /** The same as they are written there. */
+  readonly trusted: readonly PemCertificate[];
   /** Those of them that stand above the certificate, the nearest first; none if it comes from another CA. */
   readonly trustedChain: readonly X509Certificate[];
   /** Of the certificate and the intermediate CAs in its file, the one that ends first. */
@@ -39,7 +42,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const trusted = await readTrusted(caFile);
   const key = await readSecretFile(keyFile, limits.keyBytesMax);
   const pair = keyPairIn(certificates, { name: keyFile, content: key });
-  const credentials = { ...protocol, ...tlsPemsOf(pair, trusted) };
+  const credentials = { ...protocol, ...tlsPemsOf(pair), ca: trustedPemOf(trusted, Date.now()) };
   secureContextOf(credentials, certFile);
   const [{ certificate }, ...others] = pair.chain;
   const intermediates = others.map((one) => one.certificate);
@@ -52,7 +55,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const trustedChain = chain.filter((one) => authorities.includes(one));
   const sent = chain.filter((one) => !authorities.includes(one));
   return {
-    ...{ files, credentials, certificate, authorities, trustedChain },
+    ...{ files, credentials, certificate, authorities, trusted, trustedChain },
     shown: firstToEnd([certificate, ...sent]) ?? certificate,
     authority: firstToEnd(trustedChain) ?? lastToEnd(authorities) ?? certificate,
   };

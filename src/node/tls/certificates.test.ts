@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
+import { issued } from '../../../test/support/issued-certificate.ts';
 import { OpensslAuthority } from '../../../test/support/openssl-authority.ts';
 import { until } from '../../../test/support/poll.ts';
 import {
@@ -113,6 +114,19 @@ it('says in its log that its certificate ends, and at once that it has ended', a
   expect(levels()).toEqual(['warn']);
   vi.advanceTimersByTime(30_000);
   expect(levels()).toEqual(['warn', 'error']);
+});
+
+it('ceases to trust an issuing CA when that ends', async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  const office = await issued('office', await issued('company'), { isCa: true, days: 1 });
+  await writeFile(join(home, 'ca.pem'), ca.certificatePem + office.pem);
+  const { server } = await follow();
+  const trusted = () => `${server.content.credentials.ca}`.includes('TRUSTED CERTIFICATE');
+  const changes: boolean[] = [trusted()];
+  server.onChange(() => changes.push(trusted()));
+  vi.setSystemTime(inDays(2));
+  vi.advanceTimersByTime(3000);
+  expect(changes).toEqual([true, false]);
 });
 
 it('reports of a bundle the CA that its certificates come from', async () => {

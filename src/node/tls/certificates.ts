@@ -5,6 +5,7 @@ import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-valid
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type Logger, rateLimitedWarning } from '../../shared/logger.ts';
+import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
@@ -111,7 +112,7 @@ export class FollowedCertificate {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  /** What is in force. It is the same object until the files have another content. */
+  /** What is in force. It is the same object until the files have another content, or a CA begins or ends. */
   get content(): TlsContent {
     invariant(this.#content !== undefined, 'the certificate is used before it was read');
     return this.#content;
@@ -156,6 +157,10 @@ export class FollowedCertificate {
       refuseLossOfTrust(before, next);
       auditCertificate(this.#options.audit, this.#source.use, before.credentials, next.credentials);
     }
+    this.#putInForce(next);
+  }
+
+  #putInForce(next: TlsContent): void {
     this.#content = next;
     for (const listener of this.#listeners) listener();
   }
@@ -167,7 +172,11 @@ export class FollowedCertificate {
 
   #look(): void {
     const nowMs = Date.now();
-    const { authorities, shown, authority } = this.content;
+    const { authorities, trusted, credentials, shown, authority } = this.content;
+    const ca = trustedPemOf(trusted, nowMs);
+    if (!ca.equals(credentials.ca)) {
+      this.#putInForce({ ...this.content, credentials: { ...credentials, ca } });
+    }
     this.#connections.look(authorities, nowMs);
     const ending = [shown, authority].filter((one) => endsSoon(validityOf(one), nowMs));
     const first = firstToEnd(ending);

@@ -101,6 +101,20 @@ it('refuses whose CA it does not know, since that may be revoked', async () => {
   socket.destroy();
 });
 
+it('needs no root above a trusted CA, whose own list counts', async () => {
+  await write('trusted', await read('office'));
+  await write('crl', await authority.crl([], { signing: signedByOffice() }));
+  await revocations.load();
+  const socket = await dial();
+  expect(revocations.refusalOf(socket)).toBeUndefined();
+  const { serialNumber: serial } = await authority.certificate('alice');
+  await write('crl', await authority.crl([{ serial }], { signing: signedByOffice() }));
+  await revocations.load();
+  expect(closed).toEqual([['the certificate of "alice" has been revoked', 1]]);
+});
+
+const signedByOffice = () => ['-cert', path('office'), '-keyfile', path('office-key')];
+
 it('never takes a root for revoked', async () => {
   await revoke('ca');
   await revocations.load();

@@ -6,6 +6,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { sha256Of } from '../../shared/sha256.ts';
+import { lacksRoot } from '../../shared/trusted-authorities.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { readAuthorities } from '../config/read-tls-files.ts';
@@ -167,7 +168,7 @@ export class Revocations {
   }
 
   /**
-   * Returns the certificate and the CAs above it except the root, or why there is no such chain. Node does not always
+   * Returns the certificate and the CAs above it except the top one, or why there is no such chain. Node does not always
    * show the intermediate CAs that a client sends (nodejs/node#65579), so they must be in the CA files.
    */
   #chainOf(certificate: X509Certificate, authorities: Chain): Chain | string {
@@ -175,7 +176,7 @@ export class Revocations {
     let refusal = `the CA of ${nameOf(certificate)} is not in the CA files of this node, so it may have been revoked`;
     for (const issuer of authorities) {
       if (issuer.subject !== certificate.issuer || !certificate.verify(issuer.publicKey)) continue;
-      if (issuer.checkIssued(issuer)) return [certificate];
+      if (issuer.checkIssued(issuer) || lacksRoot(issuer, this.#authorities)) return [certificate];
       const others = authorities.filter((other) => other !== issuer);
       const above = this.#chainOf(issuer, others);
       if (typeof above !== 'string') return [certificate, ...above];

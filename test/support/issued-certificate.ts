@@ -1,0 +1,45 @@
+import 'reflect-metadata';
+import { KeyObject, type webcrypto } from 'node:crypto';
+import * as x509 from '@peculiar/x509';
+
+export interface Issued {
+  readonly name: string;
+  readonly pem: string;
+  readonly keyPem: string;
+  readonly keys: webcrypto.CryptoKeyPair;
+}
+
+interface Profile {
+  readonly isCa?: boolean;
+  /** From now until its end. It began ten days ago. */
+  readonly days?: number;
+  readonly purpose?: 'serverAuth' | 'clientAuth';
+}
+
+const dayMs = 86_400_000;
+const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+
+/** A certificate as a company's CAs make them, at any depth. Without an issuer it is a root. */
+export async function issued(
+  name: string,
+  issuer?: Issued,
+  { isCa = issuer === undefined, days = 30, purpose }: Profile = {},
+): Promise<Issued> {
+  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const certificate = await x509.X509CertificateGenerator.create({
+    subject: `CN=${name}`,
+    issuer: `CN=${issuer?.name ?? name}`,
+    notBefore: new Date(Date.now() - 10 * dayMs),
+    notAfter: new Date(Date.now() + days * dayMs),
+    publicKey: keys.publicKey,
+    signingKey: (issuer?.keys ?? keys).privateKey,
+    signingAlgorithm: algorithm,
+    extensions: [
+      new x509.BasicConstraintsExtension(isCa, undefined, true),
+      new x509.SubjectAlternativeNameExtension([{ type: 'dns', value: 'server.mokv.internal' }]),
+      ...(purpose ? [new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage[purpose]])] : []),
+    ],
+  });
+  const keyPem = `${KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' })}`;
+  return { name, pem: `${certificate.toString('pem')}\n`, keyPem, keys };
+}
