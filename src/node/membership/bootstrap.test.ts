@@ -120,11 +120,44 @@ describe('startBootstrap', () => {
     expect(bootstrapped).toBeUndefined();
   });
 
+  it.each<[hosts: string[], reason: string]>([
+    [['10.0.0.1'], 'start-join-addrs names only this node itself'],
+    [['localhost'], 'start-join-addrs names only this node itself'],
+    [[], 'start-join-addrs names no node'],
+    [['10.0.0.1', 'n2'], 'it has found no other node at n2:8401'],
+  ])('warns once that a node which joins %j stays alone', async (hosts, reason) => {
+    start({ startJoinAddresses: hosts.map((host) => ({ host, port: 8401 })) });
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(log.lines).toMatchObject([{ level: 'warn', facts: { reason } }]);
+  });
+
+  it('says why no cluster adds the node whenever that changes, until a leader calls', async () => {
+    members = [memberNamed('n2', { founding })];
+    start({});
+    await vi.advanceTimersByTimeAsync(60_000);
+    members = [memberNamed('n2', { cluster: '0123456789abcdef' })];
+    await vi.advanceTimersByTimeAsync(60_000);
+    [term, members] = [3, []];
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(log.lines.map(({ facts }) => facts.reason)).toEqual([
+      'no node of the gossip pool has a cluster',
+      'the gossip pool has a cluster, but no leader has called',
+    ]);
+  });
+
   function start({ isUnknown = false, ...keys }: { isUnknown?: boolean } & Partial<NodeConfig>) {
     const rpc = { host: '10.0.0.1', port: 8400 };
     const advertised = { gossip: { ...rpc, port: 8401 }, rpc, clients: rpc };
     end = startBootstrap({
-      config: { nodeName: 'n1', advertised, bootstrap: false, founders: [], ...keys },
+      config: {
+        nodeName: 'n1',
+        advertised,
+        bootstrap: false,
+        founders: [],
+        startJoinAddresses: [],
+        statefulSet: undefined,
+        ...keys,
+      },
       isUnknown,
       replica: {
         status: () => ({ term }) as RaftStatus,

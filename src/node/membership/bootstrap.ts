@@ -1,4 +1,4 @@
-import { formatHostPort } from '../../shared/host-port.ts';
+import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { sha256Of } from '../../shared/sha256.ts';
@@ -22,10 +22,15 @@ const limits = {
   /** A majority waits this long for the other founders: one of them may have a cluster, and be about to answer. */
   missingFounderMs: 2000,
   pollMs: 100,
+  /** A cluster that works adds a node well within this time. */
+  addedMs: 5000,
 } as const;
 
 export interface BootstrapOptions {
-  readonly config: Pick<NodeConfig, 'nodeName' | 'advertised' | 'bootstrap' | 'founders'>;
+  readonly config: Pick<
+    NodeConfig,
+    'nodeName' | 'advertised' | 'bootstrap' | 'founders' | 'startJoinAddresses' | 'statefulSet'
+  >;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;
   readonly replica: Pick<Replica, 'bootstrap' | 'status'>;
@@ -46,7 +51,7 @@ export function startBootstrap(options: BootstrapOptions): () => void {
     const timer = setTimeout(() => bootstrapWith([nodeName], options), waitMs);
     return () => clearTimeout(timer);
   }
-  if (!founders.includes(nodeName)) return () => undefined;
+  if (!founders.includes(nodeName)) return awaitCluster(options);
   let awaited = logMissing(options, '');
   const warnedOf = new Set<string>();
   let waitedMs = 0;
@@ -63,6 +68,48 @@ export function startBootstrap(options: BootstrapOptions): () => void {
     bootstrapWith(founders, options);
   }, limits.pollMs);
   return () => clearInterval(timer);
+}
+
+/** Warns of why no cluster adds this node, once for each reason. A pod of a StatefulSet says that itself. */
+function awaitCluster(options: BootstrapOptions): () => void {
+  const { config, replica, log } = options;
+  if (config.statefulSet !== undefined) return () => undefined;
+  let warned: string | undefined;
+  const timer = setInterval(() => {
+    if (replica.status().term > 0) return clearInterval(timer);
+    const { reason, hint } = whyNotAdded(options);
+    if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
+    warned = reason;
+  }, limits.addedMs);
+  return () => clearInterval(timer);
+}
+
+function whyNotAdded(options: BootstrapOptions): Record<'reason' | 'hint', string> {
+  const { nodeName, advertised, startJoinAddresses: seeds } = options.config;
+  if (isClusterKnown(options)) {
+    return {
+      reason: 'the gossip pool has a cluster, but no leader has called',
+      hint: `the cluster needs a quorum, and a way to ${formatHostPort(advertised.rpc)}; 'mokv doctor' and the log of its leader tell more`,
+    };
+  }
+  if (options.members().some(({ name, status }) => name !== nodeName && status === 'alive')) {
+    return {
+      reason: 'no node of the gossip pool has a cluster',
+      hint: 'a new cluster needs the same founders on each of its first nodes, and a majority of them running',
+    };
+  }
+  const { gossip } = advertised;
+  const others = seeds.filter(
+    ({ host, port }) => port !== gossip.port || !(host === gossip.host || isLoopback(host)),
+  );
+  const reason =
+    others.length > 0
+      ? `it has found no other node at ${others.map(formatHostPort).join(', ')}`
+      : `start-join-addrs names ${seeds.length > 0 ? 'only this node itself' : 'no node'}`;
+  return {
+    reason,
+    hint: 'start-join-addrs takes the bind-addr of a member; a first node starts without it, or with founders',
+  };
 }
 
 /** Identifies a list of founders, whatever its order. Only nodes with the same list bootstrap a cluster together. */
