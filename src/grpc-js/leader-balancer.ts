@@ -18,6 +18,10 @@ const limits = {
   answerMs: 1000,
   /** How long a write waits for a leader. */
   leaderlessMs: 10_000,
+  /** How long a write waits for the connection to the leader. Then another server forwards it. */
+  connectMs: 300,
+  /** The same once a leader was reached. The next election may be under way then, and not every release forwards. */
+  electionMs: 3000,
 } as const;
 
 /** Options with which a server that was down is soon reached again. A program may set others for its channel. */
@@ -51,6 +55,9 @@ export class LeaderBalancer implements experimental.LoadBalancer {
   #leader: string | undefined;
   /** When a leader was last reached; before that, when this was made. */
   #ledAt = performance.now();
+  #wasLed = false;
+  /** When a server last named a leader. */
+  #namedAt = performance.now();
   #lastError = '';
   #isClosed = false;
 
@@ -114,13 +121,16 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     };
     await Promise.all(reached.map(query));
     this.#publish();
-    return this.#isLed ? limits.queryMs : limits.leaderlessQueryMs;
+    return this.#isLed || this.#forwards ? limits.queryMs : limits.leaderlessQueryMs;
   }
 
   #follow(members: readonly string[], leader: string | undefined): void {
     this.#leader = leader;
+    if (leader !== undefined) this.#namedAt = performance.now();
     this.#connections.add(members);
-    this.#connections.keepOnly(members);
+    // A seed that is no member may be a load balancer, and the only way to the cluster.
+    const isInside = this.#connections.reached.some(({ address }) => members.includes(address));
+    this.#connections.keepOnly(isInside ? members : [...members, ...this.#seeds]);
     this.#publish();
   }
 
@@ -128,10 +138,17 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     return this.#connections.reached.some(({ address }) => address === this.#leader);
   }
 
+  /** Whether there is a leader, and writes have waited long enough for a connection to it. */
+  get #forwards(): boolean {
+    const waitMs = this.#wasLed ? limits.electionMs : limits.connectMs;
+    return this.#leader !== undefined && performance.now() - this.#ledAt > waitMs;
+  }
+
   #publish(): void {
     if (this.#isClosed) return;
     const { reached } = this.#connections;
     if (this.#isLed) this.#ledAt = performance.now();
+    this.#wasLed ||= this.#isLed;
     const { READY, CONNECTING, TRANSIENT_FAILURE } = connectivityState;
     if (reached.length > 0) this.#channel.updateState(READY, this.#pickerOf(reached), null);
     else if (!this.#connections.haveFailed) {
@@ -147,10 +164,10 @@ export class LeaderBalancer implements experimental.LoadBalancer {
     const leader = reached.find(({ address }) => address === this.#leader)?.subchannel;
     const all = reached.map(({ subchannel }) => subchannel);
     const followers = all.filter((subchannel) => subchannel !== leader);
-    const isPatient = performance.now() - this.#ledAt < limits.leaderlessMs;
+    const isPatient = performance.now() - this.#namedAt < limits.leaderlessMs;
     const details = 'no server of the cluster is known to lead';
     const servers = {
-      leader,
+      leader: leader ?? (this.#forwards ? followers[0] : undefined),
       followers,
       otherwise: isPatient
         ? new experimental.QueuePicker(this)

@@ -4,7 +4,7 @@ import { pickInformation } from './seed-resolver.ts';
 type Subchannel = experimental.SubchannelInterface;
 
 export interface PickedServers {
-  /** Undefined while no leader is known or reached. */
+  /** Or a server that forwards to it. Undefined while there is neither. */
   readonly leader: Subchannel | undefined;
   readonly followers: readonly Subchannel[];
   /** The picker for a call that none of them can take. */

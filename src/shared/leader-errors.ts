@@ -6,6 +6,9 @@ export const leaderChange = 'leader-change';
 /** The `reason` in the metadata of an error: the limit that was reached is that of the node, not that of a user. */
 export const overload = 'overload';
 
+/** The `reason` in the metadata of an error: the leader did not find the node that it is to add. */
+export const absentMember = 'absent-member';
+
 export function overloaded(message: string, hint: string): MokvError {
   return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
 }

@@ -3206,6 +3206,9 @@ export namespace mokv {
 
         /** Properties of a StatusRequest. */
         interface IStatusRequest {
+
+            /** StatusRequest ofLeader */
+            ofLeader?: (boolean|null);
         }
 
         /** Represents a StatusRequest. */
@@ -3216,6 +3219,9 @@ export namespace mokv {
              * @param [properties] Properties to set
              */
             constructor(properties?: mokv.v1.IStatusRequest);
+
+            /** StatusRequest ofLeader. */
+            public ofLeader: boolean;
 
             /**
              * Creates a new StatusRequest instance using the specified properties.
@@ -3899,6 +3905,9 @@ export namespace mokv {
 
             /** AddMemberRequest nonVoter */
             nonVoter?: (boolean|null);
+
+            /** AddMemberRequest waitMs */
+            waitMs?: (number|null);
         }
 
         /** Represents an AddMemberRequest. */
@@ -3918,6 +3927,9 @@ export namespace mokv {
 
             /** AddMemberRequest nonVoter. */
             public nonVoter: boolean;
+
+            /** AddMemberRequest waitMs. */
+            public waitMs: number;
 
             /**
              * Creates a new AddMemberRequest instance using the specified properties.

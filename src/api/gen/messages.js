@@ -8541,6 +8541,7 @@ export const mokv = $root.mokv = (() => {
              * Properties of a StatusRequest.
              * @memberof mokv.v1
              * @interface IStatusRequest
+             * @property {boolean|null} [ofLeader] StatusRequest ofLeader
              */
 
             /**
@@ -8557,6 +8558,14 @@ export const mokv = $root.mokv = (() => {
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             }
+
+            /**
+             * StatusRequest ofLeader.
+             * @member {boolean} ofLeader
+             * @memberof mokv.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.ofLeader = false;
 
             /**
              * Creates a new StatusRequest instance using the specified properties.
@@ -8586,6 +8595,8 @@ export const mokv = $root.mokv = (() => {
                     q = 0;
                 if (q > $util.recursionLimit)
                     throw Error("max depth exceeded");
+                if (message.ofLeader != null && Object.hasOwnProperty.call(message, "ofLeader"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.ofLeader);
                 return writer;
             };
 
@@ -8623,6 +8634,10 @@ export const mokv = $root.mokv = (() => {
                     if (tag === error)
                         break;
                     switch (tag >>> 3) {
+                    case 1: {
+                            message.ofLeader = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -10348,6 +10363,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [id] AddMemberRequest id
              * @property {string|null} [addr] AddMemberRequest addr
              * @property {boolean|null} [nonVoter] AddMemberRequest nonVoter
+             * @property {number|null} [waitMs] AddMemberRequest waitMs
              */
 
             /**
@@ -10390,6 +10406,14 @@ export const mokv = $root.mokv = (() => {
             AddMemberRequest.prototype.nonVoter = false;
 
             /**
+             * AddMemberRequest waitMs.
+             * @member {number} waitMs
+             * @memberof mokv.v1.AddMemberRequest
+             * @instance
+             */
+            AddMemberRequest.prototype.waitMs = 0;
+
+            /**
              * Creates a new AddMemberRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.AddMemberRequest
@@ -10423,6 +10447,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.addr);
                 if (message.nonVoter != null && Object.hasOwnProperty.call(message, "nonVoter"))
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.nonVoter);
+                if (message.waitMs != null && Object.hasOwnProperty.call(message, "waitMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.waitMs);
                 return writer;
             };
 
@@ -10470,6 +10496,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.nonVoter = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            message.waitMs = reader.uint32();
                             break;
                         }
                     default:

@@ -21,6 +21,15 @@ const healthy: mokv.v1.IStatusResponse = {
 };
 
 describe('clusterChecks', () => {
+  it('does not take a leader that only this client cannot reach for a lost quorum', () => {
+    const follower = { role: 'follower', leaderId: 'n2', peers: [], leaderContactMs: 20 };
+    expect(checksOf(follower).slice(0, 2)).toMatchObject([
+      { state: 'warning', text: 'n2 leads, but does not answer here' },
+      { state: 'warning', text: 'the quorum is not known' },
+    ]);
+    expect(worstOf(checksOf({ ...follower, leaderContactMs: 900 }))).toBe('critical');
+  });
+
   it('finds a healthy cluster in order', () => {
     expect(checksOf({})).toEqual([
       { name: 'leader', state: 'ok', text: 'n1 leads term 3', value: 1 },
@@ -34,7 +43,7 @@ describe('clusterChecks', () => {
         text: 'the first certificate, of n1, ends in 30d',
         value: 30,
       },
-      { name: 'ready', state: 'ok', text: '1 node ready', value: 1 },
+      { name: 'ready', state: 'ok', text: '1 node ready; not checked from here: n2, n3', value: 1 },
       { name: 'access', state: 'ok', text: 'the same access rules', value: 0 },
       { name: 'audit', state: 'ok', text: 'audit logs are written', value: 0 },
     ]);

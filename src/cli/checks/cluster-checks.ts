@@ -11,7 +11,13 @@ import {
   nameOfUse,
   refusedFiles,
 } from '../cluster/certificates-in-force.ts';
-import { countVoters, isInContact, quorumRecord } from '../cluster/quorum.ts';
+import {
+  countVoters,
+  isInContact,
+  isLeaderOutOfReach,
+  outOfReach,
+  quorumRecord,
+} from '../cluster/quorum.ts';
 import { count, formatContact } from '../output/format-quantity.ts';
 import { backupCheck } from './backup-check.ts';
 import { agreementOnRules, refusedRules } from './trust-findings.ts';
@@ -75,7 +81,12 @@ export function worstOf(checks: readonly Check[]): CheckState {
   return checkStates[worst] ?? 'ok';
 }
 
-function leaderCheck({ status }: ClusterView): Check {
+function leaderCheck(view: ClusterView): Check {
+  const { status } = view;
+  if (isLeaderOutOfReach(view)) {
+    const text = `${status.leaderId} leads, but does not answer here`;
+    return { name: 'leader', state: 'warning', text, value: 1 };
+  }
   const leads = status.role === 'leader';
   const text = leads ? `${status.leaderId} leads term ${status.term}` : 'there is no leader';
   return { name: 'leader', state: leads ? 'ok' : 'critical', text, value: leads ? 1 : 0 };
@@ -85,6 +96,9 @@ function quorumCheck(view: ClusterView, members: readonly MemberRecord[]): Check
   const { voters, needed } = quorumRecord(countVoters(view.status.servers));
   const up = members.filter((one) => one.raft !== 'non-voter' && isInContact(view, one)).length;
   const text = `${up} of ${count(voters, 'voter')} in contact, ${needed} needed`;
+  if (isLeaderOutOfReach(view)) {
+    return { name: 'quorum', state: 'warning', text: 'the quorum is not known', value: up };
+  }
   const spare = up - needed;
   if (spare < 0) return { name: 'quorum', state: 'critical', text, value: up };
   // One or two voters have no spare one even when all are up: that is no warning.
@@ -159,11 +173,14 @@ function certificateCheck(
 }
 
 /** Counts only nodes that answer; the contact check reports the others. */
-function readyCheck({ nodes }: ClusterView): Check {
+function readyCheck(view: ClusterView): Check {
+  const { nodes } = view;
   const unready = [...nodes].filter(([, { ready }]) => !ready).map(([id]) => id);
   const value = nodes.size - unready.length;
   if (unready.length === 0) {
-    return { name: 'ready', state: 'ok', text: `${count(value, 'node')} ready`, value };
+    const others = outOfReach(view).join(', ');
+    const text = `${count(value, 'node')} ready${others && `; not checked from here: ${others}`}`;
+    return { name: 'ready', state: 'ok', text, value };
   }
   return { name: 'ready', state: 'warning', text: `not ready: ${unready.join(', ')}`, value };
 }

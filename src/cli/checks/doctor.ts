@@ -16,6 +16,7 @@ import { addOutputOptions } from '../output/output-options.ts';
 import { contentsFindings, findings, isHealthy } from './cluster-findings.ts';
 import type { Finding } from './finding.ts';
 import { handshakeFindings } from './handshake-findings.ts';
+import { reachFindings } from './member-findings.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('doctor').optionsGroup('Command:');
@@ -56,7 +57,12 @@ async function examine(context: CommandContext, options: ClientCommandOptions): 
     ]);
     return { view, hashes, refused };
   });
-  const found = [...contentsFindings(view, hashes), ...refused, ...findings(view)];
+  const found = [
+    ...contentsFindings(view, hashes),
+    ...refused,
+    ...findings(view),
+    ...reachFindings(view),
+  ];
   const healthy = isHealthy(found);
   if (isJson(options.output)) {
     await write(context.stdout, `${JSON.stringify({ healthy, findings: found })}\n`);

@@ -4,7 +4,14 @@ import {
   isSilent,
   type MemberRecord,
 } from '../../client/administration/member-records.ts';
-import { countVoters, isInContact, isVoter, quorumRecord } from '../cluster/quorum.ts';
+import {
+  countVoters,
+  isInContact,
+  isLeaderOutOfReach,
+  isVoter,
+  outOfReach,
+  quorumRecord,
+} from '../cluster/quorum.ts';
 import { count, formatContact } from '../output/format-quantity.ts';
 import { wordToPaste } from '../output/shell-word.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
@@ -25,6 +32,16 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
     ...(empty.length === 0 ? [] : [`; started empty: ${empty.map(({ id }) => id).join(', ')}`]),
   ].join('');
   const evidence = `${voting} of ${count(voters, 'voter')} vote, ${needed} are needed${missing}`;
+  if (isLeaderOutOfReach(view)) {
+    return [
+      {
+        severity: 'warning',
+        what: `the leader ${status.leaderId} does not answer here, so the quorum is not known`,
+        evidence: `${status.nodeId} hears from it, and this client cannot reach it at ${status.leaderAddr}`,
+        remedy: runInside,
+      },
+    ];
+  }
   if (!leads) {
     return [
       {
@@ -42,6 +59,22 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
       what: 'one more failure stops the cluster',
       evidence,
       remedy: silent.length === 0 ? empty.map(removeAndAdd).join('; ') : startAgain(silent),
+    },
+  ];
+}
+
+const runInside = 'run this where each node can be reached at its own address';
+
+/** A load balancer or a port forward leads to one node, and only a node itself can tell these things. */
+export function reachFindings(view: ClusterView): Finding[] {
+  const ids = outOfReach(view).join(', ');
+  if (ids === '') return [];
+  return [
+    {
+      severity: 'notice',
+      what: `not examined: the contents, certificates and rules of ${ids}`,
+      evidence: 'in contact with the leader, but no answer to this client',
+      remedy: runInside,
     },
   ];
 }

@@ -8,6 +8,11 @@ import {
 import { majorityOf } from '../../shared/majority.ts';
 import { count } from '../output/format-quantity.ts';
 
+const limits = {
+  /** A leader that works is heard several times within this. */
+  heardMs: 300,
+} as const;
+
 export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
   return servers.filter((server) => server.voter).length;
 }
@@ -28,6 +33,25 @@ export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
 /** Whether the leader can reach a member or, without a leader, whether this client can. */
 export function isInContact({ status, nodes }: ClusterView, member: MemberRecord): boolean {
   return status.role === 'leader' ? !isSilent(member) : nodes.has(member.id);
+}
+
+/** Whether the node that answers hears a leader, whose status this client does not get. */
+export function isLeaderOutOfReach({ status }: ClusterView): boolean {
+  const { role, leaderId, leaderContactMs } = status;
+  return (
+    role !== 'leader' && leaderId !== '' && (leaderContactMs ?? limits.heardMs) < limits.heardMs
+  );
+}
+
+/** The members that answer the leader, but not this client. */
+export function outOfReach({ status, nodes }: ClusterView): string[] {
+  return status.peers
+    .filter(
+      ({ id, lastContactMs }) =>
+        !nodes.has(id ?? '') && (lastContactMs ?? limits.heardMs) < limits.heardMs,
+    )
+    .map(({ id }) => id ?? '')
+    .toSorted();
 }
 
 /** How many voters may fail, in words. If some are not in contact, how many more may. */

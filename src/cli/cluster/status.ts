@@ -133,8 +133,7 @@ async function viewOf(cluster: ClusterClient, call: CallLimits): Promise<StatusV
   if (status.leaderAddr === '') return { status, leader: undefined };
   const deadline = Math.min(call.deadline, Date.now() + limits.leaderMs);
   try {
-    const leader = await cluster.statusAt(status.leaderAddr, { ...call, deadline });
-    return { status, leader: leader.role === 'leader' ? leader : undefined };
+    return { status, leader: await cluster.leaderStatus({ ...call, deadline }) };
   } catch (error) {
     if (!(error instanceof MokvError) || call.signal?.aborted) throw error;
     return { status, leader: undefined };

@@ -44,7 +44,7 @@ describe('changes of the cluster', () => {
     await cluster.stepDown(within(5000));
     expect(a.calls).toEqual(['addMember']);
     expect(b.changes).toEqual([
-      ['addMember', { id: 'n2', addr: 'h:2', nonVoter: true }],
+      ['addMember', { id: 'n2', addr: 'h:2', nonVoter: true, waitMs: 1000 }],
       ['promoteMember', { id: 'n2' }],
       ['demoteMember', { id: 'n2' }],
       ['removeMember', { id: 'n2' }],

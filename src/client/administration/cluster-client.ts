@@ -3,8 +3,10 @@ import { grpc, type mokv } from '../../api/gen/messages.js';
 import { clusterService, healthService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { absentMember } from '../../shared/leader-errors.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
+import { withOneDeadline } from '../routing/call-limits.ts';
 import { type ClusterView, gatherView } from './cluster-view.ts';
 import type { GossipClient } from './gossip-client.ts';
 import { type MemberRecord, memberNotFound, memberRecords } from './member-records.ts';
@@ -28,6 +30,10 @@ export interface Snapshot {
 const limits = {
   /** How long to look for a leader, when the caller gave a member a long time to catch up. */
   leaderMs: 20_000,
+  /** How long the leader looks for a new member before the caller hears that it is not there. */
+  absentMs: 1000,
+  /** What its last look may take beyond that. Its answer must come before the deadline. */
+  lastLookMs: 2500,
   restoreMs: 300_000,
 } as const;
 
@@ -54,15 +60,24 @@ export class ClusterClient {
   }
 
   /** The view of the node at `at`, else of the first that answers. */
-  async status(options: NodeCallOptions = {}): Promise<Status> {
-    const status = await this.#calls.unary(clusterService.status, {}, callKinds.query, options);
+  status(options: NodeCallOptions = {}): Promise<Status> {
+    return this.#status({}, options);
+  }
+
+  async #status(request: mokv.v1.IStatusRequest, options: NodeCallOptions): Promise<Status> {
+    const status = await this.#calls.unary(
+      clusterService.status,
+      request,
+      callKinds.query,
+      options,
+    );
     this.#calls.addresses.update(status.servers);
     return status;
   }
 
   /** The view of the leader, which alone knows how far the others are; NO_LEADER when there is none. */
   async leaderStatus(call: CallOptions): Promise<Status> {
-    const status = await this.status(call);
+    const status = await this.#status({ ofLeader: true }, call);
     if (status.role === 'leader') return status;
     if (status.leaderId === '') throw noLeader(status);
     const ofLeader = await this.statusAt(status.leaderAddr, call);
@@ -92,10 +107,29 @@ export class ClusterClient {
     throw memberNotFound(id, servers);
   }
 
-  /** Resolves when the node is a voter that has caught up, or a non-voter when it is to stay one. */
-  async addMember(member: mokv.v1.IAddMemberRequest, call: CallOptions): Promise<void> {
-    const options = { patienceMs: limits.leaderMs, ...call };
-    await this.#calls.unary(clusterService.addMember, member, callKinds.leaderChange, options);
+  /**
+   * Resolves when the node is a voter that has caught up, or a non-voter when it is to stay one. The node may start
+   * during the call: `onAbsent` is told why the leader does not find it yet, and at the deadline that is the error.
+   */
+  async addMember(
+    member: mokv.v1.IAddMemberRequest,
+    call: CallOptions,
+    onAbsent?: (reason: MokvError) => void,
+  ): Promise<void> {
+    const options = { patienceMs: limits.leaderMs, ...withOneDeadline(call) };
+    const deadline = options.deadline ?? Date.now() + (options.patienceMs ?? limits.leaderMs);
+    for (let waitMs: number = limits.absentMs; ; ) {
+      try {
+        const request = { ...member, waitMs };
+        await this.#calls.unary(clusterService.addMember, request, callKinds.leaderChange, options);
+        return;
+      } catch (error) {
+        if (!(error instanceof MokvError) || error.metadata.reason !== absentMember) throw error;
+        waitMs = Math.min(deadline - Date.now() - limits.lastLookMs, limits.leaderMs);
+        if (waitMs <= 0) throw error;
+        onAbsent?.(error);
+      }
+    }
   }
 
   async promoteMember(id: string, call: CallOptions): Promise<void> {

@@ -4,6 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import { checkedOptions } from '../check-arguments.ts';
 import type { Connection } from '../connection/connection.ts';
+import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { errorForCaller, errorOfCall } from '../routing/call-errors.ts';
@@ -93,8 +94,21 @@ export class NodeCalls {
   }
 
   #open(node: HostPort, call: CallLimits): Promise<Connection> {
-    return this.#calls.open(this.addresses.of(node), call);
+    const address = this.addresses.of(node);
+    return this.#calls.open(address, call).catch((error: unknown) => {
+      throw this.addresses.isGiven(address) ? error : withOwnAddressHint(error);
+    });
   }
+}
+
+/** A node that only the cluster has named may be up, where this client cannot reach it. */
+function withOwnAddressHint(error: unknown): unknown {
+  if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') return error;
+  if (isIncompatible(error)) return error;
+  return new MokvError(error.code, error.message, {
+    hint: "this call is for one node at its own address, and no other node forwards it; 'mokv member list' shows whether the node is up",
+    cause: error.cause,
+  });
 }
 
 /**
@@ -126,7 +140,10 @@ export class NodeAddresses {
   }
 
   of(node: HostPort): HostPort {
-    const address = formatHostPort(node);
-    return this.#endpoints.has(address) ? node : (this.#addresses.get(address) ?? node);
+    return this.isGiven(node) ? node : (this.#addresses.get(formatHostPort(node)) ?? node);
+  }
+
+  isGiven(address: HostPort): boolean {
+    return this.#endpoints.has(formatHostPort(address));
   }
 }

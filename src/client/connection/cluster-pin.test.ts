@@ -45,22 +45,26 @@ describe('a client', () => {
     expect(pin.id).toBe(first);
   });
 
-  it('neither reads nor writes at another cluster', async () => {
-    await set('a');
-    const { revision } = server.node;
-    server.node.clusterId = second;
-    const refusal = {
-      code: 'UNAVAILABLE',
-      message: `n1 belongs to cluster ${second}, and the call is for cluster ${first}`,
-      hint: 'correct the endpoints, or start again to go on with the cluster that is there',
-      metadata: { reason: 'other-cluster', cluster_id: second },
-    };
-    await expect(set('a')).rejects.toMatchObject(refusal);
-    await expect(get('a')).rejects.toMatchObject(refusal);
-    await expect(firstOfWatch()).rejects.toMatchObject(refusal);
-    await expect(status()).rejects.toMatchObject(refusal);
-    expect(server.node.revision).toBe(revision);
-  });
+  it.each([false, true])(
+    'neither reads nor writes at another cluster; forwards: %s',
+    async (forwards) => {
+      await set('a');
+      Object.assign(connection.session ?? expect.fail(), { forwards });
+      const { revision } = server.node;
+      server.node.clusterId = second;
+      const refusal = {
+        code: 'UNAVAILABLE',
+        message: `n1 belongs to cluster ${second}, and the call is for cluster ${first}`,
+        hint: 'correct the endpoints, or start again to go on with the cluster that is there',
+        metadata: { reason: 'other-cluster', cluster_id: second },
+      };
+      await expect(set('a')).rejects.toMatchObject(refusal);
+      await expect(get('a')).rejects.toMatchObject(refusal);
+      await expect(firstOfWatch()).rejects.toMatchObject(refusal);
+      await expect(status()).rejects.toMatchObject(refusal);
+      expect(server.node.revision).toBe(revision);
+    },
+  );
 
   it('reads the status of a node without a cluster, but not its keys', async () => {
     await set('a');

@@ -2,7 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
 import type { CallLimits } from '../routing/call-limits.ts';
 import { ClusterPin } from './cluster-pin.ts';
-import { Connection } from './connection.ts';
+import { Connection, type Wait } from './connection.ts';
 import type { ClientSecurity } from './credentials.ts';
 
 /** One connection to each server, made when it is first needed. */
@@ -18,13 +18,13 @@ export class ConnectionPool {
   }
 
   /** Resolves when the connection stands. When it rejects, nothing was sent. */
-  async open(endpoint: HostPort, call: CallLimits): Promise<Connection> {
+  async open(endpoint: HostPort, call: CallLimits, wait?: Wait): Promise<Connection> {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
     const address = formatHostPort(endpoint);
     const connection =
       this.#connections.get(address) ?? new Connection(endpoint, this.#security, this.pin);
     this.#connections.set(address, connection);
-    await connection.ready(call).catch((cause: unknown) => {
+    await connection.ready(call, wait).catch((cause: unknown) => {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
       if (!isDropped || call.signal?.aborted) throw cause;
       // The server has moved or was removed while the call waited for it. Another one can take the call.
@@ -37,6 +37,18 @@ export class ConnectionPool {
 
   inFlight(address: string): number {
     return this.#connections.get(address)?.inFlight ?? 0;
+  }
+
+  /** The connections that stand. */
+  get standing(): readonly Connection[] {
+    return [...this.#connections.values()].filter(({ session }) => session !== undefined);
+  }
+
+  /** Has followers name the leader again, instead of forwarding calls. */
+  stopForwarding(): void {
+    for (const { session } of this.#connections.values()) {
+      if (session !== undefined) session.forwards = false;
+    }
   }
 
   /** Closes the connections to all other servers. One with open calls stays until the next time. */

@@ -9,17 +9,23 @@ import { type FailedCall, malformedAnswer } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { connectionFailure } from './connection-failure.ts';
 import type { ClientSecurity } from './credentials.ts';
+import type { Http2Session } from './http2-session.ts';
 import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
   /** Then a call tries other servers, while the attempt to connect goes on. */
   connectMs: 2000,
+  /** The same for a call that has another way, counted from the beginning of the attempt. */
+  brieflyMs: 300,
   /** After an attempt that failed although nothing seems to be wrong with the server. */
   reconnectMs: 100,
   /** The largest number of eight digits: a timeout has no more (gRPC over HTTP/2, "Timeout"). */
   timeoutMax: 99_999_999,
 } as const;
+
+/** How long a call waits for a connection. */
+export type Wait = 'fully' | 'briefly';
 
 /** The pseudo-headers that are the same for all calls to one server. */
 interface CallTarget {
@@ -64,19 +70,25 @@ export class Connection {
     return this.#isMokv;
   }
 
+  /** Undefined unless the connection stands. Through a load balancer, each session may lead to another server. */
+  get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'retire'> | undefined {
+    return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
+  }
+
   /**
    * Resolves when the connection stands. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED;
    * nothing was sent then.
    */
-  async ready({ deadline, signal }: CallLimits): Promise<void> {
-    const giveUpAt = Math.min(deadline, Date.now() + limits.connectMs);
+  async ready({ deadline, signal }: CallLimits, wait: Wait = 'fully'): Promise<void> {
     this.#subchannel.followRenewal();
+    const giveUpAt = Math.min(deadline, Date.now() + this.#waitMs(wait));
     for (;;) {
       const { state } = this.#subchannel;
       if (signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
       if (state === 'closed') throw new MokvError('CANCELLED', 'the client was closed');
       if (state === 'ready') return;
       if (Date.now() >= giveUpAt) throw this.#noAnswer();
+      this.#isMokv = false;
       if ((await within(this.#subchannel.connect(), giveUpAt, signal)) !== 'failed') continue;
       if (this.#closing.signal.aborted) continue;
       const failure = await connectionFailure(this.#endpoint, this.#security);
@@ -147,6 +159,13 @@ export class Connection {
     this.#subchannel.close();
   }
 
+  #waitMs(wait: Wait): number {
+    if (wait === 'fully') return limits.connectMs;
+    const { session } = this.#subchannel;
+    const pastMs = session?.state === 'connecting' ? performance.now() - session.begunMs : 0;
+    return limits.brieflyMs - pastMs;
+  }
+
   /** UNAVAILABLE when the connection was lost since `ready`: nothing was sent then. */
   #open<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
@@ -154,8 +173,12 @@ export class Connection {
     listener: CallListener<Response>,
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
-    const headers = callHeaders(this.#target, clusterId, method.path, callLimits.deadline);
     const mayLast = method.responseStream && !method.requestStream;
+    // A call that may last needs no leader, and may be sent on another session.
+    const forwards = !mayLast && this.#subchannel.session?.forwards;
+    const headers = callHeaders(this.#target, method.path, callLimits.deadline);
+    headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
+      clusterId ?? clusterHeader.unknown;
     const stream = mayLast ? this.#subchannel.openLasting(headers) : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
@@ -241,7 +264,6 @@ async function sendAll<RequestShape>(
 /** The headers of a call (gRPC over HTTP/2, PROTOCOL-HTTP2.md). They tell the server when the client gives up. */
 function callHeaders(
   { scheme, authority }: CallTarget,
-  clusterId: string | undefined,
   path: string,
   deadline: number,
 ): OutgoingHttpHeaders {
@@ -253,7 +275,6 @@ function callHeaders(
     te: 'trailers',
     'content-type': 'application/grpc',
     'user-agent': 'mokv',
-    [clusterHeader.name]: clusterId ?? clusterHeader.unknown,
   };
   if (deadline === Number.POSITIVE_INFINITY) return headers;
   return { ...headers, 'grpc-timeout': timeoutOf(Math.max(deadline - Date.now(), 1)) };

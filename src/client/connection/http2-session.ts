@@ -42,6 +42,13 @@ export class Http2Session {
   streamsMax = Number.POSITIVE_INFINITY;
   /** How many of the open streams may last for any time. */
   lastingStreams = 0;
+  /** By performance.now(). */
+  readonly begunMs = performance.now();
+  /**
+   * Whether its server is asked to forward calls to the leader. A node of 0.2.0 does not check the cluster of such a
+   * call, so this is set only after the server has checked one on this session: the next may lead to another server.
+   */
+  forwards = false;
   #streams = 0;
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;

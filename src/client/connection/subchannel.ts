@@ -35,6 +35,11 @@ export class Subchannel {
     return state === 'retired' ? 'idle' : state;
   }
 
+  /** The session that the next call is sent on. */
+  get session(): Http2Session | undefined {
+    return this.#main;
+  }
+
   /** Begins an attempt to connect, or joins the one that is under way. */
   async connect(): Promise<Attempt> {
     if (this.state === 'idle') this.#main = new Http2Session(this.#endpoint, this.#security);

@@ -41,6 +41,8 @@ export class PipelineStream {
   hasResults = false;
   readonly #call: OpenCall<mokv.v1.IPipelineRequest, mokv.v1.PipelineResponse>;
   readonly #options: StreamOptions;
+  /** The session of a stream whose operations a follower forwards. */
+  readonly #forwarding: Connection['session'];
   readonly #inFlight = new ChurningMap<number, PipelinedJob>();
   readonly #resolve: () => void;
   readonly #reject: (error: unknown) => void;
@@ -60,6 +62,7 @@ export class PipelineStream {
     this.#resolve = resolve;
     this.#reject = reject;
     this.#options = options;
+    this.#forwarding = connection.session?.forwards ? connection.session : undefined;
     this.#call = connection.duplex(keysService.pipeline, {
       message: ({ results }) => this.#take(results),
       ended: (failure) =>
@@ -73,18 +76,30 @@ export class PipelineStream {
 
   /** Sends as much of the queue as may be in flight. */
   send(): void {
-    const { queue } = this.#options;
+    // The client has reached the leader meanwhile, so the next stream takes the short way.
+    if (this.#forwarding?.forwards === false && this.#inFlight.size === 0) {
+      this.#over(this.#refusal);
+    }
     while (!this.#isOver && !this.#isFull && this.#refusal === undefined) {
-      const room = limits.inFlightMax - this.#inFlight.size;
-      const jobs = queue.take(Math.min(room, limits.messageOperationsMax), limits.messageBytesMax);
+      const jobs = this.#nextJobs();
       if (jobs.length === 0) return;
       if (this.#inFlight.size === 0) this.#answeredAt = performance.now();
-      for (const part of messagesOf(jobs)) {
-        const hasRoom = this.#call.send({ operations: part.map((job) => this.#messageOf(job)) });
-        this.#isFull ||= !hasRoom;
-      }
+      this.#isFull = !this.#call.send({ operations: jobs.map((job) => this.#messageOf(job)) });
     }
     if (this.#isFull) void this.#sendWhenRoom();
+  }
+
+  /** The jobs of one message. */
+  #nextJobs(): readonly PipelinedJob[] {
+    // A follower may lose one round and deliver the next, which would overtake it. One message is one round.
+    if (this.#forwarding !== undefined && this.#inFlight.size > 0) return [];
+    const { queue } = this.#options;
+    const room = limits.inFlightMax - this.#inFlight.size;
+    const jobs = queue.take(Math.min(room, limits.messageOperationsMax), limits.messageBytesMax);
+    // With others, a large job could be more than a server takes in one message.
+    const isLarge = (jobs.at(-1)?.bytes ?? 0) >= limits.messageBytesMax;
+    if (isLarge && jobs.length > 1) queue.putBack(jobs.splice(-1));
+    return jobs;
   }
 
   async #sendWhenRoom(): Promise<void> {
@@ -180,13 +195,6 @@ export class PipelineStream {
     if (failure === undefined) this.#resolve();
     else this.#reject(failure);
   }
-}
-
-/** Sends the last job alone when it is large: with others it could be more than a server takes in one message. */
-function messagesOf(jobs: readonly PipelinedJob[]): (readonly PipelinedJob[])[] {
-  const last = jobs.at(-1);
-  if (jobs.length === 1 || last === undefined || last.bytes < limits.messageBytesMax) return [jobs];
-  return [jobs.slice(0, -1), [last]];
 }
 
 function markUnknown(job: PipelinedJob, failure: MokvError | undefined): void {

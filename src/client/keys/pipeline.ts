@@ -4,7 +4,13 @@ import { MokvError } from '../../shared/errors.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { RequestOptions } from '../kv-api.ts';
-import { afterPatience, isVerdict, lateBefore, lateHint } from '../routing/call-errors.ts';
+import {
+  afterPatience,
+  canResume,
+  isVerdict,
+  lateBefore,
+  lateHint,
+} from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { KeyQueue } from './key-queue.ts';
@@ -230,8 +236,9 @@ export class Pipeline {
   /** The error of an operation that was never sent, or that changes nothing. */
   #tooLate({ options }: PipelinedJob, reason: string): MokvError {
     const failure = this.#stream?.hasResults ? undefined : this.#calls.lastFailure;
-    const isOfCluster = failure?.code === 'UNAVAILABLE' || failure?.code === 'NO_LEADER';
-    return failure !== undefined && isOfCluster
+    // A stream after NOT_LEADER is one to the leader, which is only slow.
+    const isPast = failure?.code === 'NOT_LEADER' && this.#stream !== undefined;
+    return failure !== undefined && canResume(failure) && !isPast
       ? afterPatience(failure, options)
       : new MokvError('DEADLINE_EXCEEDED', reason, { hint: lateHint() });
   }

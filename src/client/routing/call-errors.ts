@@ -1,5 +1,6 @@
 import { errorOfStatus, isAnswerOfMokv, statusCodes as status } from '../../api/status.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { absentMember } from '../../shared/leader-errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { CallOptions } from '../kv-api.ts';
@@ -110,6 +111,11 @@ export function canResume(error: unknown): boolean {
  */
 export function isVerdict(code: ErrorCode): boolean {
   return code === 'CONDITION_FAILED' || code === 'NOT_FOUND' || code === 'ALREADY_EXISTS';
+}
+
+/** Whether the leader has done its part, so that the error says nothing against the server or the cluster. */
+export function isAnswerOfLeader({ code, metadata }: MokvError): boolean {
+  return isVerdict(code) || metadata.reason === absentMember;
 }
 
 function provenOrUnknown(

@@ -37,8 +37,29 @@ describe('Route', () => {
     const route = routeOver(['a:1', 'b:1', 'c:1']);
     route.next();
     expect(route.next(notLeader('c:1'))).toEqual(at('c:1'));
-    expect(route.next(failed('UNAVAILABLE', 'c is down'))).toEqual(at('b:1'));
+    expect(route.next(failed('UNAVAILABLE', 'c is down'))).toEqual(at('a:1'));
+    expect(route.next(notLeader('c:1'))).toEqual(at('b:1'));
+    expect(route.next(notLeader('c:1'))).toEqual(at('b:1'));
     expect(route.next(notLeader('c:1')).type).toBe('wait');
+  });
+
+  it('has a follower forward that names its own address, as all do behind one balancer', () => {
+    const route = routeOver(['a:1']);
+    route.next();
+    expect(route.next(notLeader('a:1'))).toEqual(at('a:1'));
+    expect(route.next(notLeader('a:1')).type).toBe('wait');
+  });
+
+  it('says why the leader was not reached when the follower does not forward', () => {
+    const route = routeOver(['a:1']);
+    route.next();
+    route.next(notLeader('z:9'));
+    route.next(failed('UNAVAILABLE', 'cannot connect to z:9'));
+    route.next(notLeader('z:9'));
+    expect(route.summary()).toMatchObject({
+      code: 'NOT_LEADER',
+      message: 'another server leads; cannot connect to z:9',
+    });
   });
 
   it('follows a leader that is not known yet', () => {
@@ -51,6 +72,7 @@ describe('Route', () => {
     const route = routeOver(['a:1', 'b:1']);
     route.next();
     expect(route.next(notLeader('b:1'))).toEqual(at('b:1'));
+    expect(route.next(notLeader('a:1'))).toEqual(at('b:1'));
     expect(route.next(notLeader('a:1')).type).toBe('wait');
   });
 

@@ -2,6 +2,8 @@ import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
+import { optionNames } from '../option-names.ts';
+import { isAnswerOfLeader } from './call-errors.ts';
 
 const limits = {
   failuresMax: 16,
@@ -27,13 +29,19 @@ export interface RouteOptions {
 
 /**
  * Decides which server one call tries next, and with which error it ends. The call passes through all servers again
- * and again. A Route has no clock: its caller waits.
+ * and again. When the leader that a follower names fails, that follower gets the call once more, to forward it. A Route
+ * has no clock: its caller waits.
  */
 export class Route {
   readonly #options: RouteOptions;
   /** The last failure of each message: every pass brings the same ones. */
   readonly #failures = new Map<string, MokvError>();
-  #tried = new Set<string>();
+  /** The last failure of the leader that a follower has named. */
+  #leaderFailure: MokvError | undefined;
+  /** The servers of this pass, in order. */
+  #tried: string[] = [];
+  /** The server that is tried again if the leader that it has named fails. */
+  #follower: string | undefined;
   #passes = 0;
   /** Whether a server failed in this pass that may belong to our cluster. */
   #hasOwnServer = false;
@@ -52,18 +60,16 @@ export class Route {
       this.#keep(failure);
       this.#hasOwnServer ||= !isOfOtherCluster(failure);
     }
-    const leader = failure?.code === 'NOT_LEADER' ? failure.metadata.leader_addr : undefined;
     const next =
-      leader !== undefined && !this.#tried.has(leader)
-        ? leader
-        : this.#options.order().find((address) => !this.#tried.has(address));
+      this.#towardLeader(failure) ??
+      this.#options.order().find((address) => !this.#tried.includes(address));
     if (next !== undefined) {
-      this.#tried.add(next);
+      this.#tried.push(next);
       return { type: 'try', address: next };
     }
     if (failure !== undefined && !this.#hasOwnServer) throw failure;
     if (this.#isHopeless()) throw this.summary();
-    this.#tried = new Set();
+    this.#tried = [];
     this.#hasOwnServer = false;
     this.#passes += 1;
     return { type: 'wait', ms: backoffMs(this.#passes, this.#options.random) };
@@ -74,16 +80,46 @@ export class Route {
     return this.#passes > 0;
   }
 
+  /** Whether a server has refused the call, so that there is a way to the cluster. */
+  get hasAnswer(): boolean {
+    return this.#answer !== undefined;
+  }
+
   /** The error that the call ends with when its time is over. An answer says more than a server that gave none. */
   summary(): MokvError {
     const failures = [...this.#failures.values()];
-    const answer = failures.findLast((failure) => failure.code !== 'UNAVAILABLE');
+    const answer = this.#answer;
     const [first, ...others] = failures;
+    if (answer?.code === 'NOT_LEADER' && this.#leaderFailure?.code === 'UNAVAILABLE') {
+      return new MokvError(answer.code, `${answer.message}; ${this.#leaderFailure.message}`, {
+        hint: `the call was not forwarded; if the leader is up, name an address of it with ${optionNames.endpoint}, or have another node lead with 'mokv leader transfer'`,
+        metadata: answer.metadata,
+        cause: this.#leaderFailure,
+      });
+    }
     if (answer !== undefined) return answer;
     if (first === undefined) return new MokvError('USAGE', 'there is no endpoint to connect to');
     if (others.length === 0) return first;
     const reasons = failures.map((failure) => failure.message).join('; ');
     return new MokvError('UNAVAILABLE', reasons, { hint: first.hint, cause: first });
+  }
+
+  get #answer(): MokvError | undefined {
+    return [...this.#failures.values()].findLast(({ code }) => code !== 'UNAVAILABLE');
+  }
+
+  /** The leader that the last server has named, or else the follower that can forward the call to it. */
+  #towardLeader(failure: MokvError | undefined): string | undefined {
+    const follower = this.#follower;
+    this.#follower = undefined;
+    if (follower !== undefined) this.#leaderFailure = failure;
+    const leader = leaderNamedBy(failure);
+    if (leader === undefined) return follower;
+    const last = this.#tried.at(-1);
+    const again = this.#tried.filter((address) => address === last).length === 1 ? last : undefined;
+    if (this.#tried.includes(leader)) return again;
+    this.#follower = again;
+    return leader;
   }
 
   /** Whether a further pass would only bring the same failures. */
@@ -104,7 +140,14 @@ export class Route {
   }
 }
 
-function isWorthAnotherServer({ code }: MokvError): boolean {
+/** The address of the leader, if this is the refusal of a follower. */
+export function leaderNamedBy(failure: MokvError | undefined): string | undefined {
+  return failure?.code === 'NOT_LEADER' ? failure.metadata.leader_addr : undefined;
+}
+
+function isWorthAnotherServer(failure: MokvError): boolean {
+  if (isAnswerOfLeader(failure)) return false;
+  const { code } = failure;
   return (
     code === 'UNAVAILABLE' ||
     code === 'NO_LEADER' ||

@@ -5,7 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
+import { PortForward } from '../../../test/support/processes/port-forward.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { parseEndpoint } from '../../shared/host-port.ts';
 import type { KvClient } from '../kv-client.ts';
 import type { ClientState } from './client-state.ts';
 import type { AttemptTrace } from './routed-calls.ts';
@@ -119,6 +121,35 @@ it('waits for a leader for patienceMs, and names that time in its error', async 
   await expect(client.get('k', options)).rejects.toMatchObject({ code: 'NO_LEADER', message });
   const all = client.rangeAll({ prefix: '' }, { patienceMs: 300 });
   await expect(all.next()).rejects.toMatchObject({ code: 'NO_LEADER', message });
+});
+
+it.each(['connects', 'answers'])(
+  'names a lost quorum, and not a server that never %s',
+  async (what) => {
+    context.server(0).fate = () => new MokvError('NO_LEADER', 'no leader');
+    context.server(1).fate = () => 'silence';
+    if (what === 'connects') {
+      context.server(1).stop();
+      const port = Number(context.server(1).endpoint.split(':')[1]);
+      const silent = createServer((socket) => socket.resume()).listen(port, '127.0.0.1');
+      onTestFinished(() => void silent.close());
+    }
+    const refused = context.client([0, 1]).get('k', { timeoutMs: 1200 });
+    await expect(refused).rejects.toMatchObject({ code: 'NO_LEADER' });
+  },
+);
+
+it('connects again until a balancer leads to the leader, when no follower forwards', async () => {
+  const targets = [1, 2, 0].map((index) => parseEndpoint(context.server(index).endpoint));
+  const balancer = await PortForward.to(targets);
+  onTestFinished(() => balancer.close());
+  const refusal = new MokvError('NOT_LEADER', 'n1 leads', {
+    metadata: { leader_addr: balancer.endpoint },
+  });
+  for (const index of [1, 2]) context.server(index).fate = () => refusal;
+  const client = context.clientAt(balancer.endpoint);
+  expect(await client.set('k', 'v')).toMatchObject({ created: true });
+  expect(balancer.connections).toBe(3);
 });
 
 describe('close', () => {

@@ -2,11 +2,17 @@ import type { Method } from '../../api/services.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
-import type { Connection } from '../connection/connection.ts';
+import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool } from '../connection/connection-pool.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
 import type { CallOptions } from '../kv-api.ts';
-import { afterPatience, canResume, errorOfCall, isVerdict, lateBefore } from './call-errors.ts';
+import {
+  afterPatience,
+  canResume,
+  errorOfCall,
+  isAnswerOfLeader,
+  lateBefore,
+} from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
 import {
   type CallLimits,
@@ -16,7 +22,7 @@ import {
   whileProgressing,
 } from './call-limits.ts';
 import { type ClientState, StateReport } from './client-state.ts';
-import { Route } from './route.ts';
+import { leaderNamedBy, Route, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
 
@@ -26,6 +32,9 @@ const limits = {
   attemptMs: 1000,
   /** With less time than this left, the servers are not tried once more: their first errors say more. */
   passMs: 50,
+  /** The age at which a connection that helps no call is made again. It doubles each time, until a call succeeds. */
+  redialMs: 50,
+  redialMsMax: 5000,
 } as const;
 
 export interface RoutingOptions {
@@ -66,10 +75,23 @@ interface RoutedCall<Result> extends NamedMethod {
   readonly attempt: Attempt<Result>;
 }
 
+/** One call on its way from server to server. */
+interface Search {
+  readonly kind: CallKind;
+  readonly call: CallLimits;
+  readonly options: CallOptions;
+  route: Route;
+  /** When it began, or last made progress, in Unix milliseconds. */
+  sinceMs: number;
+}
+
+type FailedAttempt = Pick<AttemptTrace, 'server' | 'ms'> & { readonly failure: MokvError };
+
 /**
- * Calls to one cluster. Each goes to the server that answers it best and follows a NOT_LEADER. As long as it failed
- * without effect, it goes on to other servers until its deadline (docs/internals/decisions.md, "The client routes calls
- * itself, on node:http2"). All errors are MokvErrors.
+ * Calls to one cluster. Each goes to the server that answers it best and follows a NOT_LEADER, or has the follower
+ * forward it when the leader cannot be reached. As long as it failed without effect, it goes on to other servers until
+ * its deadline (docs/internals/decisions.md, "The client routes calls itself, on node:http2"). All errors are
+ * MokvErrors.
  */
 export class RoutedCalls {
   readonly state: StateReport;
@@ -78,7 +100,8 @@ export class RoutedCalls {
   readonly #discovery: ServerDiscovery;
   readonly #options: RoutingOptions;
   readonly #closing = new AbortController();
-  /** The last failure since a call succeeded. */
+  #redials = 0;
+  /** Why calls have failed since one succeeded. */
   lastFailure: MokvError | undefined;
 
   constructor(
@@ -89,10 +112,7 @@ export class RoutedCalls {
     this.state = new StateReport(options.onState);
     this.#connections = new ConnectionPool(security, options.clusterId);
     this.#table = new ServerTable(endpoints, Date.now);
-    this.#discovery = new ServerDiscovery(this.#table, this.#connections, (isAnswered) => {
-      if (!isAnswered) this.state.change('unreachable');
-      else if (this.#table.leader !== undefined) this.state.change('ready');
-    });
+    this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
     this.#options = options;
   }
 
@@ -106,7 +126,7 @@ export class RoutedCalls {
     try {
       return await this.#tryEach({ path, kind, attempt }, options);
     } catch (error) {
-      if (error instanceof MokvError) this.state.failed(error);
+      if (error instanceof MokvError && !isAnswerOfLeader(error)) this.state.failed(error);
       throw error;
     }
   }
@@ -191,46 +211,63 @@ export class RoutedCalls {
   async #tryEach<Result>(routed: RoutedCall<Result>, options: CallOptions): Promise<Result> {
     const { kind } = routed;
     const call = this.limitsOf(options);
-    const { patienceMs = Number.POSITIVE_INFINITY } = options;
-    let route = this.#route(kind);
-    let givesUpAt = Date.now() + patienceMs;
-    let step = route.next();
+    const search: Search = { kind, call, options, route: this.#route(kind), sinceMs: Date.now() };
+    let step = search.route.next();
     for (;;) {
       if (step.type === 'wait') {
-        if (Date.now() + step.ms + limits.passMs > Math.min(call.deadline, givesUpAt)) {
-          throw afterPatience(route.summary(), options);
-        }
-        this.state.failed(route.summary());
-        await this.pause(step.ms, call.signal);
-        step = route.next();
+        step = await this.#nextPass(search, step.ms);
         continue;
       }
       const { address } = step;
+      const wait = this.#table.isSeed(address) && !search.route.hasAnswer ? 'fully' : 'briefly';
       const begun = performance.now();
       try {
-        return await this.#attempt(address, routed, call);
+        return await this.#attempt({ address, wait }, routed, call);
       } catch (error) {
         const failure = errorOfCall(error, kind.errorOf);
-        const tookMs = performance.now() - begun;
-        if (this.#isOver(call, kind, failure)) throw lastError(failure, tookMs, route, options);
-        // A server that served for a while and then failed made progress: the route begins anew.
-        if (tookMs > limits.attemptMs) {
-          route = this.#route(kind);
-          givesUpAt = Date.now() + patienceMs;
-        }
-        step = route.next(this.#cutShort(address, kind, failure) ?? failure);
+        step = this.#stepAfter(search, { server: address, ms: performance.now() - begun, failure });
       }
     }
   }
 
+  async #nextPass({ call, options, route, sinceMs }: Search, pauseMs: number): Promise<Step> {
+    const { patienceMs = Number.POSITIVE_INFINITY } = options;
+    if (Date.now() + pauseMs + limits.passMs > Math.min(call.deadline, sinceMs + patienceMs)) {
+      throw afterPatience(route.summary(), options);
+    }
+    this.state.failed(route.summary());
+    await this.pause(pauseMs, call.signal);
+    this.#redial();
+    return route.next();
+  }
+
+  #stepAfter(search: Search, attempt: FailedAttempt): Step {
+    const { kind, call, options } = search;
+    const { server, ms, failure } = attempt;
+    if (this.#isOver(call, kind, failure)) {
+      throw saysLess(attempt, search) ? afterPatience(search.route.summary(), options) : failure;
+    }
+    const cutShort = this.#cutShort(server, kind, failure);
+    // A server that served for a while and then failed made progress: the route begins anew.
+    if (ms > limits.attemptMs && cutShort === undefined) {
+      search.route = this.#route(kind);
+      search.sinceMs = Date.now();
+    }
+    const step = search.route.next(cutShort ?? failure);
+    this.lastFailure = search.route.summary();
+    return step;
+  }
+
   async #attempt<Result>(
-    address: string,
+    { address, wait }: { readonly address: string; readonly wait: Wait },
     { path, kind, attempt }: RoutedCall<Result>,
     call: CallLimits,
   ): Promise<Result> {
     const begun = performance.now();
+    let session: Connection['session'];
     try {
-      const connection = await this.#connections.open(this.#endpointOf(address), call);
+      const connection = await this.#connections.open(this.#endpointOf(address), call, wait);
+      session = connection.session;
       this.#table.wasReached = true;
       const result = await attempt(connection, this.#partOf(call, kind, connection));
       this.#answered(address, kind);
@@ -238,7 +275,9 @@ export class RoutedCalls {
       return result;
     } catch (error) {
       const failure = errorOfCall(error, kind.errorOf);
-      if (isVerdict(failure.code)) this.#answered(address, kind);
+      // A call that needs the leader comes here again only when it finds no shorter way.
+      if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
+      if (isAnswerOfLeader(failure)) this.#answered(address, kind);
       else this.#noteFailure(address, failure);
       this.#trace(path, address, begun, failure);
       throw failure;
@@ -247,11 +286,22 @@ export class RoutedCalls {
 
   #answered(address: string, { prefers }: CallKind): void {
     this.lastFailure = undefined;
+    this.#redials = 0;
     this.#table.reached(address);
     this.#table.answered = address;
     this.#discovery.start();
     // Calls of the other kinds are answered without a leader, too.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
+  }
+
+  /** The only address that answers may be that of a load balancer, which leads a new connection to another server. */
+  #redial(): void {
+    const [only, ...others] = this.#connections.standing;
+    if (only?.session === undefined || others.length > 0) return;
+    const ageMs = Math.min(limits.redialMs * 2 ** this.#redials, limits.redialMsMax);
+    if (performance.now() - only.session.begunMs < ageMs) return;
+    this.#redials += 1;
+    only.session.retire();
   }
 
   #isOver(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
@@ -285,8 +335,7 @@ export class RoutedCalls {
   }
 
   #noteFailure(address: string, failure: MokvError): void {
-    this.lastFailure = failure;
-    const leader = failure.code === 'NOT_LEADER' ? failure.metadata.leader_addr : undefined;
+    const leader = leaderNamedBy(failure);
     if (leader !== undefined) this.#table.setLeader(leader);
     else if (failure.code === 'NO_LEADER' || failure.code === 'NOT_LEADER') {
       this.#table.unsetLeader(address);
@@ -294,6 +343,8 @@ export class RoutedCalls {
       this.#table.failed(address);
     }
     if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
+    // A forwarded pipeline may last for ever, and only discovery finds the short way for it.
+    if (leader !== undefined) this.#discovery.start();
   }
 
   #route({ prefers }: CallKind): Route {
@@ -320,16 +371,12 @@ export class RoutedCalls {
   }
 }
 
-/** When the deadline has cut off one more attempt to connect, those before it say why they failed. */
-function lastError(
-  failure: MokvError,
-  tookMs: number,
-  route: Route,
-  options: CallOptions,
-): MokvError {
-  const isCutOff =
-    failure.code === 'UNAVAILABLE' && route.isRepeating && tookMs <= limits.attemptMs;
-  return isCutOff ? afterPatience(route.summary(), options) : failure;
+/** Whether the attempt that the deadline has cut off says less about the cause than those before it. */
+function saysLess({ failure: { code }, ms }: FailedAttempt, { kind, route }: Search): boolean {
+  const isSilent = code === 'DEADLINE_EXCEEDED' && kind.repeat === 'always';
+  if (code !== 'UNAVAILABLE' && !isSilent) return false;
+  if (route.summary().code === 'NO_LEADER') return true;
+  return !isSilent && route.isRepeating && ms <= limits.attemptMs;
 }
 
 /**

@@ -2,13 +2,14 @@ import { kvService } from '../../api/services.ts';
 import { RepeatedTask } from '../../shared/repeated-task.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { errorOfCall, readErrorOf } from './call-errors.ts';
+import type { StateReport } from './client-state.ts';
 import type { ServerTable } from './server-table.ts';
 
 const limits = {
   /** After the first answer: a program that makes one call and ends needs no list. */
   firstMs: 250,
   everyMs: 30_000,
-  /** While no server names a leader. */
+  /** While no server names a leader. While one is named and cannot be reached, it doubles each time. */
   leaderlessMs: 2000,
   /** At least so much lies between two queries, however many calls fail. */
   pauseMs: 200,
@@ -27,22 +28,19 @@ interface ListedServer {
 export class ServerDiscovery {
   readonly #table: ServerTable;
   readonly #connections: ConnectionPool;
+  readonly #state: StateReport;
   readonly #queries = new RepeatedTask(() => this.#queryAll(), limits.pauseMs);
   #isStarted = false;
   #isClosed = false;
   /** Whether a server answered in this run, if only that this caller may not read the list. */
   #isAnswered = false;
-  readonly #onQueried: (isAnswered: boolean) => void;
+  /** How often in a row the leader that was named could not be reached. */
+  #misses = 0;
 
-  /** `onQueried` is called each time after all servers were queried. */
-  constructor(
-    table: ServerTable,
-    connections: ConnectionPool,
-    onQueried: (isAnswered: boolean) => void,
-  ) {
+  constructor(table: ServerTable, connections: ConnectionPool, state: StateReport) {
     this.#table = table;
     this.#connections = connections;
-    this.#onQueried = onQueried;
+    this.#state = state;
   }
 
   /** Is called when the cluster has answered for the first time. */
@@ -66,19 +64,26 @@ export class ServerDiscovery {
   async #queryAll(): Promise<number> {
     this.#isAnswered = false;
     let isFromLeader = false;
+    let isLed = false;
     let hasNew = false;
     const query = async (address: string): Promise<void> => {
       const servers = await this.#query(address);
       if (this.#isClosed || isFromLeader || servers.length === 0) return;
       isFromLeader = servers.some((one) => one.isLeader && one.address === address);
+      isLed ||= servers.some(({ isLeader }) => isLeader);
       if (this.#table.list(servers)) hasNew = true;
     };
     await Promise.all(this.#addresses.map(query));
     if (this.#isClosed) return limits.everyMs;
     this.#connections.keepOnly(new Set(this.#addresses));
-    this.#onQueried(this.#isAnswered);
+    const { reachesLeader } = this.#table;
+    if (reachesLeader) this.#connections.stopForwarding();
+    this.#misses = isLed && !reachesLeader ? this.#misses + 1 : 0;
+    if (!this.#isAnswered) this.#state.change('unreachable');
+    else if (isLed) this.#state.change('ready');
     if (hasNew) return limits.pauseMs;
-    return this.#table.leader === undefined ? limits.leaderlessMs : limits.everyMs;
+    if (reachesLeader) return limits.everyMs;
+    return Math.min(limits.leaderlessMs * 2 ** this.#misses, limits.everyMs);
   }
 
   get #addresses(): string[] {

@@ -65,6 +65,16 @@ export class ServerTable {
     return this.#leader;
   }
 
+  /** Whether the leader is known, and answers at its own address. */
+  get reachesLeader(): boolean {
+    return this.#leader !== undefined && this.#servers.get(this.#leader)?.isReached === true;
+  }
+
+  /** Whether the caller gave this address. One that only the cluster gave may be of no use from here. */
+  isSeed(address: string): boolean {
+    return this.#seeds.has(address);
+  }
+
   /** The listed servers come first: a seed may be another name of one of them. */
   servers(inFlight: (address: string) => number): readonly KnownServer[] {
     const now = this.#now();

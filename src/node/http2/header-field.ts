@@ -9,6 +9,7 @@ export type FieldKind =
   | 'timeout'
   | 'encoding'
   | 'clusterId'
+  | 'forwardClusterId'
   | 'requiresLeader'
   | 'origin'
   | 'other'
@@ -36,6 +37,7 @@ const kinds: ReadonlyMap<string, FieldKind> = new Map<string, FieldKind>([
   ['grpc-timeout', 'timeout'],
   ['grpc-encoding', 'encoding'],
   ['mokv-cluster-id', 'clusterId'],
+  ['mokv-forward-cluster-id', 'forwardClusterId'],
   ['hasleader', 'requiresLeader'],
   ['grpc-metadata-hasleader', 'requiresLeader'],
   ['origin', 'origin'],

@@ -20,6 +20,7 @@ export class RequestFields {
   timeout: string | undefined;
   encoding: string | undefined;
   clusterId: string | undefined;
+  asksToForward = false;
   requiresLeader = false;
   hasOrigin = false;
   #authority: string | undefined;
@@ -37,6 +38,7 @@ export class RequestFields {
     this.timeout = undefined;
     this.encoding = undefined;
     this.clusterId = undefined;
+    this.asksToForward = false;
     this.requiresLeader = false;
     this.hasOrigin = false;
     this.#authority = undefined;
@@ -82,6 +84,10 @@ export class RequestFields {
         break;
       case 'clusterId':
         this.clusterId ??= field.value;
+        break;
+      case 'forwardClusterId':
+        this.clusterId ??= field.value;
+        this.asksToForward = true;
         break;
       case 'requiresLeader':
         this.requiresLeader = field.value === 'true';

@@ -56,6 +56,14 @@ describe('the leader of a cluster with an id', () => {
     }
   });
 
+  it('says after the time that it is given that nobody is at the address', async () => {
+    const membership = new Membership(harness.replica, () => Promise.reject(new Error('refused')));
+    await expect(membership.add(newMember, 1)).rejects.toMatchObject({
+      message: 'n2 is not at host:2: refused',
+      metadata: { reason: 'absent-member' },
+    });
+  });
+
   it('gives up the promotion of a server that is removed while it catches up', async () => {
     const { replica } = harness;
     replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });

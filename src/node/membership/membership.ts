@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
-import { notLeader } from '../../shared/leader-errors.ts';
+import { absentMember, notLeader } from '../../shared/leader-errors.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { isNodeName, nodeNameRule } from '../../shared/names.ts';
 import { poll } from '../../shared/poll.ts';
@@ -60,18 +60,18 @@ export class Membership implements ClusterMembership {
    * Adds the server as a non-voter, and promotes it when it has caught up. A voter that is not running or lags could
    * stop the cluster (Raft thesis §4.2.1, raft-wire §8.12).
    */
-  async add(member: NewMember): Promise<void> {
+  async add(member: NewMember, waitMs?: number): Promise<void> {
     const { id, address, nonVoter } = member;
     checkMember(id, address);
-    if (!this.#isAt(id, address)) await this.addProved(await this.prove(member), member);
+    if (!this.#isAt(id, address)) await this.addProved(await this.prove(member, waitMs), member);
     else if (!nonVoter) await this.promote(id);
   }
 
   /** Rejects unless a server with a peer certificate of this name answers at the address and can be a member. */
-  async prove({ id, address }: Address): Promise<ProvedMember> {
+  async prove({ id, address }: Address, waitMs: number = limits.turnMs): Promise<ProvedMember> {
     checkMember(id, address);
     this.#leading();
-    const proved = { id, address, ...(await this.#prove({ id, address })) };
+    const proved = { id, address, ...(await this.#prove({ id, address }, waitMs)) };
     this.#refuseUnfit(proved);
     return proved;
   }
@@ -146,8 +146,8 @@ export class Membership implements ClusterMembership {
   }
 
   /** Waits until the server answers at its address with the certificate of its name. */
-  async #prove(peer: Address): Promise<ProbedPeer> {
-    const deadline = performance.now() + limits.turnMs;
+  async #prove(peer: Address, waitMs: number): Promise<ProbedPeer> {
+    const deadline = performance.now() + Math.min(waitMs, limits.turnMs);
     for (;;) {
       try {
         return await this.#probe(peer, this.#leading().term);
@@ -252,7 +252,8 @@ export class Membership implements ClusterMembership {
 function unproven({ id, address }: Address, cause: unknown): MokvError {
   const reason = messageOf(cause);
   return new MokvError('UNAVAILABLE', `${id} is not at ${address}: ${reason}`, {
-    hint: `start ${id} first, with a peer certificate of that name`,
+    hint: `give the host and rpc-port at which ${id} runs, with a peer certificate of that name`,
+    metadata: { reason: absentMember },
     cause,
   });
 }

@@ -27,6 +27,7 @@ import {
   type LogInspection,
   observationRpcs,
 } from '../server/administration/observation-service.ts';
+import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
@@ -114,6 +115,7 @@ export async function startServices(
       }),
       ...clusterRpcs({
         ...options,
+        leaderCalls: options.forwarding,
         tls: () => tlsStatusOf(certificates),
         revocations: () => revocationsOf(options),
         storeBytesMax: config.limits.storeBytesMax,
@@ -131,7 +133,10 @@ export async function startServices(
   };
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
-  options.forwarding.start([...served.rpcs, ...roundRpcs(keys)], gates.ofNodes);
+  options.forwarding.start(
+    [...served.rpcs, ...roundRpcs(keys), restoreStepRpc(node)],
+    gates.ofNodes,
+  );
   const handlers = startGrpc(shutdown, served, options);
   options.reloads.push(() => authorization.reload());
 

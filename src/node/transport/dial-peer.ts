@@ -137,7 +137,7 @@ async function opened<Result>(
   use: (socket: Socket) => Promise<Result>,
 ): Promise<Result> {
   const socket = connect({ ...address, noDelay: true });
-  const abort = () => socket.destroy(new Error('the attempt was given up'));
+  const abort = () => socket.destroy(new Error('no answer in time'));
   signal.addEventListener('abort', abort, { once: true });
   try {
     signal.throwIfAborted();

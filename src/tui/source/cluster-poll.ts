@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/administration/cluster-view.ts';
+import { MokvError } from '../../shared/errors.ts';
 import type { Answer, NodeAnswers } from '../lists/nodes.ts';
 import { clusterStateOf, type PollResults } from './cluster-state.ts';
 import { failureOf, retryMs, type SourceContext } from './source-context.ts';
@@ -32,6 +33,7 @@ export class ClusterPoll {
   readonly #onNodes: (addresses: Addresses) => void;
   readonly #nodes = new Map<string, NodeAnswers>();
   #first: Answer<Status> | undefined;
+  #leader: Answer<Status> | undefined;
   #pool: Answer<mokv.v1.MembersResponse> | undefined;
   #failures = 0;
   #urgent = '';
@@ -49,11 +51,26 @@ export class ClusterPoll {
       this.#first = { value, atMs: Date.now() };
       updates.add({ type: 'connected' }, this.#failures > 0 ? 'soon' : 'later');
       this.#failures = 0;
+      this.#leader = await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
       return this.#failed(error);
+    }
+  }
+
+  /** The status of a leader that answers the connected node, but not this client. */
+  async #forwardedLeader(signal: AbortSignal): Promise<Answer<Status> | undefined> {
+    const { role, leaderId = '' } = this.#first?.value ?? {};
+    if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
+    try {
+      const deadline = Date.now() + limits.nodeMs;
+      const value = await this.#context.client.cluster.leaderStatus({ deadline, signal });
+      return { value, atMs: Date.now() };
+    } catch (error) {
+      if (error instanceof MokvError) return undefined;
+      throw error;
     }
   }
 
@@ -93,6 +110,7 @@ export class ClusterPoll {
       const { type } = failureOf(error, Date.now());
       const attempt = { type: type === 'denied' ? 'none' : 'failed' } as const;
       this.#nodes.set(id, { last: before?.last, attempt });
+      this.#leader ??= await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
     }
@@ -120,7 +138,12 @@ export class ClusterPoll {
   /** A change of leader, members or alarms is shown at once; numbers wait for the next second. */
   #publish(): void {
     if (this.#first === undefined) return;
-    const results: PollResults = { first: this.#first, nodes: this.#nodes, pool: this.#pool };
+    const results: PollResults = {
+      first: this.#first,
+      leader: this.#leader,
+      nodes: this.#nodes,
+      pool: this.#pool,
+    };
     const cluster = clusterStateOf(results, Date.now());
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([

@@ -1,6 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { findings } from '../../cli/checks/cluster-findings.ts';
-import { isInContact, isVoter, quorumRecord } from '../../cli/cluster/quorum.ts';
+import {
+  isInContact,
+  isLeaderOutOfReach,
+  isVoter,
+  quorumRecord,
+} from '../../cli/cluster/quorum.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
 import { type Answer, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
@@ -13,6 +18,8 @@ type Status = mokv.v1.StatusResponse;
 export interface PollResults {
   /** The status of the node that the client reached last. */
   readonly first: Answer<Status>;
+  /** The status of a leader that only that node reaches. */
+  readonly leader?: Answer<Status> | undefined;
   readonly nodes: ReadonlyMap<string, NodeAnswers>;
   readonly pool: Answer<mokv.v1.MembersResponse> | undefined;
 }
@@ -54,11 +61,12 @@ function byName(left: MemberRecord, right: MemberRecord): number {
  * Uses the status of the leader when there is one, because only the leader knows the progress of
  * the others.
  */
-function viewOf({ first, nodes, pool }: PollResults, nowMs: number): ClusterView {
+function viewOf({ first, leader, nodes, pool }: PollResults, nowMs: number): ClusterView {
   const answering = [...nodes.values()].flatMap(({ last, attempt }) =>
     last !== undefined && attempt.type === 'answered' ? [last.value] : [],
   );
-  const leaders = [first.value, ...answering].filter(({ role }) => role === 'leader');
+  const forwarded = leader === undefined ? [] : [leader.value];
+  const leaders = [first.value, ...answering, ...forwarded].filter(({ role }) => role === 'leader');
   const newest = leaders.toSorted((left, right) => right.term - left.term)[0];
   const status = newest ?? first.value;
   return {
@@ -69,13 +77,16 @@ function viewOf({ first, nodes, pool }: PollResults, nowMs: number): ClusterView
   };
 }
 
-function receivedAtMs({ first, nodes }: PollResults, leader: Status): number {
-  return first.value === leader ? first.atMs : (nodes.get(leader.nodeId)?.last?.atMs ?? first.atMs);
+function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): number {
+  const answers = [leader, nodes.get(status.nodeId)?.last];
+  return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
 function quorumOf(view: ClusterView, members: readonly MemberRecord[]): Quorum {
   const all = members.filter(isVoter);
-  const healthy = all.filter((voter) => isInContact(view, voter)).length;
   const { voters, needed } = quorumRecord(all.length);
+  const seen = all.filter((voter) => isInContact(view, voter)).length;
+  // A leader steps down without a quorum.
+  const healthy = isLeaderOutOfReach(view) ? Math.max(seen, needed) : seen;
   return { voters, healthy, needed, canLose: healthy - needed };
 }

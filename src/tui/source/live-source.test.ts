@@ -95,6 +95,16 @@ describe('the cluster', () => {
     expect([row.id, row.problem]).toEqual(['n3', 'does not answer here']);
   });
 
+  it('has the lag from a leader that only the connected follower reaches', async () => {
+    client.connected = 'n2';
+    for (const id of ['n1', 'n3']) client.failures.set(`statusAt ${id}`, unavailable);
+    start();
+    const row = await shows('the lag of n3, which only the leader knows', (state) =>
+      nodesOf(state).find(({ id, lag, problem }) => id === 'n3' && lag === 0 && problem),
+    );
+    expect(row.problem).toBe('does not answer here');
+  });
+
   it('stays when the connection is lost, and says why; whoever asks anew is not kept waiting', async () => {
     start();
     await shows('a cluster', (state) => nodesOf(state)[0]);

@@ -39,6 +39,7 @@ export type SourceClient = Pick<
     ClusterClient,
     | 'status'
     | 'statusAt'
+    | 'leaderStatus'
     | 'events'
     | 'stats'
     | 'raftLog'

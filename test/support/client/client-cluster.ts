@@ -14,6 +14,8 @@ export interface ClientCluster {
   server(index: number): ModelServer;
   /** A client of these servers, by default of the first one. It is closed after the test. */
   client(seeds?: readonly number[], options?: ClientOptions): KvClient;
+  /** The same for an address that leads to them. */
+  clientAt(address: string): KvClient;
 }
 
 /** A ModelCluster for each test of the file, and clients of it. */
@@ -39,6 +41,11 @@ export function clusterForEachTest(count: number): ClientCluster {
     cluster.stop();
   });
   afterAll(() => rm(home, { recursive: true }));
+  const open = (addresses: readonly string[], options: ClientOptions): KvClient => {
+    const client = new KvClient(addresses.map(parseEndpoint), credentials, options);
+    clients.push(client);
+    return client;
+  };
   return {
     get cluster() {
       return cluster;
@@ -47,11 +54,11 @@ export function clusterForEachTest(count: number): ClientCluster {
       return home;
     },
     server: (index) => cluster.server(index),
-    client: (seeds = [0], options = {}) => {
-      const endpoints = seeds.map((index) => parseEndpoint(cluster.server(index).endpoint));
-      const client = new KvClient(endpoints, credentials, options);
-      clients.push(client);
-      return client;
-    },
+    client: (seeds = [0], options = {}) =>
+      open(
+        seeds.map((index) => cluster.server(index).endpoint),
+        options,
+      ),
+    clientAt: (address) => open([address], {}),
   };
 }

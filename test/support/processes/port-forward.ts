@@ -1,11 +1,12 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { HostPort } from '../../../src/shared/host-port.ts';
 import { listenOn } from '../../../src/shared/listen.ts';
 
 /** Forwards connections from a port of this machine to another address, as a router or a container host does. */
 export class PortForward {
   readonly endpoint: string;
-  /** Where the next connections go. */
-  target: { readonly host: string; readonly port: number };
+  /** Where the next connections go. Several targets take turns, as behind a load balancer. */
+  target: HostPort | readonly HostPort[];
   connections = 0;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
@@ -19,9 +20,13 @@ export class PortForward {
     server.on('connection', (socket) => this.#pass(socket));
   }
 
-  static async to(target: PortForward['target'], host = '127.0.0.1'): Promise<PortForward> {
+  static async to(
+    target: PortForward['target'],
+    host = '127.0.0.1',
+    port = 0,
+  ): Promise<PortForward> {
     const server = createServer();
-    await listenOn(server, { host, port: 0 });
+    await listenOn(server, { host, port });
     return new PortForward(server, target);
   }
 
@@ -31,8 +36,9 @@ export class PortForward {
   }
 
   #pass(inner: Socket): void {
+    const targets = [this.target].flat();
+    const outer = connect(targets[this.connections % targets.length] ?? { port: 0 });
     this.connections += 1;
-    const outer = connect(this.target);
     for (const [from, to] of [
       [inner, outer],
       [outer, inner],

@@ -62,6 +62,8 @@ export class FakeSourceClient implements SourceClient {
   readonly asked: string[] = [];
   /** Streams that somebody reads. */
   openStreams = 0;
+  /** The node that answers calls that name none. */
+  connected = 'n1';
 
   constructor() {
     const ids = ['n1', 'n2', 'n3'];
@@ -86,7 +88,12 @@ export class FakeSourceClient implements SourceClient {
   readonly cluster: SourceClient['cluster'] = {
     status: async (call = {}) => {
       await this.#answer('status', '', call);
-      return mokv.v1.StatusResponse.create(this.statuses.get('n1'));
+      return mokv.v1.StatusResponse.create(this.statuses.get(this.connected));
+    },
+    leaderStatus: async (call) => {
+      await this.#answer('leaderStatus', '', call);
+      const leader = [...this.statuses.values()].find(({ role }) => role === 'leader');
+      return mokv.v1.StatusResponse.create(leader);
     },
     statusAt: async (address, call) => {
       const id = idAt(address);

@@ -8,7 +8,7 @@ import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/con
 import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { escapeLine } from '../../output/escape-control.ts';
-import { type OutputOptions, printResult, write } from '../../output/output.ts';
+import { type OutputOptions, printNote, printResult, write } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
 import { type ChangeOptions, previewWith, previewWithout, printPreview } from './preview-change.ts';
 
@@ -51,8 +51,15 @@ async function addWithProgress(
   },
 ): Promise<void> {
   const progress = showCatchingUp(context, options, { cluster, id: member.id });
+  let told: string | undefined;
+  const tell = ({ message, hint }: MokvError): void => {
+    if (message === told) return;
+    told = message;
+    const seconds = Math.round((call.deadline - Date.now()) / 1000);
+    void printNote(context, options, `${message}; waiting ${seconds} s for it to start`, hint);
+  };
   try {
-    await cluster.addMember({ ...member, nonVoter }, call);
+    await cluster.addMember({ ...member, nonVoter }, call, tell);
   } finally {
     await progress.end();
   }
@@ -181,8 +188,8 @@ async function progressOf(
   try {
     const deadline = Date.now() + limits.statusMs;
     const { peers, commitIndex } = await cluster.leaderStatus({ deadline, signal });
-    const held = peers.find((peer) => peer.id === id)?.matchIndex ?? 0;
-    return `${id} holds entry ${held} of ${commitIndex}`;
+    const peer = peers.find((one) => one.id === id);
+    return peer && `${id} holds entry ${peer.matchIndex ?? 0} of ${commitIndex}`;
   } catch (error) {
     if (error instanceof MokvError) return undefined;
     throw error;

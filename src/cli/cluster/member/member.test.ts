@@ -28,6 +28,31 @@ describe('member add, promote and demote', () => {
     ]);
   });
 
+  const absent = new MokvError('UNAVAILABLE', 'n5 is not at h:5: refused', {
+    metadata: { reason: 'absent-member' },
+  });
+
+  it('say once that the node is not there, and add it when it starts', async () => {
+    const refusals = [absent, absent];
+    cluster.server.behaviour = () => refusals.pop() ?? 'answer';
+    expect(await mokv('member add n5 h:5')).toEqual({
+      exit: 0,
+      stdout: 'OK\n',
+      stderr: expect.stringMatching(
+        /^mokv: n5 is not at h:5: refused; waiting \d+ s for it to start\n$/,
+      ),
+    });
+  });
+
+  it('end with that reason when there is no time to wait', async () => {
+    cluster.server.behaviour = () => absent;
+    expect(await mokv('member add n5 h:5 --timeout 2s')).toEqual({
+      exit: 6,
+      stdout: '',
+      stderr: 'mokv: n5 is not at h:5: refused\n',
+    });
+  });
+
   it('end with what the server says', async () => {
     cluster.server.behaviour = () =>
       new MokvError('CONDITION_FAILED', 'without n2 the cluster would stop', { hint: 'add one' });

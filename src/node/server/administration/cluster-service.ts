@@ -1,17 +1,26 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import type { PeerStatus } from '../../raft/status.ts';
 import type { Authorization } from '../access/authorization.ts';
-import { type Rpc, unary } from '../grpc/rpc.ts';
+import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
+import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+
+const limits = {
+  /** How long a follower waits for the status of its leader, which may hang. */
+  leaderStatusMs: 1000,
+} as const;
 
 export interface ClusterServiceOptions {
   readonly node: LocalNode;
+  readonly leaderCalls?: LeaderCalls | undefined;
   readonly membership: ClusterMembership;
   readonly readiness: Readiness;
   readonly statistics: Statistics;
@@ -40,10 +49,29 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
     unary({
       method: clusterService.status,
       requires: { type: 'cluster', actions: ['observe', 'admin'] },
-      handle: () => statusResponse(options, performance.now() - startedMs),
+      handle: async ({ ofLeader }, _user, call) =>
+        (ofLeader ? await statusOfLeader(options, call) : undefined) ??
+        statusResponse(options, performance.now() - startedMs),
     }),
     ...membershipRpcs(options),
   ];
+}
+
+/** Undefined if this node leads, or gets no answer from a leader. */
+async function statusOfLeader(
+  { node, leaderCalls }: ClusterServiceOptions,
+  { caller }: ServedCall,
+): Promise<mokv.v1.IStatusResponse | undefined> {
+  if (leaderCalls === undefined || isLeader(node)) return undefined;
+  try {
+    return await Promise.race([
+      callLeader(leaderCalls, clusterService.status, {}, { caller, repeatsItself: true }),
+      delay(limits.leaderStatusMs, undefined, { ref: false }),
+    ]);
+  } catch (error) {
+    if (error instanceof MokvError) return undefined;
+    throw error;
+  }
 }
 
 function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
@@ -58,8 +86,8 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         type: 'admin',
         objectOf: ({ id, addr, nonVoter }) => ({ member: id, address: addr, non_voter: nonVoter }),
       },
-      handle: async ({ id, addr, nonVoter }) => {
-        await membership.add({ id, address: addr, nonVoter });
+      handle: async ({ id, addr, nonVoter, waitMs }) => {
+        await membership.add({ id, address: addr, nonVoter }, waitMs || undefined);
         return {};
       },
     }),
@@ -268,9 +296,9 @@ export interface ClusterMembership {
   /**
    * Adds a node as a non-voter and, unless it is to stay one, makes it a voter when it has caught up. An existing
    * member gets the new address and keeps its progress. Rejects with DEADLINE_EXCEEDED if catching up takes too long;
-   * the node then stays a non-voter.
+   * the node then stays a non-voter. `waitMs` shortens the wait for a node that does not answer yet.
    */
-  add(member: NewMember): Promise<void>;
+  add(member: NewMember, waitMs?: number): Promise<void>;
   promote(id: string): Promise<void>;
   /** Rejects with CONDITION_FAILED if the remaining voters could not form a quorum. */
   demote(id: string): Promise<void>;

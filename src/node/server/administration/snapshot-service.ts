@@ -13,6 +13,7 @@ import type { Journal } from '../../observability/journal.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
+import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
@@ -42,9 +43,10 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       requires,
       audit: { type: 'admin' },
       handle: async (requests, user, call) => {
-        const restored = await restoreSnapshot(node, requests, () => {
+        const restore = new Restore(node, restoreStepOf(node, call), () => {
           call.auditDetail = { dry_run: true };
         });
+        const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
         const isDryRun = call.auditDetail !== undefined;
         call.auditDetail = { ...call.auditDetail, keys: keys ?? 0 };
@@ -60,15 +62,12 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
 
 /**
  * Stages the received keys on all nodes. They replace the whole store only when all of them have arrived and the
- * digest is right. If the call fails, the store stays as it was. `beginDryRun` is called if the caller only wants to
- * see what would happen.
+ * digest is right. If the call fails, the store stays as it was.
  */
 async function restoreSnapshot(
-  node: LocalNode,
+  restore: Restore,
   requests: AsyncIterable<mokv.v1.RestoreSnapshotRequest>,
-  beginDryRun: () => void,
 ): Promise<mokv.v1.IRestoreSnapshotResponse> {
-  const restore = new Restore(node, beginDryRun);
   try {
     for await (const request of requests) await restore.take(request);
     return await restore.finish();
@@ -80,6 +79,7 @@ async function restoreSnapshot(
 
 class Restore {
   readonly #node: LocalNode;
+  readonly #step: RestoreStep;
   readonly #beginDryRun: () => void;
   readonly #id = byteStringOfText(randomUUID());
   readonly #digest = createHash('sha256');
@@ -95,8 +95,10 @@ class Restore {
   #keys = 0;
   #hasStaged = false;
 
-  constructor(node: LocalNode, beginDryRun: () => void) {
+  /** `beginDryRun` is called if the caller only wants to see what would happen. */
+  constructor(node: LocalNode, step: RestoreStep, beginDryRun: () => void) {
     this.#node = node;
+    this.#step = step;
     this.#beginDryRun = beginDryRun;
   }
 
@@ -127,35 +129,27 @@ class Restore {
     const { keys: keysBefore, revision } = this.#node.status();
     if (this.#isDryRun) return { revision, keys: this.#keys, keysBefore };
     await this.#stage();
-    const finished = await this.#finishRestore(header.revision ?? 0);
-    return { ...finished, keysBefore };
+    return {
+      revision: await this.#finishRestore(header.revision ?? 0),
+      keys: this.#keys,
+      keysBefore,
+    };
   }
 
   /** The state machine refuses this if the staged keys are gone, for example because another restore began. */
-  async #finishRestore(savedRevision: number): Promise<{ revision: number; keys: number }> {
-    const { restored, refused } = await this.#node
-      .propose({
-        type: 'finishRestore',
-        restoreId: this.#id,
-        keys: this.#keys,
-        revision: savedRevision,
-      })
-      .then(
-        (outcome) => ({ restored: outcome, refused: undefined }),
-        (error: unknown) => ({ restored: undefined, refused: error }),
-      );
-    if (restored?.type === 'restored') return restored;
-    if (!(refused instanceof MokvError && refused.code === 'INVALID_ARGUMENT')) throw refused;
-    throw new MokvError('CONDITION_FAILED', 'another restore or a change of leader came between', {
-      hint: 'nothing was changed; restore one snapshot at a time, and this one again',
-      cause: refused,
+  #finishRestore(revision: number): Promise<number> {
+    const finish = { restoreId: this.#id, keys: this.#keys, revision };
+    return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
+      throw error instanceof MokvError && error.code === 'INVALID_ARGUMENT'
+        ? overtaken(error)
+        : error;
     });
   }
 
   /** Drops the staged keys. If this fails, the next leader does it. */
   async abandon(): Promise<void> {
     if (!this.#hasStaged) return;
-    await this.#node.propose(dropStaged).catch(() => undefined);
+    await this.#step(dropStaged).catch(() => undefined);
   }
 
   async #takeData(data: Uint8Array): Promise<void> {
@@ -184,7 +178,7 @@ class Restore {
     // This is proposed even without keys, so that keys of an earlier restore are not taken for those of this one.
     if (this.#isDryRun || (keys.length === 0 && this.#hasStaged)) return;
     this.#hasStaged = true;
-    await this.#node.propose({ type: 'stageRestore', restoreId: this.#id, keys });
+    await this.#step({ type: 'stageRestore', restoreId: this.#id, keys });
   }
 
   #acceptRecord(bytes: Buffer): void {
@@ -205,6 +199,13 @@ class Restore {
     this.#batch.push({ key: byteStringOf(key), value: Buffer.from(value), expiresAtMs });
     this.#batchBytes += key.length + value.length;
   }
+}
+
+function overtaken(cause: MokvError): MokvError {
+  return new MokvError('CONDITION_FAILED', 'another restore or a change of leader came between', {
+    hint: 'nothing was changed; restore one snapshot at a time, and this one again',
+    cause,
+  });
 }
 
 function malformed(reason: string): MokvError {

@@ -43,6 +43,7 @@ export class Gateway {
         path: route.method,
         encoding: undefined,
         clusterId: undefined,
+        asksToForward: false,
       };
       this.#server.open(new HttpCall(exchange, body, route.form), head, connection);
     } else {

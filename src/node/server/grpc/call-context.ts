@@ -77,6 +77,7 @@ interface Call {
   readonly cancelled: boolean;
   /** The cluster that the caller expects; only clients of mokv send it. */
   readonly clusterId: string | undefined;
+  readonly asksToForward?: boolean;
   readonly requiresLeader?: boolean;
   /** Undefined for a call that came from another node. */
   readonly memory?: UserMemory;
@@ -128,10 +129,15 @@ export class CallContext {
 
   /**
    * Undefined if nothing of this call is passed on to the leader: it was passed on already, or its caller finds the
-   * leader itself. mokv's own client does, and names its cluster.
+   * leader itself. mokv's own client does, and asks for forwarding only when it cannot reach the leader.
    */
   get leaderCalls(): LeaderCalls | undefined {
-    return this.#call.clusterId === undefined ? this.#gate.leaderCalls : undefined;
+    return this.repeatsItself && !this.#call.asksToForward ? undefined : this.#gate.leaderCalls;
+  }
+
+  /** Whether the caller tries again when no leader takes its call. One that names its cluster does. */
+  get repeatsItself(): boolean {
+    return this.#call.clusterId !== undefined;
   }
 
   /** Unix milliseconds; Infinity if there is none. */

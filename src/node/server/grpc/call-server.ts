@@ -62,7 +62,7 @@ export type ServeHttp = (
 
 type CallHead = Pick<
   RequestFields,
-  'path' | 'isTooLarge' | 'timeout' | 'encoding' | 'clusterId' | 'requiresLeader'
+  'path' | 'isTooLarge' | 'timeout' | 'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader'
 >;
 
 type Accept = (call: TransportCall, connection: Connection) => void;

@@ -15,8 +15,12 @@ export const leaderWait = {
   answerMs: 100,
 } as const;
 
-/** Until when a call with this deadline that begins now waits for a leader, in Unix milliseconds. */
-export function endOfLeaderWait(deadline: number): number {
+/** Until when a call that begins now waits for a leader, in Unix milliseconds. */
+export function endOfLeaderWait({
+  deadline,
+  repeatsItself,
+}: Pick<ForwardedCall, 'deadline' | 'repeatsItself'>): number {
+  if (repeatsItself) return Date.now();
   return Math.min(deadline - leaderWait.answerMs, Date.now() + leaderWait.totalMs);
 }
 
@@ -28,6 +32,8 @@ export interface ForwardedCall {
   readonly caller: AuditedCaller;
   /** Unix milliseconds; Infinity if there is none. */
   readonly deadline: number;
+  /** Its caller tries again, perhaps at another node, so the call does not wait for a leader here. */
+  readonly repeatsItself?: boolean | undefined;
   /** Whether nobody waits for the answer any more. */
   isCancelled(): boolean;
 }
@@ -59,6 +65,7 @@ interface LeaderCallOptions {
   readonly caller: AuditedCaller;
   /** Unix milliseconds. */
   readonly deadline?: number;
+  readonly repeatsItself?: boolean;
   /** It is read before each attempt. */
   readonly cancelled?: boolean;
 }
@@ -78,6 +85,7 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
     request: method.requestSerialize(request),
     caller: options.caller,
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
+    repeatsItself: options.repeatsItself,
     isCancelled: () => options.cancelled ?? false,
   });
   switch (ending.type) {

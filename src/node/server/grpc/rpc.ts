@@ -53,6 +53,7 @@ export type ServedCall = Pick<
   | 'checkLeader'
   | 'hasTooMuchUnread'
   | 'leaderCalls'
+  | 'repeatsItself'
   | 'deadline'
 >;
 
@@ -275,6 +276,7 @@ async function isForwarded({ context, call, message, relay }: ForwardedExchange)
       request: message,
       caller: context.caller,
       deadline: call.getDeadline(),
+      repeatsItself: context.repeatsItself,
       isCancelled: () => call.cancelled,
     });
     if (ending.type === 'refused') return false;

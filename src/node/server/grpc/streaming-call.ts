@@ -54,6 +54,10 @@ export class StreamingCall<Request, Response> extends Duplex {
     return this.#transport.clusterId;
   }
 
+  get asksToForward(): boolean {
+    return this.#transport.asksToForward;
+  }
+
   get requiresLeader(): boolean {
     return this.#transport.requiresLeader;
   }

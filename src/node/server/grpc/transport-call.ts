@@ -36,6 +36,8 @@ const timerMsMax = 2 ** 31 - 1;
 export class TransportCall {
   /** The cluster that the caller names in `clusterHeader`. */
   readonly clusterId: string | undefined;
+  /** It names its cluster, and wants the call forwarded all the same. */
+  readonly asksToForward: boolean;
   /** The caller wants no answer from a node that knows no leader. */
   readonly requiresLeader: boolean;
   dialect: Dialect | undefined;
@@ -53,11 +55,13 @@ export class TransportCall {
     {
       encoding,
       clusterId,
+      asksToForward,
       requiresLeader,
-    }: Pick<RequestFields, 'encoding' | 'clusterId' | 'requiresLeader'>,
+    }: Pick<RequestFields, 'encoding' | 'clusterId' | 'asksToForward' | 'requiresLeader'>,
     connection: Connection,
   ) {
     this.clusterId = clusterId;
+    this.asksToForward = asksToForward;
     this.requiresLeader = requiresLeader;
     this.#stream = stream;
     this.#connection = connection;

@@ -85,6 +85,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     user: 'anonymous',
     peer: '127.0.0.1:1',
     leaderCalls,
+    repeatsItself: false,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,
     caller: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },

@@ -34,7 +34,7 @@ const limits = {
 
 type Call = Pick<
   ServedCall,
-  'method' | 'user' | 'peer' | 'caller' | 'leaderCalls' | 'deadline' | 'cancelled'
+  'method' | 'user' | 'peer' | 'caller' | 'leaderCalls' | 'repeatsItself' | 'deadline' | 'cancelled'
 >;
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
@@ -105,7 +105,7 @@ class ForwardingExecutor implements Executor {
   async #run(): Promise<void> {
     let giveUpMs: number | undefined;
     while (this.#queue.length > 0) {
-      giveUpMs ??= endOfLeaderWait(this.#route.call.deadline);
+      giveUpMs ??= endOfLeaderWait(this.#route.call);
       const operations = this.#queue
         .slice(0, limits.operationsMax)
         .map(({ operation }) => operation);

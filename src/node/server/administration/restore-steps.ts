@@ -1,0 +1,74 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { clusterService, method } from '../../../api/services.ts';
+import { byteStringOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
+import type { Command } from '../../kv/command.ts';
+import { messageOfCommand } from '../../kv/command-message.ts';
+import { callLeader, isLeader } from '../grpc/leader-calls.ts';
+import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+import type { LocalNode } from '../local-node.ts';
+
+/** Has the leader apply a command of a restore. Resolves with the revision of the store, if that is the last one. */
+export type RestoreStep = (command: Command) => Promise<number>;
+
+const stepMethod = method(
+  clusterService.restoreSnapshot.path,
+  mokv.v1.Command,
+  mokv.v1.RestoreSnapshotResponse,
+);
+
+/** The node that has the call reads the snapshot, and a follower forwards each command in the name of the caller. */
+export function restoreStepOf(node: LocalNode, call: ServedCall): RestoreStep {
+  const { leaderCalls, caller, repeatsItself } = call;
+  return async (command) => {
+    if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
+    // Not with the deadline of the call: its staged keys are dropped after that, too.
+    const options = { caller, repeatsItself };
+    const step = callLeader(leaderCalls, stepMethod, messageOfCommand(command), options);
+    const { revision } = await step.catch((error: unknown) => {
+      // A leader of 0.2.0 takes no such step.
+      const isOld = error instanceof MokvError && error.code === 'UNIMPLEMENTED';
+      throw isOld ? notLeader(node.leader) : error;
+    });
+    return revision;
+  };
+}
+
+/** What the leader serves to other nodes in place of RestoreSnapshot. */
+export function restoreStepRpc(node: LocalNode): Rpc {
+  return unary({
+    method: stepMethod,
+    requires: { type: 'cluster', actions: ['admin'] },
+    audit: {
+      type: 'admin',
+      objectOf: ({ finishRestore }) =>
+        finishRestore ? { keys: finishRestore.keys ?? 0 } : undefined,
+    },
+    handle: async (message) => ({ revision: await apply(node, commandOf(message)) }),
+  });
+}
+
+async function apply(node: LocalNode, command: Command): Promise<number> {
+  const outcome = await node.propose(command);
+  return outcome.type === 'restored' ? outcome.revision : 0;
+}
+
+function commandOf({ stageRestore, finishRestore }: mokv.v1.ICommand): Command {
+  const none = new Uint8Array();
+  if (finishRestore) {
+    return {
+      type: 'finishRestore',
+      restoreId: byteStringOf(finishRestore.restoreId ?? none),
+      keys: finishRestore.keys ?? 0,
+      revision: finishRestore.revision ?? 0,
+    };
+  }
+  if (!stageRestore) throw new MokvError('INVALID_ARGUMENT', 'a command that is not of a restore');
+  const keys = (stageRestore.keys ?? []).map(({ key, value, expiresAtMs }) => ({
+    key: byteStringOf(key ?? none),
+    value: value ?? none,
+    expiresAtMs: expiresAtMs ?? 0,
+  }));
+  return { type: 'stageRestore', restoreId: byteStringOf(stageRestore.restoreId ?? none), keys };
+}
