@@ -8,7 +8,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import type * as mokv from 'mokv';
 import { campaign, connect, escapePattern, lock, MokvError } from 'mokv';
 import 'mokv/grpc-js';
-import { type ClientCertificates, type LogRecord, startNode } from 'mokv/node';
+import { type ClientCertificates, type LogMethods, type LogRecord, startNode } from 'mokv/node';
 
 const [home = '', port = ''] = process.argv.slice(2);
 const log: LogRecord[] = [];
@@ -81,6 +81,11 @@ const change = { policy, model, validateOnly: true };
 assert.equal((await kv.access.setPolicy(change, { at: node.address })).modelTaken, true);
 assert.match(await node.metrics(), /^mokv_store_keys /m);
 assert.ok(log.every(({ level, message }) => level !== 'error' && message !== ''));
+const lines: string[] = [];
+const note = (message: string): number => lines.push(message);
+const logger: LogMethods = { debug: note, info: note, warn: note, error: note };
+await (await startNode({ logger })).stop();
+assert.ok(lines.includes('serving'));
 
 const address = `${node.address.host}:${node.address.port}`;
 const { ca, cert, key }: ClientCertificates = node.certificates;
