@@ -90,8 +90,8 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
     ],
     [
       'one of a delete that has no end',
-      (kv) => kv.deleteRange?.({ start: 'a', stop: 'b' }),
-      'there is no "stop" in the range',
+      (kv) => kv.deleteRange?.({ start: 'a', last: 'b' }),
+      'there is no "last" in the range',
     ],
     [
       'a bound of another library',
@@ -118,6 +118,16 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'a dry run of a call that has none',
       (kv) => kv.delete?.('k', { dryRun: true }),
       'this call has no option "dryRun"',
+    ],
+    [
+      'the same in another spelling',
+      (kv) => kv.delete?.('k', { dryrun: true }),
+      'this call has no option "dryrun"',
+    ],
+    [
+      'the same in a range',
+      (kv) => kv.deleteRange?.({ prefix: 'k', dry_run: true }),
+      'there is no "dry_run" in the range',
     ],
     [
       'a misspelt condition',

@@ -16,8 +16,21 @@ import {
   mustBe,
 } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
+import { isOtherSpelling } from '../shared/nearest-name.ts';
 import { quoted } from '../shared/quoted.ts';
-import type { Bytes, Condition, KeyRange, Operation, Transaction } from './kv-api.ts';
+import type {
+  Bytes,
+  CallOptions,
+  Condition,
+  ImportOptions,
+  KeyRange,
+  Operation,
+  RangeOptions,
+  ReadOptions,
+  SetOptions,
+  Transaction,
+  WatchOptions,
+} from './kv-api.ts';
 
 const isBytes: Check = (value) =>
   typeof value === 'string' || types.isUint8Array(value)
@@ -73,21 +86,37 @@ const isLimit = orEndless((value) =>
 
 export const isDuration = orEndless(isMilliseconds);
 
-const ofCall = { timeoutMs: isTime, deadline: isTime, patienceMs: isTime, signal: isSignal };
+/** An option without a check would never reach its call, so the compiler asks for one for each. */
+type ChecksOf<Fields> = Readonly<Record<keyof Fields, Check>>;
+
+const ofCall: ChecksOf<CallOptions> = {
+  timeoutMs: isTime,
+  deadline: isTime,
+  patienceMs: isTime,
+  signal: isSignal,
+};
 const ofList = { ...ofCall, consistency: isOneOf('linearizable', 'stale'), maxLagMs: isDuration };
-const ofRead = { ...ofList, revision: orEndless(isWholeNumber) };
-const ofRange = {
+const ofRead: ChecksOf<ReadOptions> = { ...ofList, revision: orEndless(isWholeNumber) };
+const ofRange: ChecksOf<RangeOptions> = {
   ...{ ...ofRead, limit: isLimit, reverse: isBoolean, keysOnly: isBoolean },
   ...{ delimiter: isText, match: isText, ignoreCase: isBoolean },
 };
-const ofWatch = {
+const ofWatch: ChecksOf<WatchOptions> = {
   ...{ signal: isSignal, fromRevision: isWholeNumber, initial: isBoolean },
   ...{ keysOnly: isBoolean, previous: isBoolean, progressIntervalMs: isDuration },
+};
+const ofImport: ChecksOf<ImportOptions> = {
+  ifAbsent: isBoolean,
+  dryRun: isBoolean,
+  onProgress: isFunction,
 };
 const ofRequest = { ...ofCall, requestId: isRequestId };
 const ofKeyWrite = { condition: isCondition, requestId: isRequestId };
 const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
-const ofSet = { ...ofDelete, ttlMs: isDuration, keepTtl: isBoolean, leaseId: isWholeNumber };
+const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
+  ...ofDelete,
+  ...{ ttlMs: isDuration, keepTtl: isBoolean, leaseId: isWholeNumber },
+};
 
 /** A call that ignored one of these would take all keys for those that match. */
 const ofPatterns = ['match', 'ignoreCase'];
@@ -96,7 +125,10 @@ const ofPatterns = ['match', 'ignoreCase'];
 const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
 
 /** The names by which other libraries narrow a range. A delete that ignored one would take too many keys. */
-const narrowings = 'limit suffix pattern from to after before gt gte lt lte'.split(' ');
+const narrowings = [
+  ...['limit', 'suffix', 'pattern', 'from', 'to', 'after', 'before', 'until', 'stop'],
+  ...['gt', 'gte', 'lt', 'lte', 'startKey', 'startAfter', 'endKey', 'rangeEnd'],
+];
 
 interface Options {
   readonly known: Checks;
@@ -126,10 +158,7 @@ const methods = {
   ]),
   txn: optionsOf(ofRequest, restraints),
   batch: optionsOf(ofCall, restraints),
-  import: optionsOf(
-    { ifAbsent: isBoolean, dryRun: isBoolean, onProgress: isFunction, ...ofCall },
-    restraints,
-  ),
+  import: optionsOf({ ...ofImport, ...ofCall }, restraints),
   outcome: optionsOf(ofCall),
   sessions: optionsOf({ ...ofCall, limit: isLimit }),
   grantLease: optionsOf(ofRequest, ['condition']),
@@ -148,7 +177,7 @@ export type Method = keyof typeof methods;
 export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
   const { known, refused } = methods[method];
   const options = knownFields('the options', given, known);
-  const name = refused.find((one) => restrains(given, one));
+  const name = restraintIn(given, refused);
   if (name === undefined) return options;
   throw new MokvError('USAGE', `this call has no option ${quoted(name)}`, {
     hint: ofPatterns.includes(name)
@@ -157,14 +186,18 @@ export function checkedOptions<Given extends object>(method: Method, given: Give
   });
 }
 
-/** False for `dryRun: false` and `limit: Infinity`, which a call may ignore. */
-function restrains(fields: object, name: string): boolean {
-  const value: unknown = Reflect.get(fields, name);
-  return Boolean(value) && !isEndless(value);
+/** The field with one of these names, in any spelling. `dryRun: false` and `limit: Infinity` do not count. */
+function restraintIn(fields: object, names: readonly string[]): string | undefined {
+  for (const written in fields) {
+    if (!names.some((name) => isOtherSpelling(written, name))) continue;
+    const value: unknown = Reflect.get(fields, written);
+    if (value && !isEndless(value)) return written;
+  }
+  return undefined;
 }
 
 function refuseFields(what: string, fields: object, names: readonly string[]): void {
-  const name = names.find((one) => restrains(fields, one));
+  const name = restraintIn(fields, names);
   if (name === undefined) return;
   throw new MokvError('USAGE', `there is no ${quoted(name)} in ${what}`, {
     hint: 'a write that ignored it would do more than it says; leave it out if that is meant',
@@ -212,14 +245,14 @@ export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
       });
     }
   }
-  const unheeded = restraints.filter(
-    (name) => Reflect.get(beside, name) !== Reflect.get(given, name),
-  );
+  // What also stands beside the range is heeded or refused there.
+  const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
   refuseFields('the range', given, [...unheeded, ...narrowings]);
   if (range.prefix || (range.start && range.end)) return range;
   // The range is open, so any further field may be meant to close it.
   checkFields('the range', given, bounds);
-  const misplaced = boundNames.find((name) => !range[name] && restrains(beside, name));
+  const missing = boundNames.filter((name) => !range[name]);
+  const misplaced = restraintIn(beside, missing);
   if (misplaced !== undefined) {
     throw new MokvError('USAGE', `${misplaced} stands beside the range, and belongs in it`);
   }

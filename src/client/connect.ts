@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import {
-  type Checks,
+  type Check,
   checkFields,
   isBoolean,
   isFunction,
@@ -60,7 +60,7 @@ type AnyOptions = ClientOptions & Identity & { readonly context?: string | undef
 const isPem = (value: unknown): string | undefined =>
   typeof value === 'string' || types.isUint8Array(value) ? undefined : 'a file name or its bytes';
 
-const known: Checks = {
+const known: Readonly<Record<keyof (ClientOptions & Identity), Check>> = {
   tls: isBoolean,
   ca: isPem,
   cert: isPem,

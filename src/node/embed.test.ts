@@ -222,6 +222,20 @@ describe('a node with config', () => {
     expect(await readFile(node.certificates.key, 'utf8')).toContain('PRIVATE KEY');
   });
 
+  it('warns of a key that it ignores', async () => {
+    const bind = { 'bind-addr': `127.0.0.1:${await freePort()}`, insecure: true };
+    const records: unknown[] = [];
+    await using _node = await startNode({
+      port: 0,
+      home: directory,
+      logger: (record) => records.push(record),
+      config: { ...config, ...bind, 'log-level': 'warn', region: 'eu' },
+    });
+    expect(records).toContainEqual(
+      expect.objectContaining({ level: 'warn', facts: { key: 'region' } }),
+    );
+  });
+
   it('takes a free port where port is 0, and has no certificates without TLS', async () => {
     const bind = { 'bind-addr': `127.0.0.1:${await freePort()}`, insecure: true };
     await using node = await startNode({

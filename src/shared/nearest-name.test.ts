@@ -15,6 +15,7 @@ describe('a name that is written', () => {
     ['prefx', 'prefix'],
     ['strat', 'start'],
     ['edn', 'end'],
+    ['ends', 'end'],
     ['conditions', 'condition'],
     ['consistancey', 'consistency'],
   ])('%s is meant as %s', (written, name) => {

@@ -11,6 +11,7 @@ const otherUnit = /^(in)?(s|secs?|seconds|ms|millis|milliseconds|mins?|minutes)?
 
 /** Whether it is the name in another case, with separators or with another unit: `ttl_ms` and `ttl` for `ttlMs`. */
 export function isOtherSpelling(written: string, name: string): boolean {
+  if (!beginAlike(written, name)) return false;
   const letters = lettersOf(written);
   // Of the ids, only that of a lease is short for one: `client`, `cluster` and `request` are other things.
   if (letters === lettersOf(name) || (letters === 'lease' && name === 'leaseId')) return true;
@@ -25,13 +26,18 @@ export function isOtherSpelling(written: string, name: string): boolean {
  * call is refused: `port` is no slip for `cert`, nor `version` for `revision`, nor `batch` for `match`.
  */
 export function isSlip(written: string, name: string): boolean {
+  if (!beginAlike(written, name)) return false;
   const [letters, meant] = [lettersOf(written), lettersOf(name)];
-  if (letters[0] !== meant[0]) return false;
   const edits = distance(letters, meant);
-  if (edits === 1) return meant.length > 3;
+  // One other letter makes another word of a short name: `env` of `end`.
+  if (edits === 1) return meant.length > (letters.length === meant.length ? 3 : 2);
   if (edits !== 2 || Math.abs(letters.length - meant.length) > 1) return false;
   const isSwap = [...letters].sort().join() === [...meant].sort().join();
   return isSwap || meant.length > 8;
+}
+
+function beginAlike(written: string, name: string): boolean {
+  return written[0]?.toLowerCase() === name[0];
 }
 
 function lettersOf(name: string): string {
