@@ -17,7 +17,7 @@ import type { Environment } from '../environment.ts';
 import { escapeLine } from '../output/escape-control.ts';
 import { formatRtt } from '../output/format-quantity.ts';
 import type { OutputOptions } from '../output/output.ts';
-import { parseDuration } from './parse-argument.ts';
+import { durationOption } from './parse-argument.ts';
 
 export interface ConnectionOptions extends AddressOptions {
   /** Milliseconds. */
@@ -53,11 +53,7 @@ function addOptions(
     'after',
     "\nEnvironment: MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on stand for the\nflags: 'mokv help environment'.",
   );
-  command.addOption(
-    new Option('--timeout <duration>', meaning)
-      .argParser(parseDuration)
-      .default(parseDuration(timeout), timeout),
-  );
+  command.addOption(durationOption('--timeout', meaning, timeout));
   return command.option('-v, --verbose', 'tell on stderr which server was asked, and how it went');
 }
 

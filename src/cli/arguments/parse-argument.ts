@@ -1,4 +1,4 @@
-import { InvalidArgumentError } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 
 const dayMs = 86_400_000;
 
@@ -37,4 +37,11 @@ export function millisecondsOf(text: string): number {
 export function parseWholeNumber(text: string): number {
   if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('It must be a whole number, 1 or more.');
+}
+
+/** A flag whose value is in milliseconds, and whose help shows the default as it is typed. */
+export function durationOption(flag: string, meaning: string, byDefault: string): Option {
+  return new Option(`${flag} <duration>`, meaning)
+    .argParser(parseDuration)
+    .default(parseDuration(byDefault), byDefault);
 }

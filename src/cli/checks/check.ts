@@ -49,7 +49,7 @@ export function register(program: Command, context: CommandContext): void {
   );
   command.option(
     '--cert-warn <duration>',
-    'time that a certificate must last (default: 14d, or a fifth of its life if that is less)',
+    'time that a certificate must last (by default 14d, or a fifth of its life if that is less)',
     parseTtl,
   );
   command.option('--voters <n>', 'how many voters there must be', parseWholeNumber);

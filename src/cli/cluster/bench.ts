@@ -14,7 +14,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { parseDuration } from '../arguments/parse-argument.ts';
+import { durationOption } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { escapeLine } from '../output/escape-control.ts';
@@ -45,11 +45,7 @@ export function register(program: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2, 5, 6, 7, 9],
   });
-  command.addOption(
-    new Option('--duration <duration>', 'how long to measure')
-      .argParser(parseDuration)
-      .default(parseDuration('10s'), '10s'),
-  );
+  command.addOption(durationOption('--duration', 'how long to measure', '10s'));
   command.option('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax), 16);
   command.option('--value-size <bytes>', 'of each value', numberUpTo(limits.valueBytesMax), 128);
   command.addOption(

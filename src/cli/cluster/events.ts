@@ -34,7 +34,7 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 2, 3, 5, 6],
   });
   command.addOption(
-    new Option('--since <duration>', 'how far back (default: all that is known)').argParser(
+    new Option('--since <duration>', 'how far back (by default all that is known)').argParser(
       parseTtl,
     ),
   );

@@ -39,7 +39,7 @@ export function register(program: Command, context: CommandContext): void {
   command.option('--all', 'ask every node at one index; exit code 8 when they differ');
   command.option(
     '--at-index <index>',
-    'after this entry of the log (default: what is committed now)',
+    'after this entry of the log (by default what is committed now)',
     parseWholeNumber,
   );
   command.option('--contents', 'over keys and values themselves, too, which takes a while');

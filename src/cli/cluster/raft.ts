@@ -93,7 +93,7 @@ function registerInfo(raft: Command, context: CommandContext): void {
     examples: ['mokv raft info', 'mokv raft info n2', 'mokv raft info -o json'],
     exitCodes: [0, 2, 3, 5, 6],
   });
-  command.argument('[name]', 'the node to ask (default: the leader)');
+  command.argument('[name]', 'the node to ask (by default the leader)');
   addOutputOptions(command);
   addConnectionOptions(command);
   command.action((id: string | undefined, options: RaftOptions) =>
@@ -112,7 +112,7 @@ function registerLog(raft: Command, context: CommandContext): void {
     examples: ['mokv raft log tail', 'mokv raft log tail n2 -n 100', 'mokv raft log tail -j'],
     exitCodes: [0, 2, 3, 5, 6],
   });
-  command.argument('[name]', 'the node to ask (default: the one that answers)');
+  command.argument('[name]', 'the node to ask (by default the one that answers)');
   command.option('-n, --last <n>', 'how many entries, at most 1000', parseWholeNumber, 20);
   addOutputOptions(command, listFormats);
   addConnectionOptions(command);
@@ -128,7 +128,7 @@ function registerCompact(raft: Command, context: CommandContext): void {
     examples: ['mokv raft compact n2', 'mokv raft compact --all'],
     exitCodes: [0, 2, 3, 5, 6, 7],
   });
-  command.argument('[name]', 'name of the node (default: the only endpoint)');
+  command.argument('[name]', 'name of the node (by default the only endpoint)');
   command.option('--all', 'every node of the cluster');
   addOutputOptions(command);
   addConnectionOptions(command, '60s');

@@ -142,7 +142,7 @@ function registerShow(group: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2, 3],
   });
-  command.argument('[context]', 'its name (default: the one in use)');
+  command.argument('[context]', 'its name (by default the one in use)');
   command.option(
     '--resolved',
     'every setting, and whether it comes from a flag, the environment, a context or the defaults',
@@ -160,7 +160,7 @@ function registerTest(group: Command, context: CommandContext): void {
     examples: ['mokv context test', 'mokv context test prod', 'mokv context test prod --pin'],
     exitCodes: [0, 2, 3, 4, 5, 6],
   });
-  command.argument('[context]', 'its name (default: the one in use)');
+  command.argument('[context]', 'its name (by default the one in use)');
   command.option('--pin', 'tie the context to the cluster that answers: it refuses any other one');
   addOutputOptions(command);
   addConnectionOptions(command);

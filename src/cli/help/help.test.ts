@@ -1,5 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Command, Option } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
+import { configKeyNames, configKeys } from '../../node/config/config-keys.ts';
 import { shownCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 import { topicNames } from './global-help.ts';
@@ -41,6 +44,22 @@ function nameOf(flag: string): string {
   return /--[\w-]+/.exec(flag)?.[0] ?? flag;
 }
 
+/** Whether the flag takes this word, and it means what leaving the flag out means. */
+function takes(command: Command, option: Option, word: string): boolean {
+  const key = configKeyNames.find((name) => command.name() === 'serve' && name === option.name());
+  if (key !== undefined) {
+    const { rule, default: value } = configKeys[key];
+    return word === value && rule.schema.safeParse(word).success;
+  }
+  if (word.includes(' ')) return false;
+  try {
+    const value = option.parseArg?.(word, undefined) ?? word;
+    return option.defaultValue === undefined || isDeepStrictEqual(value, option.defaultValue);
+  } catch {
+    return false;
+  }
+}
+
 describe('help', () => {
   it.each(program.commands.map((command) => command.name()))(
     'of %s and its subcommands is as agreed',
@@ -52,6 +71,20 @@ describe('help', () => {
         texts.push(path === complete ? stdout : ownHelp(stdout));
       }
       await expect(texts.join('\n\n')).toMatchFileSnapshot(`golden/${name}.txt`);
+    },
+  );
+
+  it.each(commandPaths(program))(
+    'of %s shows as defaults only values that its flags take',
+    (_, command) => {
+      const refused = command.options.flatMap((option) => {
+        const help = command.createHelp().optionDescription(option);
+        const [, shown] = /default: "?(.*?)"?\)/.exec(help) ?? [];
+        return shown === undefined || takes(command, option, shown)
+          ? []
+          : [`${option.long} ${shown}`];
+      });
+      expect(refused).toEqual([]);
     },
   );
 

@@ -9,7 +9,7 @@ import {
   withClient,
 } from '../arguments/connection-options.ts';
 import { checkKey, checkText } from '../arguments/key-argument.ts';
-import { parseDuration, parseWholeNumber } from '../arguments/parse-argument.ts';
+import { durationOption, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { isJson, printNote, write } from '../output/output.ts';
@@ -20,7 +20,7 @@ export function register(program: Command, context: CommandContext): void {
   const command = program
     .command('elect')
     .argument('<election>', 'name of the election: the keys under ELECTION/ are its candidates')
-    .argument('[value]', 'what observers see of this candidate (default: the name of this host)')
+    .argument('[value]', 'what observers see of this candidate (by default the name of this host)')
     .optionsGroup('Command:');
   addHelp(command, {
     sentence:
@@ -36,7 +36,7 @@ export function register(program: Command, context: CommandContext): void {
   const count = new Option('--count <n>', 'with --observe: end after so many lines');
   command.addOption(count.argParser(parseWholeNumber));
   const ttl = 'how long others wait when this machine dies (1s or more)';
-  command.option('--ttl <duration>', ttl, parseDuration, 10_000);
+  command.addOption(durationOption('--ttl', ttl, '10s'));
   addOutputOptions(command);
   addConnectionOptions(command);
   command.action(async (name: string, value: string | undefined, options: ElectOptions) => {

@@ -11,7 +11,7 @@ import {
   withClient,
 } from '../arguments/connection-options.ts';
 import { checkKey } from '../arguments/key-argument.ts';
-import { parseDuration } from '../arguments/parse-argument.ts';
+import { durationOption, parseDuration } from '../arguments/parse-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
@@ -35,7 +35,7 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 1, 2, 4, 5, 6, 7],
   });
   const ttl = 'how long others wait when this machine dies (1s or more)';
-  command.option('--ttl <duration>', ttl, parseDuration, 10_000);
+  command.addOption(durationOption('--ttl', ttl, '10s'));
   command.option('--wait <duration>', 'give up after this time; 0: unless it is free', parseWait);
   command.addHelpText('after', `\n${programHelp}`);
   addConnectionOptions(command);

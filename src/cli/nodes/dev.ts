@@ -55,7 +55,7 @@ export function register(program: Command, context: CommandContext): void {
   command.option('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount);
   command.option(
     '--port <port>',
-    'first port, of ten for each node (default: free ones)',
+    'first port, of ten for each node (by default, free ones)',
     parsePort,
   );
   command.option('--keep <directory>', 'keep the data here; the next run goes on with it');

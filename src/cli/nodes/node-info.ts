@@ -21,7 +21,7 @@ export function registerInfo(node: Command, context: CommandContext): void {
     examples: ['mokv node info', 'mokv node info n2 --log 50', 'mokv node info n2 -j'],
     exitCodes: [0, 2, 3, 5, 6],
   });
-  command.argument('[node]', 'name of the node (default: the one that answers)');
+  command.argument('[node]', 'name of the node (by default the one that answers)');
   command.option('--log <n>', 'its last n log lines, too; at most 500', parseWholeNumber);
   addOutputOptions(command);
   addConnectionOptions(command);

@@ -129,9 +129,9 @@ function registerLogLevel(node: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2, 3, 5, 6, 7],
   });
-  command.argument('[level]', 'debug, info, warn or error (default: only tell)');
+  command.argument('[level]', 'debug, info, warn or error (without it, the level is only shown)');
   command.addOption(
-    new Option('--node <node>', 'name of the node (default: the only endpoint)').conflicts('all'),
+    new Option('--node <node>', 'name of the node (by default the only endpoint)').conflicts('all'),
   );
   addAllOption(command);
   addOutputOptions(command);
@@ -142,7 +142,7 @@ function registerLogLevel(node: Command, context: CommandContext): void {
 }
 
 function addNodeArgument(command: Command): void {
-  command.argument('[node]', 'name of the node (default: the only endpoint)');
+  command.argument('[node]', 'name of the node (by default the only endpoint)');
 }
 
 function addAllOption(command: Command): void {

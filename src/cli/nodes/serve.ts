@@ -71,9 +71,10 @@ rules and log-level again; what is bad is logged, and the old one stays.
 Under systemd, the node reports to a unit with Type=notify and NotifyAccess=all.`;
 
 function configOption(key: (typeof configKeyNames)[number]): Option {
-  const { help } = configKeys[key];
+  const { help, default: value } = configKeys[key];
   const shown = defaultHelpOf(key);
-  const description = shown === undefined ? help : `${help} (default: ${shown})`;
+  const note = shown === value ? `default: ${shown}` : `by default ${shown}`;
+  const description = shown === undefined ? help : `${help} (${note})`;
   return new Option(`--${key} ${isSwitch(key) ? '[true|false]' : '<value>'}`, description);
 }
 

@@ -138,7 +138,6 @@ export const configKeys = {
     topic: 'cluster',
     rule: optionalNameRule,
     default: '',
-    defaultHelp: 'none',
     help: 'name of the Kubernetes StatefulSet of this pod; the members then follow its replicas, and the node stops only when the cluster can spare it',
   },
   'set-aside': {
@@ -217,7 +216,6 @@ export const configKeys = {
     topic: 'security',
     rule: optionalPathRule,
     default: '',
-    defaultHelp: 'none',
     help: 'revocation lists (CRLs) of the CAs; the node refuses clients and nodes with a revoked certificate',
   },
   'tls-min-version': {
@@ -305,7 +303,6 @@ export const configKeys = {
     topic: 'backups',
     rule: optionalPathRule,
     default: '',
-    defaultHelp: 'none',
     help: 'directory for scheduled backups; setting it turns them on',
   },
   'backup-every': {
@@ -324,7 +321,6 @@ export const configKeys = {
     topic: 'backups',
     rule: commandRule,
     default: '',
-    defaultHelp: 'none',
     help: 'shell command that runs after each backup, for example to upload it',
   },
   reflection: {

@@ -95,7 +95,7 @@ function registerPolicyGet(policy: Command, context: CommandContext): void {
     examples: ['mokv acl policy get > policy.csv', 'mokv acl policy get --node n2 -j'],
     exitCodes: [0, 2, 3, 5, 6],
   });
-  command.option('--node <node>', 'name of the node (default: the one that answers)');
+  command.option('--node <node>', 'name of the node (by default the one that answers)');
   addOutputOptions(command);
   addConnectionOptions(command);
   command.action((options: GetPolicyOptions) => printPolicy(context, options));
@@ -155,7 +155,10 @@ function registerPolicySync(policy: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 1, 2, 3, 4, 5, 6, 7, 9],
   });
-  command.option('--from <node>', 'whose rules are right (default: asks for those of most nodes)');
+  command.option(
+    '--from <node>',
+    'whose rules are right (by default it offers those of most nodes)',
+  );
   command.option('--dry-run', 'only show what the others would lose and get');
   command.option('--skip-silent', 'leave out nodes that do not answer; run it again later');
   addConfirmOptions(command);

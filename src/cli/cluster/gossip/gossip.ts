@@ -103,7 +103,7 @@ function registerRtt(gossip: Command, context: CommandContext): void {
     exitCodes: [0, 2, 3, 5, 6],
   });
   command.argument('<a>', 'name of a member');
-  command.argument('[b]', 'name of another (default: the node that is asked)');
+  command.argument('[b]', 'name of another (by default the node that is asked)');
   addOutputOptions(command);
   addConnectionOptions(command);
   command.action((a: string, b: string | undefined, options: ClientCommandOptions) =>

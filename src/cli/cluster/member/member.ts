@@ -191,7 +191,7 @@ function registerReplace(member: Command, context: CommandContext): void {
   });
   command.argument('<old>', 'name of the member that goes');
   command.argument('<new>', 'the node-name of the node that comes');
-  command.argument('[addr]', 'host:port of its rpc-port (default: as it announces it)');
+  command.argument('[addr]', 'host:port of its rpc-port (by default as it announces it)');
   addDryRun(command);
   addConfirmOptions(command);
   addOutputOptions(command);

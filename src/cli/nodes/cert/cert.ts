@@ -93,7 +93,10 @@ function registerInit(cert: Command, context: CommandContext): void {
     exitCodes: [0, 2],
   });
   addHostOption(command);
-  command.option('--node-name <name>', "node that peer.pem is for (default: this machine's name)");
+  command.option(
+    '--node-name <name>',
+    "node that peer.pem is for (by default this machine's name)",
+  );
   addProfilesOption(command);
   addOutputOptions(command);
   command.action((options: InitOptions) => initDirectory(context, options));
@@ -174,7 +177,7 @@ function addForceOption(command: Command): void {
 
 function addIssueOptions(command: Command, base: string): void {
   command.option('--name <name>', `files are <name>.pem and <name>-key.pem (default: ${base})`);
-  addDaysOption(command, 'a year');
+  addDaysOption(command);
   addForceOption(command);
   addProfilesOption(command);
   addOutputOptions(command);

@@ -36,9 +36,9 @@ export async function profilesOf({ profiles }: { readonly profiles?: string }): 
   return profiles === undefined ? builtInProfiles : readProfiles(resolve(profiles));
 }
 
-export function addDaysOption(command: Command, byDefault: string): void {
+export function addDaysOption(command: Command, byDefault = 'default: 365'): void {
   command.addOption(
-    new Option('--days <n>', `how long it is valid (default: ${byDefault})`).argParser(parseDays),
+    new Option('--days <n>', `how long it is valid (${byDefault})`).argParser(parseDays),
   );
 }
 

@@ -25,7 +25,7 @@ export function registerExpiry(cert: Command, context: CommandContext): void {
   command.addOption(
     new Option(
       '--warn <duration>',
-      'exit code 8 when one ends before that (default: 14d, or a fifth of its life if that is less)',
+      'exit code 8 when one ends before that (by default 14d, or a fifth of its life if that is less)',
     ).argParser(parseTtl),
   );
   addOutputOptions(command, listFormats);

@@ -19,7 +19,7 @@ export function registerInspect(cert: Command, context: CommandContext): void {
     examples: ['mokv cert inspect', 'mokv cert inspect server.pem -o json'],
     exitCodes: [0, 2],
   });
-  command.argument('[files...]', 'files of certificates (default: all of the directory)');
+  command.argument('[files...]', 'files of certificates (by default all of the directory)');
   addOutputOptions(command);
   command.action((files: string[], options: DirectoryOptions) =>
     inspectCertificates(context, files, options),

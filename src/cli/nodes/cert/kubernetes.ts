@@ -26,7 +26,7 @@ export function registerKubernetes(cert: Command, context: CommandContext): void
   );
   command.option('--users <names>', 'users that get a certificate, separated by commas', 'root');
   addHostOption(command);
-  addDaysOption(command, 'a year');
+  addDaysOption(command);
   command.option(
     '--gossip-only',
     'make only the gossip key: somebody else issues the certificates',

@@ -24,7 +24,7 @@ export function registerNode(cert: Command, context: CommandContext): void {
   });
   command.argument('<nodes...>', 'names of the nodes, as their node-name has them');
   addHostOption(command);
-  addDaysOption(command, 'a year');
+  addDaysOption(command);
   addProfilesOption(command);
   addOutputOptions(command);
   command.action((nodeIds: string[], options: NodeOptions) => makeNodes(context, nodeIds, options));

@@ -22,8 +22,8 @@ export function registerRenew(cert: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2],
   });
-  command.argument('[files...]', 'certificates (default: all of the directory and of its nodes)');
-  addDaysOption(command, 'as long as the old one');
+  command.argument('[files...]', 'certificates (by default all of the directory and of its nodes)');
+  addDaysOption(command, 'by default as long as the old one');
   command.option('--force', 'also those that are not due; the old files stay beside them as .old');
   addOutputOptions(command);
   command.action((files: string[], options: RenewOptions) => renew(context, files, options));

@@ -31,7 +31,7 @@ export function registerRestore(data: Command, context: CommandContext): void {
   });
   command.addHelpText('after', `\n${restoreHelp}`);
   command.argument('<file>', 'what to restore; - reads it from stdin');
-  addPlaceOptions(command, 'name of the node that will run on it (default: the host name)');
+  addPlaceOptions(command, 'name of the node that will run on it (by default the host name)');
   addOutputOptions(command);
   command.action((file: string, options: DataOptions) => restore(context, file, options));
 }
