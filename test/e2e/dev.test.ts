@@ -1,7 +1,7 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -25,7 +25,9 @@ afterEach(async () => {
 
 it('a throw-away cluster of three denies who has no rights, reports a dead node, and leaves nothing', async () => {
   const dev = await start([]);
-  const run = (...args: string[]) => mokv(args, { env: dev.variables });
+  const run = (...args: string[]) => mokv(args, { env: { HOME: home } });
+  expect(dev.stderr()).toContain("in another terminal, try 'mokv status'");
+  expect(await mokv(['status'], { env: dev.variables })).toMatchObject({ code: 0 });
   expect(JSON.parse((await run('member', 'list', '-j')).stdout).quorum).toEqual({
     voters: 3,
     needed: 2,
@@ -42,6 +44,9 @@ it('a throw-away cluster of three denies who has no rights, reports a dead node,
 
   const pids = [...dev.stderr().matchAll(/\(pid (\d+)\)/g)].map(([, pid]) => Number(pid));
   expect(pids).toHaveLength(3);
+  if (process.platform === 'linux') {
+    expect(await readFile(`/proc/${pids[0]}/comm`, 'utf8')).toBe('mokv\n');
+  }
   process.kill(pids[1] ?? 0, 'SIGKILL');
   await until('the report', () => dev.stderr().includes('n2 was killed by SIGKILL') || undefined);
   expect(await run('get', 'a')).toMatchObject({ code: 0, stdout: '1' });
@@ -49,6 +54,7 @@ it('a throw-away cluster of three denies who has no rights, reports a dead node,
   expect(await dev.end('SIGINT')).toBe(0);
   expect(existsSync(dev.directory)).toBe(false);
   for (const pid of pids) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+  expect(await readdir(join(home, '.config/mokv'))).toEqual([]);
 });
 
 it('a node that was started again by hand keeps its data when all others have ended', async () => {

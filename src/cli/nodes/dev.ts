@@ -3,11 +3,18 @@ import { rmSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, InvalidArgumentError } from 'commander';
 import { readCredentials } from '../../client/connection/credentials.ts';
+import {
+  type DevCluster,
+  devClusterPath,
+  readDevCluster,
+} from '../../client/contexts/dev-cluster-file.ts';
+import { devSource, resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { KvClient } from '../../client/kv-client.ts';
+import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
@@ -36,6 +43,8 @@ interface RunningCluster {
   readonly place: Place;
   readonly nodes: readonly DevNode[];
   readonly processes: readonly DevProcess[];
+  /** Whether commands reach it without its variables. */
+  readonly isFound: boolean;
 }
 
 /** `mokv dev`: runs a cluster on this machine until a signal ends it. */
@@ -45,8 +54,8 @@ export function register(program: Command, context: CommandContext): void {
     sentence:
       'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
     examples: [
-      'mokv dev',
-      'mokv dev > dev.env        # in another terminal: . ./dev.env && mokv status',
+      'mokv dev                  # in another terminal: mokv status',
+      'mokv dev > dev.env        # if you have another cluster, too: . ./dev.env',
       'mokv dev --nodes 5 --port 9000',
       'mokv dev --keep ~/dev-cluster',
     ],
@@ -104,6 +113,7 @@ async function dev(context: CommandContext, options: DevOptions): Promise<void> 
   // After a second Ctrl-C, or when stdout is closed, this process exits without the code below.
   const endAtOnce = (): void => {
     for (const one of processes) one.kill();
+    withdraw(context);
     removeIfTemporary(place);
   };
   process.once('exit', endAtOnce);
@@ -115,9 +125,11 @@ async function dev(context: CommandContext, options: DevOptions): Promise<void> 
     for (const { name } of nodes) processes.push(startNode(directory, name));
     await whileAllRun(processes, untilReady(context, directory, nodes));
     ready = nodes;
-    await printCluster(context, options, { place, nodes, processes });
+    const isFound = await announce(context, directory, nodes);
+    await printCluster(context, options, { place, nodes, processes, isFound });
     await untilOver(context, directory, processes);
   } finally {
+    withdraw(context);
     await Promise.all(processes.map((one) => one.stop()));
     // The user may have started a node again by hand, which still uses the data.
     if (!place.isTemporary || !(await isAnyServed(ready))) removeIfTemporary(place);
@@ -204,10 +216,37 @@ function interruption(cause: unknown): MokvError {
   return new MokvError('CANCELLED', 'interrupted before the cluster was ready', { cause });
 }
 
+/** Writes the cluster down for other terminals, unless an earlier one still runs. Returns whether they will call it. */
+async function announce(
+  { environment }: CommandContext,
+  directory: string,
+  nodes: readonly DevNode[],
+): Promise<boolean> {
+  const path = devClusterPath(environment);
+  if (path === undefined || readDevCluster(environment) !== undefined) return false;
+  const endpoints = endpointsOf(nodes).join(',');
+  const cluster: DevCluster = { pid: process.pid, endpoints, ...credentialFiles(directory) };
+  try {
+    await makePrivateDirectory(dirname(path));
+    const text = `${JSON.stringify(cluster)}\n`;
+    await writeNewFile({ path, text, access: 'private', ifPresent: 'replace', isTemporary: true });
+    return (await resolveConnection(environment, {})).endpoints.source === devSource;
+  } catch (error) {
+    // With a read-only home, the variables still work.
+    if (error instanceof MokvError) return false;
+    throw error;
+  }
+}
+
+function withdraw({ environment }: CommandContext): void {
+  const path = devClusterPath(environment);
+  if (path !== undefined && readDevCluster(environment)?.pid === process.pid) rmSync(path);
+}
+
 async function printCluster(
   context: CommandContext,
   options: DevOptions,
-  { place, nodes, processes }: RunningCluster,
+  { place, nodes, processes, isFound }: RunningCluster,
 ): Promise<void> {
   const { directory, isTemporary } = place;
   const { cacert, cert, key } = credentialFiles(directory);
@@ -225,7 +264,11 @@ async function printCluster(
   if (options.quiet) return;
   const names = started.map(({ name, pid }) => `${name} (pid ${pid})`).join(', ');
   const end = isTemporary ? 'ends and removes everything' : 'ends them, the data stays';
-  await write(context.stderr, `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\n`);
+  const next = isFound ? "try 'mokv status'" : 'commands reach it once you set its variables';
+  await write(
+    context.stderr,
+    `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\nin another terminal, ${next}\n`,
+  );
 }
 
 /** Reports each node that ends. Rejects when none is left. */
@@ -279,5 +322,3 @@ function credentialFiles(directory: string): {
     key: file('root-client-key.pem'),
   };
 }
-
-/** Quotes a word for a POSIX shell. */

@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { type ConnectionEnvironment, variableNames } from './connection-environment.ts';
 import { readContexts } from './context-file.ts';
+import { readDevCluster } from './dev-cluster-file.ts';
 import type { SavedContext, SavedContexts } from './parse-contexts.ts';
 
 /** The flags for the addresses of the cluster and the identity of the caller. */
@@ -72,8 +74,9 @@ export async function resolveConnection(
   const flags = layerOfFlags(options);
   const variables = layerOfVariables(environment);
   const ofContext = layerOfContext(context.value, fields);
-  const layers =
+  const named =
     options.context !== undefined ? [flags, ofContext, variables] : [flags, variables, ofContext];
+  const layers = [...named, layerOfDevCluster(environment, flags, [variables, ofContext])];
   const find = (setting: Setting): Sourced<string> | undefined =>
     layers.map(({ given }) => given[setting]).find((given) => given !== undefined);
   const { value: endpoints, source } = find('endpoints') ?? {
@@ -147,6 +150,29 @@ function layerOfContext(
     insecure: name === undefined ? undefined : { value: insecure, source },
     given: givenBy(texts, () => source),
   };
+}
+
+export const devSource = 'mokv dev';
+
+/**
+ * The cluster of `mokv dev` stands in for the defaults of a user who has no context, no variables and no node. Flags may
+ * choose some of its nodes, or another user.
+ */
+function layerOfDevCluster(
+  environment: ConnectionEnvironment,
+  flags: Layer,
+  others: readonly Layer[],
+): Layer {
+  const { home } = environment;
+  const isEmpty = ({ insecure, given }: Layer) => !insecure && Object.keys(given).length === 0;
+  const hasOwn =
+    !others.every(isEmpty) ||
+    (flags.insecure ?? flags.given.cacert) !== undefined ||
+    ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
+  const cluster = hasOwn ? undefined : readDevCluster(environment);
+  const chosen = flags.given.endpoints?.value.split(',') ?? [];
+  const isMeant = chosen.every((one) => cluster?.endpoints.split(',').includes(one.trim()));
+  return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
 }
 
 /** NOT_FOUND when there is none of this name; the hint lists the others. */
