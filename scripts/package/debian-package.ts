@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { version } from '../../src/shared/version.ts';
 import type { Architecture } from './executable.ts';
 
@@ -25,6 +26,9 @@ export async function writeDebianPackage(
   // By its name alone, systemd would prefer a mokv in /usr/local to that of this package.
   const unit = at('usr/lib/systemd/system/mokv.service');
   writeFileSync(unit, readFileSync(unit, 'utf8').replaceAll('=mokv serve', '=/usr/bin/mokv serve'));
+  const control = readFileSync('deploy/debian/control', 'utf8');
+  writeFileSync(at('usr/share/doc/mokv/changelog.gz'), gzipSync(changelog(control), { level: 9 }));
+  cpSync('deploy/debian/lintian-overrides', at('usr/share/lintian/overrides/mokv'));
   const files = filesIn(at('usr')).map((path) => ({ path, content: readFileSync(path) }));
 
   mkdirSync(at('DEBIAN'));
@@ -39,12 +43,24 @@ export async function writeDebianPackage(
   writeFileSync(at('DEBIAN/md5sums'), sums.join(''));
   const sizeKib = files.reduce((sum, { content }) => sum + Math.ceil(content.length / 1024), 0);
   const fields = `Version: ${version}\nArchitecture: ${architecture}\nInstalled-Size: ${sizeKib}\n`;
-  writeFileSync(at('DEBIAN/control'), readFileSync('deploy/debian/control', 'utf8') + fields);
+  writeFileSync(at('DEBIAN/control'), control + fields);
 
   const name = `mokv_${version}_${architecture}.deb`;
   const build = ['--root-owner-group', '-Zgzip', '-z6', '--build', root, join('release', name)];
   await promisify(execFile)('dpkg-deb', build);
   return [name];
+}
+
+/** Debian asks for one in its own format. */
+function changelog(control: string): string {
+  const [, maintainer] = /^Maintainer: (.*)/m.exec(control) ?? [];
+  const date = new Date().toUTCString().replace('GMT', '+0000');
+  return `mokv (${version}) unstable; urgency=medium
+
+  * See CHANGELOG.md in this directory.
+
+ -- ${maintainer}  ${date}
+`;
 }
 
 function filesIn(directory: string): string[] {

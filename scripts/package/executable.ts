@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/nodes/node-flags.ts';
@@ -98,8 +106,9 @@ const addonOfExecutable: Plugin = {
 function nodeFor(architecture: Architecture, scratch: string): string {
   const name = architectures[architecture].node;
   const installed = resolve('node_modules/node/node_modules', name);
-  const isInstalled = `node-${process.platform}-${process.arch}` === name;
-  if (isInstalled && process.execPath === resolve('node_modules/node/bin/node')) return installed;
+  // A later `npm install` removes it.
+  if (existsSync(installed) && process.execPath === resolve('node_modules/node/bin/node'))
+    return installed;
   const directory = join(scratch, name);
   mkdirSync(directory);
   const pack = ['pack', '--silent', `${name}@${process.versions.node}`];

@@ -35,7 +35,8 @@ export async function writeInstallTree(
   for (const page of globSync(['*.md', 'docs/**/*.md'])) {
     write(`share/doc/mokv/${page}`, readFileSync(page));
   }
-  for (const [name, page] of await manPages()) write(`share/man/man1/${name}.1.gz`, gzipSync(page));
+  for (const [name, page] of await manPages())
+    write(`share/man/man1/${name}.1.gz`, gzipSync(page, { level: 9 }));
   write('share/bash-completion/completions/mokv', completionScripts.bash);
   write('share/zsh/site-functions/_mokv', completionScripts.zsh);
   write('share/fish/vendor_completions.d/mokv.fish', completionScripts.fish);

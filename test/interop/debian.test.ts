@@ -1,13 +1,20 @@
-import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
+import {
+  type ChildProcessWithoutNullStreams,
+  execFile,
+  execFileSync,
+  spawn,
+} from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { follow } from '../support/manual/reader.ts';
 import { MarkedSamples } from '../support/manual/samples.ts';
 import { until } from '../support/poll.ts';
+import { hasProgram } from '../support/prerequisites.ts';
 import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
 import {
   type PackagedRelease,
@@ -18,6 +25,17 @@ import { canBootDebian, DebianMachine, installDebian, run } from './debian/machi
 
 const what = 'the tests of the Debian package';
 const isPossible = runsPackages(what) && canBootDebian(what);
+
+it.runIf(runsPackages(what) && hasProgram('lintian', 'the checks of the package', '--version'))(
+  'lintian finds no error in the package',
+  { timeout: 400_000 },
+  async () => {
+    const { deb } = await packagedRelease();
+    // It rejects if there is an error.
+    const { stdout } = await promisify(execFile)('lintian', ['--allow-root', deb]);
+    expect(stdout).not.toMatch(/^E:/m);
+  },
+);
 
 const names = ['n1', 'n2', 'n3'] as const;
 
