@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -61,6 +61,19 @@ describe.skipIf(!hasHelm)('the chart', () => {
     const issued = ofKind('Certificate').map(({ spec }) => spec.secretName);
     const mounted = new Set(stdout.match(/kv-mokv-(server|peer-\d|user-root)$/gm));
     expect(issued.toSorted()).toEqual([...mounted].toSorted());
+  });
+
+  it.each([
+    ['nodeSelector.disk=ssd', '{"disk":"ssd","kubernetes.io/arch":"amd64"}'],
+    ['nodeSelector.kubernetes\\.io/arch=arm64', '{"kubernetes.io/arch":"arm64"}'],
+  ])('keeps %s for every pod', (value, selector) => {
+    const { stdout } = helm(`template kv ${chart} ${image} --set=${value}`);
+    expect([...new Set(stdout.match(/(?<=nodeSelector: ).*/g))]).toEqual([selector]);
+  });
+
+  it('has no symbolic link, which Flux would drop', () => {
+    const entries = readdirSync(chart, { recursive: true, withFileTypes: true });
+    expect(entries.filter((entry) => entry.isSymbolicLink())).toEqual([]);
   });
 
   it.each([

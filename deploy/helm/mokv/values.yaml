@@ -79,7 +79,9 @@ terminationGracePeriodSeconds: 3600
 # null where the platform chooses the user, as OpenShift does.
 runAsUser: 65532
 
-nodeSelector: {}
+# The Containerfile makes an image for amd64. Name the processor of yours, or null if it has several.
+nodeSelector:
+  kubernetes.io/arch: amd64
 tolerations: []
 priorityClassName: ""
 podLabels: {}
