@@ -82,6 +82,18 @@ export default defineConfig({
       },
       {
         test: {
+          name: 'node-20',
+          include: [
+            'test/node-20/*.test.ts',
+            'test/{e2e,system}/{certificates,dev,key-commands,repl,repl-terminal,restore,revocation,top}.test.ts',
+          ],
+          ...realProcesses,
+          globalSetup: [realProcesses.globalSetup, 'test/node-20/oldest-node.ts'],
+          setupFiles: 'test/node-20/use-oldest-node.ts',
+        },
+      },
+      {
+        test: {
           name: 'interop',
           include: ['test/interop/**/*.test.ts'],
           ...realProcesses,

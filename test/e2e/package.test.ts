@@ -36,12 +36,12 @@ beforeAll(() => {
   const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', directory];
   const [tarball] = JSON.parse(npm(root, pack)) as [{ readonly filename: string }];
   writeFileSync(join(directory, 'package.json'), '{ "private": true }');
-  npm(directory, ['install', '--offline', '--omit=optional', `./${tarball.filename}`]);
+  npm(directory, ['install', '--offline', `./${tarball.filename}`]);
 });
 
 afterAll(() => rmSync(directory, { recursive: true }));
 
-describe('the installed package without what is optional', () => {
+describe('the installed package', () => {
   it('is one package', () => {
     const names = readdirSync(join(directory, 'node_modules'));
     expect(names.filter((name) => !name.startsWith('.'))).toEqual(['mokv']);
@@ -56,8 +56,11 @@ describe('the installed package without what is optional', () => {
     expect(names).not.toContain('@grpc/grpc-js');
     const sums = readFileSync(join(installed, 'dist/SHA256SUMS'), 'utf8').trim().split('\n');
     const files = readdirSync(installed, { recursive: true, withFileTypes: true });
-    // Beside the sums themselves.
-    expect(files.filter((entry) => entry.isFile()).length).toBe(sums.length + 1);
+    // Beside the sums themselves. The bill has those of LevelDB's packages.
+    const bundled = join(installed, 'node_modules');
+    expect(
+      files.filter((entry) => entry.isFile() && !entry.parentPath.startsWith(bundled)).length,
+    ).toBe(sums.length + 1);
     for (const line of sums) {
       const [digest, path = ''] = line.split('  ');
       const content = readFileSync(join(installed, path));
@@ -135,17 +138,28 @@ describe('the installed package without what is optional', () => {
     );
   });
 
-  it('says what a node needs beside it', () => {
+  it.each([
+    [
+      'classic-level/prebuilds',
+      /^mokv: LevelDB is not built for this platform.*\nhint: .*node-gyp rebuild/,
+    ],
+    [
+      'classic-level',
+      /^mokv: a node needs the package classic-level: npm install classic-level\n$/,
+    ],
+  ])('says what a node needs without %s', (part, said) => {
+    rmSync(join(directory, 'node_modules/mokv/node_modules', part), { recursive: true });
     const program = 'node_modules/mokv/dist/mokv.js';
     const flags = ['--insecure', '--data-dir', 'data', '--log-level', 'error'];
     const { status, stderr } = spawnSync(process.execPath, [program, 'serve', ...flags], {
       cwd: directory,
       encoding: 'utf8',
       env: { HOME: directory },
+      timeout: 60_000,
     });
     expect({ status, stderr }).toEqual({
       status: 78,
-      stderr: 'mokv: a node needs the package classic-level: npm install classic-level\n',
+      stderr: expect.stringMatching(said),
     });
   });
 });

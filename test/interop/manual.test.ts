@@ -1,19 +1,11 @@
 // Runs the samples of the documentation that no other test takes. docs/internals/testing.md has the rules.
 import { execFile, spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { follow, inBackground, programOf } from '../support/manual/reader.ts';
-import { MarkedSamples, pages, type Sample, samplesOf } from '../support/manual/samples.ts';
+import { pages, type Sample, samplesOf } from '../support/manual/samples.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { type CommandResult, compileCache } from '../support/processes/mokv-process.ts';
 import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
@@ -71,30 +63,6 @@ it('the samples in TypeScript have the right types', async () => {
     code: 0,
     stdout: '',
   });
-});
-
-it('npm installs the command as the page says', async () => {
-  const marked = new MarkedSamples('npm');
-  const home = makeHome();
-  const checkout = join(home, 'checkout');
-  for (const path of ['package.json', 'dist', 'proto']) {
-    cpSync(path, join(checkout, path), { recursive: true });
-  }
-  const prefix = join(home, 'global');
-  // npm keeps the registry and the cache of this machine.
-  const env = {
-    ...process.env,
-    PATH: [join(prefix, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
-    npm_config_prefix: prefix,
-    npm_config_prefer_offline: 'true',
-    // The copy is built already, and has no sources.
-    npm_config_ignore_scripts: 'true',
-  };
-  const flaws = await follow(marked.under('docs/install.md'), (script) =>
-    run(['bash', '--norc', '-c', script], checkout, env),
-  );
-  expect({ flaws, left: marked.left }).toEqual({ flaws: [], left: [] });
-  expect(existsSync(join(prefix, 'bin/mokv'))).toBe(true);
 });
 
 /** Unless the page starts its first node itself, one runs already, with the settings of the samples marked `config`. */

@@ -1,4 +1,5 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LevelDatabase } from './level-database.ts';
 
@@ -23,10 +24,7 @@ export async function openLogDatabase(
   return database;
 }
 
-/**
- * The package classic-level is the only one that is not in the bundle, because clients do not need
- * it.
- */
+/** The package classic-level is native code, and so the only one that is not in the bundle. */
 export async function loadLevelDb(): Promise<typeof import('./level-database.ts')> {
   try {
     return await import('./level-database.ts');
@@ -36,6 +34,13 @@ export async function loadLevelDb(): Promise<typeof import('./level-database.ts'
 }
 
 function missingLevelDb(cause: unknown): MokvError {
+  if (!String(errnoCodeOf(cause)).endsWith('MODULE_NOT_FOUND')) {
+    const [reason] = messageOf(cause).split('\n');
+    return new MokvError('CONFIG', `LevelDB is not built for this platform: ${reason}`, {
+      hint: "run 'npx node-gyp rebuild' in node_modules/classic-level of the package mokv",
+      cause,
+    });
+  }
   const message = 'a node needs the package classic-level: npm install classic-level';
   return new MokvError('CONFIG', message, { cause });
 }
