@@ -19,6 +19,18 @@ const realProcesses = {
  */
 const oneProcess = { isolate: false, testTimeout: 50_000, hookTimeout: 50_000 };
 
+/** .ci/run gives it only the time that other tests leave. */
+const simulation = { ...oneProcess, testTimeout: 1_200_000 };
+
+const onOldestNode = {
+  ...realProcesses,
+  globalSetup: [realProcesses.globalSetup, 'test/node-20/oldest-node.ts'],
+  setupFiles: 'test/node-20/use-oldest-node.ts',
+};
+
+/** Tests of one module that need another program, such as openssl or zsh. */
+const besideTheCode = 'src/**/*.interop.test.ts';
+
 /**
  * Long files begin first, so that no worker is alone at the end. The others of test/interop come last, because their
  * Go programs may still be compiling.
@@ -27,6 +39,8 @@ const firstFiles = [
   ...['debian', 'container-image', 'helm-chart', 'prometheus'].map(
     (name) => `/test/interop/${name}.`,
   ),
+  '/test/node-20/',
+  '/test/system/',
   '/test/e2e/',
   '/test/interop/etcd-clientv3.',
 ];
@@ -55,50 +69,25 @@ export default defineConfig({
     // The default limit of a poll is one second, for which a busy machine may hold a process up.
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
-      {
-        test: {
-          name: 'unit',
-          include: ['{src,scripts,test/bench}/**/*.test.ts'],
-          ...oneProcess,
-        },
-      },
-      { test: { name: 'scenarios', include: ['test/scenarios/**/*.test.ts'], ...oneProcess } },
-      { test: { name: 'contract', include: ['test/contract/**/*.test.ts'], ...oneProcess } },
-      {
-        test: {
-          name: 'sim',
-          include: ['test/sim/**/*.test.ts'],
-          ...oneProcess,
-          // .ci/run gives it only the time that other tests leave.
-          testTimeout: 1_200_000,
-        },
-      },
-      {
-        test: {
-          name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
-          ...realProcesses,
-        },
-      },
-      {
-        test: {
-          name: 'node-20',
-          include: [
-            'test/node-20/*.test.ts',
-            'test/{e2e,system}/{certificates,dev,key-commands,repl,repl-terminal,restore,revocation,top}.test.ts',
-          ],
-          ...realProcesses,
-          globalSetup: [realProcesses.globalSetup, 'test/node-20/oldest-node.ts'],
-          setupFiles: 'test/node-20/use-oldest-node.ts',
-        },
-      },
-      {
-        test: {
-          name: 'interop',
-          include: ['test/interop/**/*.test.ts'],
-          ...realProcesses,
-        },
-      },
+      // `npm test` runs these. They need only Node, and must take less than five minutes on two cores.
+      project('unit', oneProcess, ['{src,scripts,test/bench}/**/*.test.ts'], [besideTheCode]),
+      project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
+      project('contract', oneProcess, ['test/contract/**/*.test.ts']),
+      project('sim', simulation, ['test/sim/**/*.test.ts'], ['test/sim/long']),
+      project('e2e', realProcesses, ['test/e2e/**/*.test.ts']),
+      // `npm run test:all` adds these.
+      project('long-sim', simulation, ['test/sim/long/*.test.ts']),
+      project('system', realProcesses, ['test/system/**/*.test.ts']),
+      project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode]),
+      project('node-20', onOldestNode, [
+        'test/node-20/*.test.ts',
+        'test/e2e/{dev,key-commands,repl,restore}.test.ts',
+        'test/system/{certificates,repl-terminal,revocation,top}.test.ts',
+      ]),
     ],
   },
 });
+
+function project(name: string, settings: object, include: string[], exclude: string[] = []) {
+  return { test: { name, include, exclude, ...settings } };
+}

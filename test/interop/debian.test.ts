@@ -347,7 +347,7 @@ describe.skipIf(!isPossible)(
 );
 
 /**
- * No release has a package yet, so this is the present one with a lower version. test/e2e/upgrade.test.ts upgrades
+ * No release has a package yet, so this is the present one with a lower version. test/system/upgrade.test.ts upgrades
  * from the released program.
  */
 function writePreviousPackage(deb: string, path: string): void {

@@ -1,37 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { diceOf } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
-import { Marks } from './marks.ts';
+import { minutes, runFirstSeeds } from './first-seeds.ts';
 import { blockedWays } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
-import { explain } from './report.ts';
 import { run } from './run.ts';
-import { runInWorkers } from './run-seeds.ts';
 import { Scheduler } from './scheduler.ts';
 
-const minutes = 0.25;
-
 describe('the simulator', () => {
-  it('finds nothing wrong in the first seeds, and rare events in them', async () => {
-    const marks = new Marks();
-    const problems: string[] = [];
-    const seedsWithoutWrites: number[] = [];
-    // One process, to leave the other processors to the tests that run meanwhile. `npm run simulate` runs more seeds.
-    const range = { first: 1, count: 40, minutes, jobs: 1 };
-    await runInWorkers(new URL('./seed-worker.ts', import.meta.url), range, (result) => {
-      const profile = profileOf(result.seed, minutes);
-      if (result.violation) problems.push(explain(result, profile, scheduleOf(profile)));
-      if (result.acknowledged === 0) seedsWithoutWrites.push(result.seed);
-      marks.add(result.marks);
-      return result.violation ? 'enough' : 'goOn';
-    });
-    expect(problems).toEqual([]);
-    expect(seedsWithoutWrites).toEqual([]);
-    expect(marks.counts.size).toBeGreaterThanOrEqual(40);
-  });
-
-  it('raises no version for the copy of a disk that knows no configuration yet', () => {
-    expect(run(profileOf(920_139, 0.5)).violation).toBeUndefined();
+  it('finds nothing wrong in the first seeds', async () => {
+    expect(await runFirstSeeds(8)).toMatchObject({ problems: [], seedsWithoutWrites: [] });
   });
 
   it('does the same again with the same seed, and something else with another', () => {

@@ -14,18 +14,26 @@ interface Profile {
   /** From now until its end. It began ten days ago. */
   readonly days?: number;
   readonly purpose?: 'serverAuth' | 'clientAuth';
+  /** Only for a certificate that signs none. */
+  readonly isRsa?: boolean;
 }
 
 const dayMs = 86_400_000;
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+const rsa = {
+  name: 'RSASSA-PKCS1-v1_5',
+  hash: 'SHA-256',
+  modulusLength: 2048,
+  publicExponent: Uint8Array.of(1, 0, 1),
+};
 
 /** A certificate as a company's CAs make them, at any depth. Without an issuer it is a root. */
 export async function issued(
   name: string,
   issuer?: Issued,
-  { isCa = issuer === undefined, days = 30, purpose }: Profile = {},
+  { isCa = issuer === undefined, days = 30, purpose, isRsa }: Profile = {},
 ): Promise<Issued> {
-  const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const keys = await crypto.subtle.generateKey(isRsa ? rsa : algorithm, true, ['sign', 'verify']);
   const certificate = await x509.X509CertificateGenerator.create({
     subject: `CN=${name}`,
     issuer: `CN=${issuer?.name ?? name}`,

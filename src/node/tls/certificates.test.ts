@@ -1,11 +1,10 @@
 import { createPrivateKey } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { issued } from '../../../test/support/issued-certificate.ts';
-import { OpensslAuthority } from '../../../test/support/openssl-authority.ts';
 import { until } from '../../../test/support/poll.ts';
 import {
   createAuthority,
@@ -140,14 +139,12 @@ it('reports of a bundle the CA that its certificates come from', async () => {
 });
 
 it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA behind the certificate", async () => {
-  const issuer = await OpensslAuthority.create('rsa:2048');
-  onTestFinished(() => issuer.remove());
-  const office = await issuer.issue('office', 'ca', 'basicConstraints = critical, CA:true');
-  const leaf = await issuer.issue('n1', 'office', 'subjectAltName = DNS:server.mokv.internal');
-  const key = createPrivateKey(await readFile(join(issuer.directory, 'n1-key.pem')));
-  const keyPem = `${key.export({ type: 'pkcs1', format: 'pem' })}`;
-  await install('server', { certificatePem: `${leaf}${office}`, keyPem });
-  await writeFile(join(home, 'ca.pem'), `${ca.certificatePem}${await issuer.certificate()}`);
+  const root = await issued('company');
+  const office = await issued('office', root, { isCa: true });
+  const leaf = await issued('n1', office, { isRsa: true });
+  const keyPem = `${createPrivateKey(leaf.keyPem).export({ type: 'pkcs1', format: 'pem' })}`;
+  await install('server', { certificatePem: leaf.pem + office.pem, keyPem });
+  await writeFile(join(home, 'ca.pem'), ca.certificatePem + root.pem);
   const { server } = await follow();
-  expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=openssl CA']);
+  expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=company']);
 });
