@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { patientClockForFile } from '../../../test/support/patient-clock.ts';
 import { TestServer } from '../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../api/services.ts';
+import { notLeader } from '../../shared/leader-errors.ts';
 import { errorOfCall, readErrorOf } from '../routing/call-errors.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection } from './connection.ts';
@@ -75,6 +76,22 @@ describe('a client', () => {
       metadata: { reason: 'no-cluster' },
     });
     expect(await status()).toMatchObject({ nodeId: 'n1' });
+  });
+
+  it('hears from a node that was never a member that no quorum is lost', async () => {
+    const empty = { ...server.node.status() };
+    empty.raft = { ...empty.raft, configuration: { servers: [] } };
+    const spies = [
+      vi.spyOn(server.node, 'status').mockReturnValue(empty),
+      vi.spyOn(server.node, 'readBarrier').mockRejectedValue(notLeader(undefined)),
+    ];
+    onTestFinished(() => {
+      for (const spy of spies) spy.mockRestore();
+    });
+    await expect(get('a')).rejects.toMatchObject({
+      code: 'NO_LEADER',
+      message: 'n1 belongs to no cluster yet, and so has no leader',
+    });
   });
 
   it('ignores the answer of another cluster when two answer its first calls', async () => {

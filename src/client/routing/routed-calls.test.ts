@@ -119,6 +119,8 @@ it('waits for a leader for patienceMs, and names that time in its error', async 
   const message = 'gave up after 0.3 s: no leader';
   const client = context.client();
   await expect(client.get('k', options)).rejects.toMatchObject({ code: 'NO_LEADER', message });
+  const early = client.get('k', { timeoutMs: 300, patienceMs: 60_000 });
+  await expect(early).rejects.toMatchObject({ code: 'NO_LEADER', message: 'no leader' });
   const all = client.rangeAll({ prefix: '' }, { patienceMs: 300 });
   await expect(all.next()).rejects.toMatchObject({ code: 'NO_LEADER', message });
 });

@@ -81,7 +81,8 @@ interface Search {
   readonly call: CallLimits;
   readonly options: CallOptions;
   route: Route;
-  /** When it began, or last made progress, in Unix milliseconds. */
+  /** When it began, and when it last made progress, in Unix milliseconds. */
+  readonly begunMs: number;
   sinceMs: number;
 }
 
@@ -211,7 +212,15 @@ export class RoutedCalls {
   async #tryEach<Result>(routed: RoutedCall<Result>, options: CallOptions): Promise<Result> {
     const { kind } = routed;
     const call = this.limitsOf(options);
-    const search: Search = { kind, call, options, route: this.#route(kind), sinceMs: Date.now() };
+    const begunMs = Date.now();
+    const search: Search = {
+      kind,
+      call,
+      options,
+      route: this.#route(kind),
+      begunMs,
+      sinceMs: begunMs,
+    };
     let step = search.route.next();
     for (;;) {
       if (step.type === 'wait') {
@@ -230,10 +239,11 @@ export class RoutedCalls {
     }
   }
 
-  async #nextPass({ call, options, route, sinceMs }: Search, pauseMs: number): Promise<Step> {
+  async #nextPass(search: Search, pauseMs: number): Promise<Step> {
+    const { call, options, route, sinceMs } = search;
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (Date.now() + pauseMs + limits.passMs > Math.min(call.deadline, sinceMs + patienceMs)) {
-      throw afterPatience(route.summary(), options);
+      throw givenUp(search);
     }
     this.state.failed(route.summary());
     await this.pause(pauseMs, call.signal);
@@ -242,10 +252,10 @@ export class RoutedCalls {
   }
 
   #stepAfter(search: Search, attempt: FailedAttempt): Step {
-    const { kind, call, options } = search;
+    const { kind, call } = search;
     const { server, ms, failure } = attempt;
     if (this.#isOver(call, kind, failure)) {
-      throw saysLess(attempt, search) ? afterPatience(search.route.summary(), options) : failure;
+      throw saysLess(attempt, search) ? givenUp(search) : failure;
     }
     const cutShort = this.#cutShort(server, kind, failure);
     // A server that served for a while and then failed made progress: the route begins anew.
@@ -369,6 +379,12 @@ export class RoutedCalls {
     if (endpoint !== undefined) return endpoint;
     throw new MokvError('UNAVAILABLE', `a server names "${address}" as the leader's address`);
   }
+}
+
+/** The error of a call whose time is over. It names the caller's patience only if no earlier deadline came first. */
+function givenUp({ call, options, route, begunMs }: Search): MokvError {
+  const isEarly = call.deadline + limits.passMs < begunMs + (options.patienceMs ?? 0);
+  return isEarly ? route.summary() : afterPatience(route.summary(), options);
 }
 
 /** Whether the attempt that the deadline has cut off says less about the cause than those before it. */

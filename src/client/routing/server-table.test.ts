@@ -62,6 +62,14 @@ describe('ServerTable', () => {
     expect(order()).toEqual(['a:1', 'seed:1']);
   });
 
+  it('has calls try a seed that never failed before one that did', () => {
+    let now = 0;
+    const table = new ServerTable([seed, { host: 'other', port: 1 }], () => now);
+    table.failed('seed:1');
+    now = 60_000;
+    expect(addressesOf(table)).toEqual(['other:1', 'seed:1']);
+  });
+
   it('smooths what is measured', () => {
     const { table } = tableAt(0);
     table.measured('seed:1', 10);

@@ -75,10 +75,12 @@ export class ServerTable {
     return this.#seeds.has(address);
   }
 
-  /** The listed servers come first: a seed may be another name of one of them. */
+  /** The listed servers come first: a seed may be another name of one of them. Then those that failed least. */
   servers(inFlight: (address: string) => number): readonly KnownServer[] {
     const now = this.#now();
-    const all = [...this.#servers].sort(([, a], [, b]) => Number(b.isListed) - Number(a.isListed));
+    const all = [...this.#servers].sort(
+      ([, a], [, b]) => Number(b.isListed) - Number(a.isListed) || a.failures - b.failures,
+    );
     return all.map(([address, { isReached, backsOffUntil, rttMs }]) => ({
       address,
       isLeader: address === this.#leader,

@@ -260,7 +260,7 @@ function unproven({ id, address }: Address, cause: unknown): MokvError {
 
 function cannotReadLog(id: ServerId): MokvError {
   return new MokvError('CONDITION_FAILED', `${id} is a node of mökv and cannot read this log`, {
-    hint: 'let mokv nodes join a cluster that mökv nodes founded, not the other way round',
+    hint: `if ${id} runs mokv, that address is not its rpc-port; else let mokv nodes join a cluster that mökv nodes founded, not the other way round`,
   });
 }
 

@@ -212,7 +212,8 @@ export class CallContext {
   /** @returns the status to answer with. */
   failed(error: unknown): ReturnType<typeof statusOf> {
     if (error instanceof InvariantViolation) throw error;
-    const answer = statusOf(withClientAddress(error, this.#gate.node));
+    const { node } = this.#gate;
+    const answer = statusOf(withoutCluster(error, node) ?? withClientAddress(error, node));
     this.#record(answer.code, error);
     return answer;
   }
@@ -318,6 +319,16 @@ function checkUser(
     case 'authenticated':
       return;
   }
+}
+
+/** The true cause of NO_LEADER on a node that was never a member. No quorum is lost there. */
+function withoutCluster(error: unknown, node: Gate['node']): MokvError | undefined {
+  if (!(error instanceof MokvError) || error.code !== 'NO_LEADER') return undefined;
+  if (node.status().raft.configuration.servers.length > 0) return undefined;
+  return new MokvError(error.code, `${node.id} belongs to no cluster yet, and so has no leader`, {
+    hint: 'its log says what it waits for: a majority of the founders, or a cluster that adds it',
+    cause: error,
+  });
 }
 
 /** Returns the address at which clients reach a server. */
