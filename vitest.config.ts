@@ -70,6 +70,7 @@ export default defineConfig({
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
       // `npm test` runs these. They need only Node, and must take less than five minutes on two cores.
+      // It gives them four workers, because many of their tests wait.
       project('unit', oneProcess, ['{src,scripts,test/bench}/**/*.test.ts'], [besideTheCode]),
       project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
@@ -81,8 +82,7 @@ export default defineConfig({
       project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode]),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',
-        'test/e2e/{dev,key-commands,repl,restore}.test.ts',
-        'test/system/{certificates,repl-terminal,revocation,top}.test.ts',
+        'test/system/{certificates,dev,key-commands,repl,repl-terminal,restore,revocation,top}.test.ts',
       ]),
     ],
   },

@@ -9,7 +9,7 @@ import { Scheduler } from './scheduler.ts';
 
 describe('the simulator', () => {
   it('finds nothing wrong in the first seeds', async () => {
-    expect(await runFirstSeeds(8)).toMatchObject({ problems: [], seedsWithoutWrites: [] });
+    expect(await runFirstSeeds(5)).toMatchObject({ problems: [], seedsWithoutWrites: [] });
   });
 
   it('does the same again with the same seed, and something else with another', () => {

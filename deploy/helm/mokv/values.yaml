@@ -28,6 +28,7 @@ certificates:
   issuedBy: job
   # For example {kind: Issuer, name: mokv-ca}. Whoever gets a certificate for "root" from it is the administrator.
   issuerRef: {}
+  # The CA of an issuer must outlive them.
   days: 365
   # More names of the servers, beside those of the Service.
   hosts: []
