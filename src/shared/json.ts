@@ -20,8 +20,8 @@ function refuseHalfCharacter(name: string, value: unknown): unknown {
 export function parseJsonRecord(text: string): Readonly<Record<string, unknown>> {
   const record = parseJson(text);
   if (!isRecord(record)) throw new SyntaxError('this is no JSON object');
-  // Each field has a colon, so most records need no closer look.
-  if (text.split(':').length - 1 > Object.keys(record).length) refuseRepeatedField(text);
+  // Each name ends with a quote and a colon, so most records need no closer look.
+  if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) refuseRepeatedField(text);
   return record;
 }
 

@@ -78,12 +78,12 @@ class RecordSplitter {
       this.#list = undefined;
       return this.#record ? at : at + 1;
     }
-    const isObject = character === '{';
-    const end = isObject ? at + 1 : text.length;
+    const isOpen = character === '{' && !isWholeObject(text);
+    const end = isOpen ? at + 1 : text.length;
     this.#record = {
       number: this.#number,
       text: text.slice(at, end).trimEnd(),
-      depth: isObject ? 1 : 0,
+      depth: isOpen ? 1 : 0,
     };
     return end;
   }
@@ -125,6 +125,11 @@ class RecordSplitter {
       `the ${this.#record ? 'object' : 'array'} that begins here does not end ${where}`,
     );
   }
+}
+
+/** Whether a line is one flat object without escapes, as most are. It needs no search for its end. */
+function isWholeObject(line: string): boolean {
+  return /^\{[^"{}[]*(?:"[^"\\]*"[^"{}[]*){0,100}\}\r?\n$/.test(line);
 }
 
 const marks = /["{}[]/g;

@@ -93,7 +93,8 @@ export class ExportReader {
   }
 
   #itemsOf(entries: readonly Entry[], { isDecoded }: Sample): ImportedItem[] {
-    return entries.flatMap((entry) => atLine(entry, () => this.#itemOf(entry, isDecoded)) ?? []);
+    const items = entries.map((entry) => atLine(entry, () => this.#itemOf(entry, isDecoded)));
+    return items.filter((item) => item !== undefined);
   }
 
   #itemOf(entry: Entry, isDecoded: boolean): ImportedItem | undefined {
