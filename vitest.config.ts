@@ -63,14 +63,14 @@ export default defineConfig({
   test: {
     // grpc-js causes DEP0123 for every endpoint that is an IP address.
     execArgv: ['--no-deprecation'],
-    // Vitest leaves one processor idle by default, which is half of a machine with two.
-    maxWorkers: '100%',
+    // Vitest leaves one processor idle by default, which is half of a machine with two. Many tests of `npm test`
+    // wait, and none of them is heavy, so more workers fill the gaps.
+    maxWorkers: process.env.npm_lifecycle_event === 'test' ? 4 : '100%',
     sequence: { sequencer: LongFilesFirst },
     // The default limit of a poll is one second, for which a busy machine may hold a process up.
     expect: { requireAssertions: true, poll: { timeout: 20_000, interval: 20 } },
     projects: [
       // `npm test` runs these. They need only Node, and must take less than five minutes on two cores.
-      // It gives them four workers, because many of their tests wait.
       project('unit', oneProcess, ['{src,scripts,test/bench}/**/*.test.ts'], [besideTheCode]),
       project('scenarios', oneProcess, ['test/scenarios/**/*.test.ts']),
       project('contract', oneProcess, ['test/contract/**/*.test.ts']),
@@ -82,12 +82,13 @@ export default defineConfig({
       project('interop', realProcesses, ['test/interop/**/*.test.ts', besideTheCode]),
       project('node-20', onOldestNode, [
         'test/node-20/*.test.ts',
-        'test/system/{certificates,dev,key-commands,repl,repl-terminal,restore,revocation,top}.test.ts',
+        'test/system/{certificates,repl-terminal,restore,revocation,top}.test.ts',
       ]),
     ],
   },
 });
 
-function project(name: string, settings: object, include: string[], exclude: string[] = []) {
-  return { test: { name, include, exclude, ...settings } };
+/** An `exclude` of its own takes the place of --exclude, by which .ci/run shares out the files. */
+function project(name: string, settings: object, include: string[], exclude?: string[]) {
+  return { test: { name, include, ...(exclude && { exclude }), ...settings } };
 }

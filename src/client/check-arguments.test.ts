@@ -109,6 +109,16 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'prefix stands beside the range, and belongs in it',
     ],
     [
+      'an end beside a prefix',
+      (kv) => kv.batch?.([{ type: 'deleteRange', range: { prefix: 'k' }, end: 'k' }]),
+      'end stands beside the range, and belongs in it',
+    ],
+    [
+      'the end of another library in the options',
+      (kv) => kv.deleteRange?.({ start: 'a' }, { before: 'k' }),
+      'there is no "before" in the options',
+    ],
+    [
       'a dry run in another spelling',
       (kv) => kv.deleteRange?.({ prefix: 'k' }, { dry_run: 'yes' }),
       'there is no "dry_run" in the options',

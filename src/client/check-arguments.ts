@@ -248,9 +248,9 @@ export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
   // What also stands beside the range is heeded or refused there.
   const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
   refuseFields('the range', given, [...unheeded, ...narrowings]);
-  if (range.prefix || (range.start && range.end)) return range;
-  // The range is open, so any further field may be meant to close it.
-  checkFields('the range', given, bounds);
+  refuseFields('the options', beside, narrowings);
+  // Any further field may be meant to close a range that is open.
+  if (!range.prefix && !(range.start && range.end)) checkFields('the range', given, bounds);
   const missing = boundNames.filter((name) => !range[name]);
   const misplaced = restraintIn(beside, missing);
   if (misplaced !== undefined) {

@@ -110,6 +110,7 @@ export async function connect(first?: string | AnyOptions, second?: AnyOptions):
     context: options.context,
     endpoints: target,
     serverName,
+    hasIdentity: identity !== undefined,
   });
   if (tls && identity === undefined && resolved.security.type === 'insecure') {
     const { source } = resolved.security;

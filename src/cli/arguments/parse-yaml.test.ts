@@ -73,6 +73,7 @@ it.each([
   ['{"a": "1",\n "b": "x\\ud83d"}', 'line 2, column 7: \\ud83d is half of a character'],
   ['{"\\ude00": "1"}', 'line 1, column 2: \\ude00 is half of a character'],
   ['{"a": null}', 'line 1, column 7: null is no value'],
+  ['{ /*old*/"a": "1", b: 2 }', 'line 1, column 3: a comment of YAML begins with #'],
   ['a: !!binary aGk=', 'the tag !!binary is not supported'],
   ['password: !secret', 'the tag !secret is not supported'],
   ['colour: #fff\nb: 1', 'line 1, column 9: a value that begins with # is a comment'],

@@ -109,7 +109,7 @@ class NodeReader {
     this.#doubt(node, doubtAboutTag(node));
     const text = String(node.value);
     this.#chars += text.length + 1;
-    return text === '' && isBare(node) ? null : text;
+    return text === '' && !node.type?.startsWith('QUOTE') ? null : text;
   }
 
   #mapOf({ items, flow = false }: YAMLMap.Parsed): object {
@@ -177,7 +177,7 @@ const nameWithEquals = /^[\w.-]+=(=?|[^\s"':/,]*[/,][^\s"']*)$/;
 /** Says why a key without quotes is not what its writer meant. `isAssignments`: all keys of its map have an =. */
 function doubtAboutKey(source: string, isAssignments: boolean): string | undefined {
   if (source === '') return 'there is no key before the colon';
-  if (/^(\/[/*]|;)\S*\s/.test(source)) return noComment;
+  if (/^(\/[/*]|;)\S*\s|^\/\*.*\*\/.*"/.test(source)) return noComment;
   const quoteIt = `put ${quoted(source)} in quotes if it is the key`;
   if (assignment.test(source) && !nameWithEquals.test(source)) {
     const isSure = isAssignments || /^[A-Z_\d]+=|[\s"']/.test(source);

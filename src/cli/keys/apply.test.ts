@@ -75,10 +75,12 @@ it('prunes no key that follows a comment in JSON', async () => {
 
 it('takes a missing value as empty, unless that empties a key', async () => {
   cluster.setKeys({ full: 'precious', empty: '' });
-  expect(await cluster.run('apply -', { stdin: 'new:\nfull:\n' })).toMatchObject({
-    exit: 2,
-    stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
-  });
+  for (const stdin of ['new:\nfull:\n', 'full: |\nnew: 1\n', 'full: !!str\n']) {
+    expect(await cluster.run('apply -', { stdin })).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
+    });
+  }
   expect((await cluster.run('apply -', { stdin: 'new:\nempty:\nfull: ""\n' })).stdout).toContain(
     '1 created, 1 updated, 0 deleted, 1 unchanged',
   );

@@ -98,12 +98,12 @@ describe('an export of Consul', () => {
     });
   });
 
-  it('is not decoded again after a script has done so', async () => {
+  it.each(['web-1', 'true'])('is not decoded again after a script has done so: %s', async (b) => {
     const stdin = lines([
       { key: 'a', flags: 0, value: '8080' },
-      { key: 'b', flags: 0, value: 'web-1' },
+      { key: 'b', flags: 0, value: b },
     ]);
-    expect(await imported(stdin)).toEqual({ exit: 0, stderr: '', keys: { a: '8080', b: 'web-1' } });
+    expect(await imported(stdin)).toEqual({ exit: 0, stderr: '', keys: { a: '8080', b } });
   });
 
   it('is refused if only some of it is Base64', async () => {

@@ -243,13 +243,21 @@ class Sample {
         hint: `export without that flag; if the values are empty, say so: jq -c '.kvs[] | .value //= ""'`,
       });
     }
-    const texts = held.flatMap(({ store, key, value = '' }) =>
-      store === 'etcd' ? [key, value] : store ? [value] : [],
-    );
-    const plain = texts.filter((text) => !isBase64(text)).length;
-    this.isDecoded ||= plain > limits.plainPerEncoded * texts.filter(looksEncoded).length;
+    const texts = held
+      .flatMap(({ store, key, value = '' }) =>
+        store === 'etcd' ? [key, value] : store ? [value] : [],
+      )
+      .filter((text) => text !== '');
+    this.isDecoded ||= texts.length > 0 && arePlain(texts);
     return held;
   }
+}
+
+function arePlain(texts: readonly string[]): boolean {
+  const encoded = texts.filter(looksEncoded).length;
+  // These could be a few bytes each, but `true`, `8080` and `prod` are far more likely.
+  if (encoded === 0 && texts.every((text) => /^[A-Za-z0-9]{1,12}$/.test(text))) return true;
+  return texts.filter((text) => !isBase64(text)).length > limits.plainPerEncoded * encoded;
 }
 
 function isBase64(text: string): boolean {
@@ -258,9 +266,7 @@ function isBase64(text: string): boolean {
 
 /** A word such as `true` is Base64 of bytes, but seldom of a text, and it has no padding. */
 function looksEncoded(text: string): boolean {
-  return (
-    text !== '' && isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')))
-  );
+  return isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')));
 }
 
 function decode(field: string, text: string): Buffer {

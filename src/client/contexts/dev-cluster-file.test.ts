@@ -27,9 +27,13 @@ describe('the cluster of mokv dev', () => {
     expect(ofUser).toEqual(['mokv dev', 'mokv dev', 'flag --cert']);
   });
 
-  it.each([{ endpoints: 'prod:8400' }, { cacert: 'ca.pem' }, { insecure: true }])(
-    'has no part in a command with %o',
-    async (flags) => expect(await sources(flags)).not.toContain('mokv dev'),
+  it.each([
+    { endpoints: 'prod:8400' },
+    { cacert: 'ca.pem' },
+    { insecure: true },
+    { hasIdentity: true },
+  ])('has no part in a command with %o', async (flags) =>
+    expect(await sources(flags)).not.toContain('mokv dev'),
   );
 
   it.each([{ endpoints: '127.0.0.1:8400' }, { cert: 'bob.pem' }, { insecure: 'false' }])(
@@ -40,7 +44,7 @@ describe('the cluster of mokv dev', () => {
   it.each([
     ['a node', () => save('.mokv/ca.pem', '')],
     ['a node without TLS', () => save('.mokv/data/node.json', '')],
-    ['a context', () => save('.config/mokv/config.yaml', 'current: a\ncontexts: { a: {} }')],
+    ['a context', () => save('.config/mokv/config.yaml', 'contexts: { a: {} }')],
     ['a mokv dev that was killed', () => announce(spawnSync('true').pid)],
     ['a mokv dev whose files are gone', () => rmSync(join(home, 'dev/ca.pem'))],
     ['a damaged file', () => save('.config/mokv/dev.json', 'null')],

@@ -20,6 +20,8 @@ export interface AddressOptions {
   readonly insecure?: boolean | undefined;
   /** The context gets the id of the cluster that answers, whatever it had before. */
   readonly pin?: boolean | undefined;
+  /** A program has its own certificates, or wants none. They fit no cluster of `mokv dev`. */
+  readonly hasIdentity?: boolean;
 }
 
 export type ResolvedSecurity =
@@ -76,7 +78,8 @@ export async function resolveConnection(
   const ofContext = layerOfContext(context.value, fields);
   const named =
     options.context !== undefined ? [flags, ofContext, variables] : [flags, variables, ofContext];
-  const layers = [...named, layerOfDevCluster(environment, flags, [variables, ofContext])];
+  const hasOwn = options.hasIdentity || Object.keys(saved.contexts).length > 0;
+  const layers = hasOwn ? named : [...named, layerOfDevCluster(environment, flags, variables)];
   const find = (setting: Setting): Sourced<string> | undefined =>
     layers.map(({ given }) => given[setting]).find((given) => given !== undefined);
   const { value: endpoints, source } = find('endpoints') ?? {
@@ -161,12 +164,12 @@ export const devSource = 'mokv dev';
 function layerOfDevCluster(
   environment: ConnectionEnvironment,
   flags: Layer,
-  others: readonly Layer[],
+  variables: Layer,
 ): Layer {
   const { home } = environment;
-  const isEmpty = ({ insecure, given }: Layer) => !insecure && Object.keys(given).length === 0;
   const hasOwn =
-    !others.every(isEmpty) ||
+    variables.insecure !== undefined ||
+    Object.keys(variables.given).length > 0 ||
     (flags.insecure ?? flags.given.cacert) !== undefined ||
     ['ca.pem', 'data'].some((name) => home !== undefined && existsSync(join(home, '.mokv', name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);

@@ -2,7 +2,7 @@ import { gunzip, inflate } from 'node:zlib';
 import { frameOf, prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
-const limits = {
+export const limits = {
   /** A batch of 4 MiB with its framing. The limit holds before and after decompression. */
   messageBytesMax: 4 * 1024 * 1024 + 64 * 1024,
 } as const;

@@ -10,6 +10,7 @@ import {
   type LeaderCalls,
   leaderWait,
 } from '../grpc/leader-calls.ts';
+import { limits as frameLimits } from '../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import { fitting } from './batch.ts';
 import { keyAuditor } from './key-audit.ts';
@@ -26,8 +27,8 @@ import { failureOf } from './response-of-outcome.ts';
 const limits = {
   /** The operations of one round. They are no more than the writes that a user may have under way. */
   operationsMax: 1024,
-  /** Their size, if they are sent to the leader. A larger operation is a round of its own. */
-  requestBytesMax: 4 * 1024 * 1024,
+  /** Their size, if they are sent to the leader. A message is never split: its second half could overtake the first. */
+  requestBytesMax: frameLimits.messageBytesMax,
   /** The size of their results, which the leader sends in one message. */
   answerBytesMax: 64 * 1024 * 1024,
 } as const;
