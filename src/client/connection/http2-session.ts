@@ -72,8 +72,8 @@ export class Http2Session {
 
   /** While it connects, the stream waits. Undefined when the session is over. */
   open(headers: OutgoingHttpHeaders, duration: 'brief' | 'lasting'): ClientHttp2Stream | undefined {
-    // Node tells of the end of a session only when its socket has closed.
-    if (this.#session.destroyed) this.retire();
+    // Node tells of the end of a session only when its socket has closed. Node 20 marks it as closed before that.
+    if (this.#session.destroyed || this.#session.closed) this.retire();
     if (this.state === 'retired') return undefined;
     const stream = this.#session.request(headers);
     const lasting = duration === 'lasting' ? 1 : 0;

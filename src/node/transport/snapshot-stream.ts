@@ -38,11 +38,11 @@ export async function sendSnapshot(
   transfer: SnapshotTransfer,
 ): Promise<DecodedResponse> {
   const { signal, rpcTimeoutMs } = transfer;
-  const socket = await transfer.dial(AbortSignal.any([signal, AbortSignal.timeout(rpcTimeoutMs)]));
+  const socket = await transfer.dial(AbortSignal.any([signal, timeoutOf(rpcTimeoutMs)]));
   try {
     const snapshot = await transfer.openSnapshot(request.snapshot);
     const timeoutMs = snapshotTimeoutMs(snapshot.sizeBytes, rpcTimeoutMs);
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs), closeOf(socket)]);
+    const deadline = AbortSignal.any([signal, timeoutOf(timeoutMs), closeOf(socket)]);
     const answer = readAnswer(socket, request, deadline);
     const file = writeFile(socket, encodeRequest(request, snapshot.sizeBytes), {
       ...snapshot,
@@ -59,6 +59,13 @@ export async function sendSnapshot(
 function snapshotTimeoutMs(sizeBytes: number, rpcTimeoutMs: number): number {
   const portions = Math.ceil(sizeBytes / limits.bytesPerTimeout);
   return Math.max(limits.timeoutMsMin, rpcTimeoutMs * portions);
+}
+
+/** Node 20 collects a timeout that only `AbortSignal.any` knows, unless it has a listener. */
+function timeoutOf(ms: number): AbortSignal {
+  const signal = AbortSignal.timeout(ms);
+  signal.addEventListener('abort', () => undefined, { once: true });
+  return signal;
 }
 
 function closeOf(socket: Duplex): AbortSignal {
