@@ -16,6 +16,10 @@ export function errorOfCall(error: unknown, errorOf: (error: FailedCall) => Mokv
 /** The error of a call that changes nothing. */
 export function readErrorOf(error: FailedCall): MokvError {
   const answer = errorOfStatus(error);
+  // A follower says so when it loses the leader that it has forwarded the call to.
+  if (isAnswerOfMokv(error) && answer.code === 'OUTCOME_UNKNOWN') {
+    return new MokvError('UNAVAILABLE', 'the answer of the leader was lost', { cause: error });
+  }
   if (isAnswerOfMokv(error)) return answer;
   if (isLostConnection(error)) {
     return new MokvError('UNAVAILABLE', 'the connection was lost', { cause: error });

@@ -43,6 +43,15 @@ describe('a client that was given one address', () => {
     expect(await client.get('k')).toMatchObject({ version: 2 });
   });
 
+  it('renews a lease again when the answer of the leader was lost on its way', async () => {
+    const client = await knowingClient();
+    const { id: leaseId } = await client.grantLease(60_000);
+    const fates = [new MokvError('OUTCOME_UNKNOWN', 'the connection to the leader was lost')];
+    context.server(0).fate = (method) => (method === 'keepLease' && fates.pop()) || 'answer';
+    await client.keepLease(leaseId);
+    expect(countOf(context.server(0).calls, 'keepLease')).toBeGreaterThanOrEqual(2);
+  });
+
   it('tries another server when a read has no answer after half of its time', async () => {
     const client = await knowingClient();
     for (const server of [1, 2]) context.server(server).fate = () => 'silence';
