@@ -130,6 +130,7 @@ describe.concurrent('the handshake deadline', () => {
       tls: () => {},
       raft: (_, established) => raft.push(established),
     });
+    const started = performance.now();
     const silent = connect(listener.port, '127.0.0.1');
     const stalled = connect(listener.port, '127.0.0.1');
     stalled.write(Buffer.from([1]));
@@ -138,7 +139,6 @@ describe.concurrent('the handshake deadline', () => {
     proven.write(Buffer.from([1]));
     const established = await until('the second Raft connection', () => raft[1]);
     established();
-    const started = performance.now();
     await Promise.all([closed(silent), closed(stalled)]);
     expect(performance.now() - started).toBeGreaterThan(4500);
     expect(proven.readyState).toBe('open');
