@@ -3359,6 +3359,9 @@ export namespace mokv {
 
             /** StatusResponse commit */
             commit?: (string|null);
+
+            /** StatusResponse alarms */
+            alarms?: (mokv.v1.IAlarm[]|null);
         }
 
         /** Represents a StatusResponse. */
@@ -3478,6 +3481,9 @@ export namespace mokv {
             /** StatusResponse commit. */
             public commit: string;
 
+            /** StatusResponse alarms. */
+            public alarms: mokv.v1.IAlarm[];
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -3502,6 +3508,81 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of an Alarm. */
+        interface IAlarm {
+
+            /** Alarm kind */
+            kind?: (string|null);
+
+            /** Alarm subject */
+            subject?: (string|null);
+
+            /** Alarm severity */
+            severity?: (string|null);
+
+            /** Alarm message */
+            message?: (string|null);
+
+            /** Alarm remedy */
+            remedy?: (string|null);
+
+            /** Alarm sinceMs */
+            sinceMs?: (number|null);
+        }
+
+        /** Represents an Alarm. */
+        class Alarm implements IAlarm {
+
+            /**
+             * Constructs a new Alarm.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IAlarm);
+
+            /** Alarm kind. */
+            public kind: string;
+
+            /** Alarm subject. */
+            public subject: string;
+
+            /** Alarm severity. */
+            public severity: string;
+
+            /** Alarm message. */
+            public message: string;
+
+            /** Alarm remedy. */
+            public remedy: string;
+
+            /** Alarm sinceMs. */
+            public sinceMs: number;
+
+            /**
+             * Creates a new Alarm instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Alarm instance
+             */
+            public static create(properties?: mokv.v1.IAlarm): mokv.v1.Alarm;
+
+            /**
+             * Encodes the specified Alarm message. Does not implicitly {@link mokv.v1.Alarm.verify|verify} messages.
+             * @param message Alarm message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IAlarm, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Alarm message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Alarm
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Alarm;
         }
 
         /** Properties of a BackupStatus. */

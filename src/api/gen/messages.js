@@ -8696,6 +8696,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.ITlsFiles>|null} [tlsFiles] StatusResponse tlsFiles
              * @property {mokv.v1.IBackupStatus|null} [backup] StatusResponse backup
              * @property {string|null} [commit] StatusResponse commit
+             * @property {Array.<mokv.v1.IAlarm>|null} [alarms] StatusResponse alarms
              */
 
             /**
@@ -8711,6 +8712,7 @@ export const mokv = $root.mokv = (() => {
                 this.peers = [];
                 this.certificates = [];
                 this.tlsFiles = [];
+                this.alarms = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -9005,6 +9007,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.commit = "";
 
+            /**
+             * StatusResponse alarms.
+             * @member {Array.<mokv.v1.IAlarm>} alarms
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.alarms = $util.emptyArray;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -9118,6 +9128,9 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.BackupStatus.encode(message.backup, writer.uint32(/* id 35, wireType 2 =*/282).fork(), q + 1).ldelim();
                 if (message.commit != null && Object.hasOwnProperty.call(message, "commit"))
                     writer.uint32(/* id 36, wireType 2 =*/290).string(message.commit);
+                if (message.alarms != null && message.alarms.length)
+                    for (let i = 0; i < message.alarms.length; ++i)
+                        $root.mokv.v1.Alarm.encode(message.alarms[i], writer.uint32(/* id 37, wireType 2 =*/298).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -9307,6 +9320,12 @@ export const mokv = $root.mokv = (() => {
                             message.commit = reader.string();
                             break;
                         }
+                    case 37: {
+                            if (!(message.alarms && message.alarms.length))
+                                message.alarms = [];
+                            message.alarms.push($root.mokv.v1.Alarm.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -9321,6 +9340,200 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.Alarm = (function() {
+
+            /**
+             * Properties of an Alarm.
+             * @memberof mokv.v1
+             * @interface IAlarm
+             * @property {string|null} [kind] Alarm kind
+             * @property {string|null} [subject] Alarm subject
+             * @property {string|null} [severity] Alarm severity
+             * @property {string|null} [message] Alarm message
+             * @property {string|null} [remedy] Alarm remedy
+             * @property {number|null} [sinceMs] Alarm sinceMs
+             */
+
+            /**
+             * Constructs a new Alarm.
+             * @memberof mokv.v1
+             * @classdesc Represents an Alarm.
+             * @implements IAlarm
+             * @constructor
+             * @param {mokv.v1.IAlarm=} [properties] Properties to set
+             */
+            function Alarm(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Alarm kind.
+             * @member {string} kind
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.kind = "";
+
+            /**
+             * Alarm subject.
+             * @member {string} subject
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.subject = "";
+
+            /**
+             * Alarm severity.
+             * @member {string} severity
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.severity = "";
+
+            /**
+             * Alarm message.
+             * @member {string} message
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.message = "";
+
+            /**
+             * Alarm remedy.
+             * @member {string} remedy
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.remedy = "";
+
+            /**
+             * Alarm sinceMs.
+             * @member {number} sinceMs
+             * @memberof mokv.v1.Alarm
+             * @instance
+             */
+            Alarm.prototype.sinceMs = 0;
+
+            /**
+             * Creates a new Alarm instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Alarm
+             * @static
+             * @param {mokv.v1.IAlarm=} [properties] Properties to set
+             * @returns {mokv.v1.Alarm} Alarm instance
+             */
+            Alarm.create = function create(properties) {
+                return new Alarm(properties);
+            };
+
+            /**
+             * Encodes the specified Alarm message. Does not implicitly {@link mokv.v1.Alarm.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Alarm
+             * @static
+             * @param {mokv.v1.IAlarm} message Alarm message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Alarm.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.kind != null && Object.hasOwnProperty.call(message, "kind"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                if (message.subject != null && Object.hasOwnProperty.call(message, "subject"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.subject);
+                if (message.severity != null && Object.hasOwnProperty.call(message, "severity"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.severity);
+                if (message.message != null && Object.hasOwnProperty.call(message, "message"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.message);
+                if (message.remedy != null && Object.hasOwnProperty.call(message, "remedy"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.remedy);
+                if (message.sinceMs != null && Object.hasOwnProperty.call(message, "sinceMs"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.sinceMs);
+                return writer;
+            };
+
+            /**
+             * Decodes an Alarm message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Alarm
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Alarm} Alarm
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Alarm.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Alarm();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.kind = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.subject = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.severity = reader.string();
+                            break;
+                        }
+                    case 4: {
+                            message.message = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.remedy = reader.string();
+                            break;
+                        }
+                    case 6: {
+                            message.sinceMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Alarm;
         })();
 
         v1.BackupStatus = (function() {

@@ -78,6 +78,7 @@ export const schemas: SchemasOf = ({ z }) => {
       'ready',
       'access',
       'audit',
+      'alarms',
       'backup',
     ]),
     state,
@@ -85,7 +86,7 @@ export const schemas: SchemasOf = ({ z }) => {
     value: z
       .number()
       .describe(
-        'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without; backup: age in seconds, -1 for none',
+        'leader: 0 or 1; quorum: voters in contact; contact: ms; certificate: days; access: sets of rules; audit: nodes without; alarms: how many; backup: age in seconds, -1 for none',
       ),
   });
 

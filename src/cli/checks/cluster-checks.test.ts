@@ -46,6 +46,7 @@ describe('clusterChecks', () => {
       { name: 'ready', state: 'ok', text: '1 node ready; not checked from here: n2, n3', value: 1 },
       { name: 'access', state: 'ok', text: 'the same access rules', value: 0 },
       { name: 'audit', state: 'ok', text: 'audit logs are written', value: 0 },
+      { name: 'alarms', state: 'ok', text: 'no alarms', value: 0 },
     ]);
   });
 
@@ -96,6 +97,13 @@ describe('clusterChecks', () => {
       'warning the first certificate, of n1, ends in 30d; new certificate files are refused on n1',
     ],
     ['a node that is not ready', { ready: false }, {}, 'warning not ready: n1'],
+    ['an alarm', { alarms: [{ severity: 'warning', message: 'slow' }] }, {}, 'warning n1: slow'],
+    [
+      'a critical alarm among others',
+      { alarms: [{ message: 'slow' }, { severity: 'critical', message: 'damaged' }] },
+      {},
+      'critical n1: slow; n1: damaged',
+    ],
     ['a full disk', { auditFailure: 'ENOSPC' }, {}, 'warning no audit log is written by n1'],
   ])('tells of %s', (_, status, given, expected) => {
     const wrong = checksOf(status, given)
@@ -133,7 +141,7 @@ describe('renderChecks', () => {
     const checks = checksOf({ ready: false, peers: peers(100, 3000, 100, 9400) });
     expect(renderChecks(checks, 'nagios')).toBe(
       'MOKV CRITICAL - 1 of 3 voters in contact, 2 needed; n3 is silent for 9.4s; not ready: n1' +
-        ' | leader=1 quorum=1 voters=3 lag=0 contact=9400 certificate=30 ready=0 access=0 audit=0\n',
+        ' | leader=1 quorum=1 voters=3 lag=0 contact=9400 certificate=30 ready=0 access=0 audit=0 alarms=0\n',
     );
   });
 

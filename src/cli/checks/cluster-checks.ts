@@ -20,6 +20,7 @@ import {
 } from '../cluster/quorum.ts';
 import { count, formatContact } from '../output/format-quantity.ts';
 import { backupCheck } from './backup-check.ts';
+import { alarmFindings } from './cluster-findings.ts';
 import { agreementOnRules, refusedRules } from './trust-findings.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
@@ -51,6 +52,7 @@ export interface Check {
     | 'ready'
     | 'access'
     | 'audit'
+    | 'alarms'
     | 'backup';
   readonly state: CheckState;
   /** One line for people. */
@@ -72,6 +74,7 @@ export function clusterChecks(view: ClusterView, thresholds: Thresholds): Check[
     readyCheck(view),
     accessCheck(view),
     auditCheck(view),
+    alarmsCheck(view),
     ...(backup === undefined ? [] : [{ name: 'backup', ...backup } as const]),
   ];
 }
@@ -207,4 +210,12 @@ function auditCheck({ nodes }: ClusterView): Check {
   if (value === 0) return { name: 'audit', state: 'ok', text: 'audit logs are written', value };
   const names = silent.map(([id]) => id).join(', ');
   return { name: 'audit', state: 'warning', text: `no audit log is written by ${names}`, value };
+}
+
+function alarmsCheck(view: ClusterView): Check {
+  const alarms = alarmFindings(view);
+  const value = alarms.length;
+  if (value === 0) return { name: 'alarms', state: 'ok', text: 'no alarms', value };
+  const state = alarms.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning';
+  return { name: 'alarms', state, text: alarms.map(({ what }) => what).join('; '), value };
 }

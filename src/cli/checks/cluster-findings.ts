@@ -14,6 +14,7 @@ export function findings(view: ClusterView): Finding[] {
   if (view.status.servers.length === 0) return [emptyNodeFinding(view)];
   const members = memberRecords(view);
   const all = [
+    ...alarmFindings(view),
     ...quorumFindings(view, members),
     ...members.flatMap((member) => [
       ...raftFindings(view, member),
@@ -32,6 +33,18 @@ export function findings(view: ClusterView): Finding[] {
 
 export function isHealthy(found: readonly Finding[]): boolean {
   return found.every(({ severity }) => severity === 'notice');
+}
+
+/** What the nodes have found themselves. An alarm names a cause, so it comes before the findings of its effects. */
+export function alarmFindings({ nodes }: ClusterView): Finding[] {
+  return [...nodes].flatMap(([id, { alarms }]) =>
+    alarms.map(({ kind, severity, message, remedy, sinceMs }) => ({
+      severity: severity === 'critical' ? severity : 'warning',
+      what: `${id}: ${message}`,
+      evidence: `${id} has the alarm ${kind} since ${new Date(sinceMs ?? 0).toISOString()}`,
+      remedy: remedy ?? '',
+    })),
+  );
 }
 
 /** For a node without data that no cluster has added. */

@@ -168,6 +168,7 @@ it('gives programs the same numbers', () => {
   const status = mokv.v1.StatusResponse.create(healthy);
   expect(statusRecord({ status, leader })).toMatchInlineSnapshot(`
     {
+      "alarms": [],
       "backup": null,
       "certificate_expiry_ms": 1769083200000,
       "certificates": [

@@ -40,7 +40,8 @@ export function register(program: Command, context: CommandContext): void {
   command.action((options: ClientCommandOptions) => printStatus(context, options));
 }
 
-export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSchema, unixMs }) => {
+export const schemas: SchemasOf = (parts) => {
+  const { z, addressedSchema, alarmSchema, commitSchema, quorumSchema, unixMs } = parts;
   const status = z.object({
     node: z.object({
       id: z.string(),
@@ -113,6 +114,7 @@ export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSch
       })
       .nullable()
       .describe('null: this node has no backup-dir'),
+    alarms: z.array(alarmSchema).describe('of this node, oldest first'),
     servers: z.array(addressedSchema.extend({ voter: z.boolean() })),
   });
 
@@ -161,6 +163,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
       `${status.nodeId} (${status.role}), mokv ${buildText(status)}, up ${formatAge(status.uptimeMs)}`,
     ],
     ['state', stateText(status)],
+    ...status.alarms.map(({ message }) => ['alarm', `! ${message}`] as const),
     ['leader', leaderId === '' ? 'none' : `${leaderId} at ${leaderAddr}`],
     ['term', `${status.term}`],
     ['quorum', contactText(status, leader)],
@@ -221,6 +224,10 @@ export function statusRecord({ status, leader }: StatusView): object {
     })),
     refused_files: refusedFiles(status),
     backup: status.backup ? backupRecord(status.backup) : null,
+    alarms: status.alarms.map(({ kind, subject, severity, message, remedy, sinceMs }) => ({
+      ...{ kind, subject: subject || null, severity },
+      ...{ message, remedy, since_ms: sinceMs },
+    })),
     servers: status.servers.map(({ id, addr, voter }) => ({ id, addr, voter })),
   };
 }

@@ -28,6 +28,15 @@ const unixMs = z.number().describe('Unix time in milliseconds');
 
 const commitSchema = z.string().nullable().describe('that the program was built from, if it tells');
 
+const alarmSchema = z.object({
+  kind: z.string(),
+  subject: z.string().nullable().describe('a peer or a file'),
+  severity: z.enum(['warning', 'critical']),
+  message: z.string(),
+  remedy: z.string(),
+  since_ms: unixMs,
+});
+
 const keySchema = z.string();
 
 /** A value: `value` if it is UTF-8, else `value_b64`. */
@@ -122,6 +131,7 @@ export const schemaParts = {
   addressedSchema,
   unixMs,
   commitSchema,
+  alarmSchema,
   keySchema,
   valueShape,
   revisionSchema,

@@ -3,6 +3,7 @@ import { fileErrorOf } from '../../shared/file-error.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { version } from '../../shared/version.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { Alarms } from '../observability/alarms.ts';
 import { Journal } from '../observability/journal.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Shutdown } from '../start/shutdown.ts';
@@ -19,14 +20,14 @@ export interface OpenAuditOptions {
 }
 
 /**
- * Opens the audit log, and the journal with the events of earlier starts. This node must already hold the data
- * directory. Rejects with CONFIG or FILE_PERMISSION if the configured file cannot be used. Later failures raise an
- * alarm and do not stop the node.
+ * Opens the audit log, the journal with the events of earlier starts, and the alarms, which write to the journal. This
+ * node must already hold the data directory. Rejects with CONFIG or FILE_PERMISSION if the configured file cannot be
+ * used. Later failures do not stop the node.
  */
 export async function openAudit(
   shutdown: Shutdown,
   { config, log, metrics }: OpenAuditOptions,
-): Promise<{ readonly audit: AuditLog; readonly journal: Journal }> {
+): Promise<{ readonly audit: AuditLog; readonly journal: Journal; readonly alarms: Alarms }> {
   const { audit: settings, dataDir, nodeName } = config;
   const file = new AuditFile(settings.file);
   await file.follow().catch((error: unknown) => refuseWrongFile(settings.file, error));
@@ -34,6 +35,7 @@ export async function openAudit(
   shutdown.add(() => kept.close());
   const journal = new Journal(Date.now, kept.past);
   journal.follow((event) => kept.keep(event));
+  const alarms = new Alarms(log, journal);
   const alarm = (text: string): void => journal.record({ type: 'alarm', text });
   const writer = new LineWriter({
     file,
@@ -61,7 +63,7 @@ export async function openAudit(
   if (records.length > 0) {
     void writer.whenWritten().then((isWritten) => (isWritten ? left.remove() : undefined));
   }
-  return { audit, journal };
+  return { audit, journal, alarms };
 }
 
 export function refuseWrongFile(file: string, cause: unknown): void {

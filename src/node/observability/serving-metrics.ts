@@ -3,6 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { RpcListener } from '../server/grpc/rpc-listener.ts';
+import type { Alarms } from './alarms.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 import type { OperationTotals } from './operation-statistics.ts';
 
@@ -11,6 +12,7 @@ export interface ServingNode {
   readonly statistics: { totals(): readonly OperationTotals[] };
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly listener: Pick<RpcListener, 'connections'>;
+  readonly alarms: Pick<Alarms, 'counts'>;
 }
 
 /** What a node does for its clients, and how near that brings it to its limits. */
@@ -19,6 +21,11 @@ export function servingMetrics(node: ServingNode): MetricFamily[] {
     ...operationMetrics(node),
     ...connectionMetrics(node),
     ...spaceMetrics(node),
+    {
+      name: 'mokv_alarms',
+      help: 'Alarms of this kind that are raised on this node.',
+      read: () => node.alarms.counts().map(({ count, ...labels }) => ({ labels, value: count })),
+    },
     {
       name: 'mokv_acl_files_refused',
       help: '1 while the access rules on disk are not in force.',

@@ -100,7 +100,7 @@ async function startParts(
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
   shutdown.add(() => storage.close());
-  const { audit, journal } = await openAudit(shutdown, { ...options, log, metrics });
+  const { audit, journal, alarms } = await openAudit(shutdown, { ...options, log, metrics });
   const authorization = await accessControlOf(config, { log, metrics, audit });
   shutdown.add(() => authorization.close());
 
@@ -161,7 +161,7 @@ async function startParts(
     ...options,
     ...{ log, metrics, authorization, ...tls, node, membership, readiness, reloads, audit },
     ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
-    ...{ gossip: access, backups, failure: () => failure },
+    ...{ gossip: access, backups, alarms, failure: () => failure },
     acceptPeer: (socket) => transport.accept(socket),
   });
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };

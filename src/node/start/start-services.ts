@@ -7,6 +7,7 @@ import type { Backups } from '../backup/backups.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import { accessLog, denialJournal } from '../observability/access-log.ts';
+import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
@@ -65,6 +66,7 @@ export interface StartServicesOptions {
   readonly inspection: LogInspection;
   readonly administration: NodeAdministration;
   readonly journal: Journal;
+  readonly alarms: Alarms;
   readonly audit: AuditLog;
   readonly statistics: Statistics;
   readonly forwarding: Forwarding;

@@ -57,13 +57,15 @@ function clusterSentences(
     ...[...known.keys()]
       .filter((id) => !nodes.some((row) => row.id === id))
       .map((id) => `${id} is gone`),
-    ...alarms
-      .filter((alarm) => !(before?.alarms ?? []).includes(alarm))
-      .map((alarm) => `alarm: ${alarm}`),
-    ...(before?.alarms ?? [])
-      .filter((alarm) => !alarms.includes(alarm))
-      .map((alarm) => `no more: ${alarm}`),
+    ...missingIn(before?.alarms ?? [], alarms).map((alarm) => `alarm: ${alarm}`),
+    ...missingIn(alarms, before?.alarms ?? []).map((alarm) => `no more: ${alarm}`),
   ];
+}
+
+/** An alarm that counts seconds or entries stays the same alarm. */
+function missingIn(known: readonly string[], alarms: readonly string[]): string[] {
+  const wordsOf = (alarm: string): string => alarm.replaceAll(/ \d[\d.,]*/g, ' ');
+  return alarms.filter((alarm) => !known.some((one) => wordsOf(one) === wordsOf(alarm)));
 }
 
 function nodeSentences(before: NodeRow | undefined, after: NodeRow): readonly string[] {

@@ -116,6 +116,19 @@ describe('changeLines', () => {
     );
   });
 
+  it('tell an alarm once, though its numbers change', () => {
+    const withAlarm = (alarm: string) => ({
+      ...state,
+      cluster: {
+        ...nothing,
+        latest: { value: { ...exampleCluster, alarms: [alarm] }, atMs: exampleNowMs },
+      },
+    });
+    const waiting = withAlarm('n2: waiting for 9 s');
+    expect(changeLines(waiting, withAlarm('n2: waiting for 10 s'))).toEqual([]);
+    expect(changeLines(waiting, withAlarm('n3: waiting for 9 s'))).toHaveLength(2);
+  });
+
   it('say only what is different, and nothing when nothing is', () => {
     expect(changeLines(state, state)).toEqual([]);
     const [first, second, third] = exampleCluster.nodes;

@@ -5,6 +5,7 @@ import { Client, type ClientOptions, credentials, type ServiceError, status } fr
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
 import { accessLog } from '../../../src/node/observability/access-log.ts';
+import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
@@ -79,6 +80,7 @@ export class TestServer {
   readonly audit: FakeAudit;
   readonly statistics: Statistics;
   readonly log = new CapturedLog();
+  readonly alarms = new Alarms(this.log, this.journal);
   readonly calls: CallRecord[] = [];
   readonly directory: string;
   readonly rpcs: Rpc[];
@@ -116,6 +118,7 @@ export class TestServer {
     const { node, membership, administration, inspection, journal, statistics, readiness } = this;
     const operators = {
       ...{ node, membership, administration, inspection, journal, statistics, readiness },
+      alarms: this.alarms,
     };
     const rpcs = [
       ...kvRpcs(keys),

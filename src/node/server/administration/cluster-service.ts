@@ -4,6 +4,7 @@ import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
+import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
@@ -25,6 +26,7 @@ export interface ClusterServiceOptions {
   readonly readiness: Readiness;
   readonly statistics: Statistics;
   readonly journal: Journal;
+  readonly alarms: Alarms;
   readonly storeBytesMax: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
@@ -204,6 +206,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     accessRules: { ...rules, refusal },
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,
+    alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
 }
 

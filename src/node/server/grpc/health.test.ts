@@ -118,6 +118,7 @@ describe('mokv.v1.Cluster', () => {
     expect(rest).toEqual({
       nodeId: 'n1',
       auditFailure: '',
+      alarms: [],
       version,
       commit: '',
       role: 'leader',
