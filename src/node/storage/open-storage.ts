@@ -27,6 +27,8 @@ export interface StorageOptions {
   readonly nodeId: string;
   /** Called once, when the storage has failed for good. The node must stop. */
   readonly onFailure: (error: StorageFailure) => void;
+  /** When a segment is full. The short logs of the simulator would never fill one of the usual length. */
+  readonly segmentBytes?: number;
 }
 
 export interface OpenedStorage {
@@ -96,7 +98,7 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   opened.push(highWaterMark);
   checkMark(paths, found.head, mark);
   const { snapshot, damaged } = await chooseSnapshot(snapshots, found.head.base.index);
-  const segments = await Segments.open(paths.log, found.segments, failure);
+  const segments = await Segments.open(paths.log, found.segments, failure, opening.segmentBytes);
   opened.push(segments);
   const format = await DirectoryFormat.of(paths.node);
   // Segments prove the format, whatever became of node.json.

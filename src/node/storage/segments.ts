@@ -45,12 +45,19 @@ export function segmentNumberOf(name: string): number | undefined {
 export class Segments {
   readonly #directory: string;
   readonly #failure: FailureLatch;
+  readonly #segmentBytes: number;
   /** Oldest first, without the newest. */
   readonly #full: Segment[];
   #newest: SegmentFile | undefined;
   #removing: Promise<void> = Promise.resolve();
 
-  private constructor(directory: string, full: Segment[], failure: FailureLatch) {
+  private constructor(
+    directory: string,
+    full: Segment[],
+    failure: FailureLatch,
+    segmentBytes: number,
+  ) {
+    this.#segmentBytes = segmentBytes;
     this.#directory = directory;
     this.#full = full;
     this.#failure = failure;
@@ -61,8 +68,9 @@ export class Segments {
     directory: string,
     found: readonly Segment[],
     failure: FailureLatch,
+    segmentBytes: number = limits.segmentBytes,
   ): Promise<Segments> {
-    const segments = new Segments(directory, found.slice(0, -1), failure);
+    const segments = new Segments(directory, found.slice(0, -1), failure, segmentBytes);
     const newest = found.at(-1);
     segments.#newest = newest && (await SegmentFile.open(directory, newest));
     return segments;
@@ -71,8 +79,9 @@ export class Segments {
   /** The frame is durable when this resolves. */
   async append(frame: Frame): Promise<void> {
     const newest = this.#newest;
-    const hasRoom = newest !== undefined && newest.segment.end < limits.segmentBytes;
-    await (hasRoom ? newest : await this.#startSegment()).append(frame);
+    const hasRoom = newest !== undefined && newest.segment.end < this.#segmentBytes;
+    const file = hasRoom ? newest : await this.#startSegment();
+    await file.append(frame, Math.min(limits.zerosBytes, this.#segmentBytes >> 2));
   }
 
   /** Removes the full segments without a later entry. No write waits for that. */
@@ -143,15 +152,15 @@ class SegmentFile {
     return new SegmentFile(segment, handle);
   }
 
-  async append(frame: Frame): Promise<void> {
+  async append(frame: Frame, zerosBytes: number): Promise<void> {
     const { segment } = this;
     const start = segment.end;
     const parts = [encodeFrameHeader(frame, segment.number, start), ...frame.records];
     const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     let written = bytes;
     if (start + bytes > this.#length && bytes < limits.largeFrameBytes) {
-      parts.push(zeros);
-      written += zeros.length;
+      parts.push(zeros.subarray(0, zerosBytes));
+      written += zerosBytes;
     }
     const taken = await writeParts(this.#handle, parts, start);
     // The rest meets the error that ended the write.
