@@ -175,7 +175,7 @@ describe('a cluster that loses nodes', () => {
     const refused = await leader.run(['member', 'remove', needed, '-y']);
     expect(refused).toMatchObject({ code: 4, stdout: '' });
     expect(refused.stderr).toContain(
-      `without ${needed} the cluster would stop: of the 2 voters left, 1 can be reached and a quorum needs 2`,
+      `without ${needed} the cluster would stop: of the 2 voters left, 1 can vote and a quorum needs 2`,
     );
     expect(await leader.run(['member', 'demote', needed])).toMatchObject({ code: 4 });
     expect(await leader.run(['member', 'remove', lost, '-y'])).toMatchObject({ code: 0 });

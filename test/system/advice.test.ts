@@ -1,4 +1,4 @@
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -30,23 +30,24 @@ describe('the advice to the operator of three nodes', () => {
     await rm(home, { recursive: true });
   });
 
-  // Nobody gossips yet: the leader would find out by itself.
+  // n3 comes back with another gossip key: in the pool, the leader would find out by itself.
   it('brings a voter back that has lost its disk', async () => {
     await write('a');
     await nodeNamed('n3').end('SIGKILL');
     await rm(join(home, 'n3'), { recursive: true });
     const { remedy } = await finding('n3, a voter, is unreachable');
-    nodes[2] = nodeNamed('n3').with(flagsIn(remedy));
+    const key = join(home, 'other.key');
+    await writeFile(key, Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 });
+    nodes[2] = nodeNamed('n3').with(flagsIn(remedy), '--gossip-key-file', key);
     nodeNamed('n3').spawn();
     await follow((await finding('n3, a voter, has lost its disk and does not vote')).remedy);
     expect((await nodeNamed('n3').run(['get', 'a'])).stdout).toBe('value-of-a');
   });
 
-  it('brings nodes together that do not gossip', async () => {
-    for (const id of ['n2', 'n3']) {
-      const { remedy } = await finding(`${id} is in the cluster and not in the gossip pool`);
-      await follow(remedy);
-    }
+  it('needs no more than the right key for a node that does not gossip', async () => {
+    await nodeNamed('n3').end('SIGTERM');
+    await copyFile(join(home, '.mokv', 'gossip.key'), join(home, 'other.key'));
+    await nodeNamed('n3').start();
     await isWell();
   });
 

@@ -23,7 +23,6 @@ let nodes: readonly NodeProcess[];
 beforeAll(async () => {
   home = await mkdtemp(join(tmpdir(), 'mokv-scripts-'));
   nodes = await startThreeNodes(home);
-  for (const node of nodes) await joinGossip(node);
   await mkdir(join(home, 'bin'));
   const command = `#!/bin/sh\nexec '${process.execPath}' '${join(root, 'dist', 'mokv.js')}' "$@"\n`;
   await writeFile(join(home, 'bin', 'mokv'), command);
@@ -34,13 +33,6 @@ afterAll(async () => {
   await Promise.all((nodes ?? []).map((node) => node.end('SIGTERM')));
   await rm(home, { recursive: true });
 });
-
-/** What `start_join_addrs` does, which these nodes have not. */
-async function joinGossip(node: NodeProcess): Promise<void> {
-  const others = nodes.filter((other) => other !== node);
-  const addresses = others.map(({ ports }) => `127.0.0.1:${ports.gossip}`);
-  await node.run(['gossip', 'join', ...addresses]);
-}
 
 /** Runs an example with `mokv` in the path, as somebody who has the certificates of the cluster. */
 async function script(
@@ -188,7 +180,6 @@ async function startRestarter(restarted: string[]): Promise<Server> {
     if (node !== undefined) {
       await node.end('SIGTERM');
       await node.start();
-      await joinGossip(node);
     }
     restarted.push(name);
     response.end();

@@ -92,6 +92,17 @@ describe('three nodes that find each other by gossip', () => {
     expect((await leaderView()).configuration).toBe(after.configuration);
   });
 
+  it('have the first node back when it returns empty at once, although it names no other', async () => {
+    await nodes[0].end('SIGKILL');
+    await rm(join(home, 'n1'), { recursive: true });
+    nodes = [nodes[0].with('--bootstrap=false'), nodes[1], nodes[2]];
+    await nodes[0].start();
+    const waited = await nodes[0].run(['wait', '--nodes', '3']);
+    expect(waited).toMatchObject({ code: 0 });
+    for (const id of ['n2', 'n3']) await nodes[0].logged(`"member":"${id}"`);
+    expect((await nodes[0].run(['status'])).stdout).toContain('3 voters, needs 2, can lose 1');
+  });
+
   it('follow a voter to another port', async () => {
     await nodes[2].end('SIGTERM');
     const { gossip } = nodes[2].ports;

@@ -53,7 +53,9 @@ function first(): NodeProcess {
   return node;
 }
 
-it('one page tells who leads, who follows, what is done, and where raft and gossip differ', async () => {
+it('one page tells who leads, who follows, and what is done', async () => {
+  // They were added by hand, and find each other's gossip through Raft.
+  expect(await first().run(['wait', '--nodes', '3'])).toMatchObject({ code: 0 });
   await first().run(['set', 'cfg/a', '1']);
   const { code, stdout, stderr } = await first().run(['top', '--once', '--ascii']);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -62,13 +64,8 @@ it('one page tells who leads, who follows, what is done, and where raft and goss
   const rows = lines.filter((line) => /^n\d/.test(line)).map((line) => line.trim().split(/ {2,}/));
   expect(rows.map(([, raft, gossip]) => [raft, gossip])).toEqual([
     ['* leader', 'alive'],
-    ['! follower', '-'],
-    ['! follower', '-'],
-  ]);
-  // startThreeNodes joins them in Raft only.
-  expect(rows.map((row) => row.at(-1)).slice(1)).toEqual([
-    '! in raft, not in gossip',
-    '! in raft, not in gossip',
+    ['follower', 'alive'],
+    ['follower', 'alive'],
   ]);
   expect(stdout).toMatch(/^set +\S+\/s +p50/m);
   expect(stdout).toMatch(/^\d\d:\d\d:\d\d +leader +n\d leads term/m);

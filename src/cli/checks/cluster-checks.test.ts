@@ -30,6 +30,14 @@ describe('clusterChecks', () => {
     expect(worstOf(checksOf({ ...follower, leaderContactMs: 900 }))).toBe('critical');
   });
 
+  it('does not count on a voter that answers and cannot vote', () => {
+    const peers = healthy.peers?.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
+    expect(checksOf({ peers: peers ?? [] })[1]).toMatchObject({
+      state: 'warning',
+      text: '2 of 3 voters can vote, 2 needed',
+    });
+  });
+
   it('finds a healthy cluster in order', () => {
     expect(checksOf({})).toEqual([
       { name: 'leader', state: 'ok', text: 'n1 leads term 3', value: 1 },

@@ -12,9 +12,11 @@ import {
   refusedFiles,
 } from '../cluster/certificates-in-force.ts';
 import {
+  canVote,
   countVoters,
   isInContact,
   isLeaderOutOfReach,
+  isVoter,
   outOfReach,
   quorumRecord,
 } from '../cluster/quorum.ts';
@@ -97,8 +99,10 @@ function leaderCheck(view: ClusterView): Check {
 
 function quorumCheck(view: ClusterView, members: readonly MemberRecord[]): Check {
   const { voters, needed } = quorumRecord(countVoters(view.status.servers));
-  const up = members.filter((one) => one.raft !== 'non-voter' && isInContact(view, one)).length;
-  const text = `${up} of ${count(voters, 'voter')} in contact, ${needed} needed`;
+  const up = members.filter((one) => canVote(view, one)).length;
+  const inContact = members.filter((one) => isVoter(one) && isInContact(view, one)).length;
+  const how = up === inContact ? 'in contact' : 'can vote';
+  const text = `${up} of ${count(voters, 'voter')} ${how}, ${needed} needed`;
   if (isLeaderOutOfReach(view)) {
     return { name: 'quorum', state: 'warning', text: 'the quorum is not known', value: up };
   }

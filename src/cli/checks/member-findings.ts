@@ -5,6 +5,7 @@ import {
   type MemberRecord,
 } from '../../client/administration/member-records.ts';
 import {
+  canVote,
   countVoters,
   isInContact,
   isLeaderOutOfReach,
@@ -26,10 +27,15 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
   const empty = members.filter(
     (one) => isEmptyVoter(one, nodes.get(one.id)) && isInContact(view, one),
   );
-  const voting = voters - silent.length - empty.length;
+  const withholding = members
+    .filter((one) => isVoter(one) && isInContact(view, one) && !canVote(view, one))
+    .filter((one) => !empty.includes(one))
+    .map(({ id }) => id);
+  const voting = voters - silent.length - empty.length - withholding.length;
   const missing = [
     ...(silent.length === 0 ? [] : [`; silent: ${silent.join(', ')}`]),
     ...(empty.length === 0 ? [] : [`; started empty: ${empty.map(({ id }) => id).join(', ')}`]),
+    ...(withholding.length === 0 ? [] : [`; started empty or moved: ${withholding.join(', ')}`]),
   ].join('');
   const evidence = `${voting} of ${count(voters, 'voter')} vote, ${needed} are needed${missing}`;
   if (isLeaderOutOfReach(view)) {
@@ -58,7 +64,10 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
       severity: 'critical',
       what: 'one more failure stops the cluster',
       evidence,
-      remedy: silent.length === 0 ? empty.map(removeAndAdd).join('; ') : startAgain(silent),
+      remedy:
+        silent.length > 0
+          ? startAgain(silent)
+          : empty.map(removeAndAdd).join('; ') || `mokv wait --nodes ${voters}`,
     },
   ];
 }

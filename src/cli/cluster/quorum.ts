@@ -4,6 +4,7 @@ import {
   isSilent,
   type MemberRecord,
   raftMember,
+  withholdsVote,
 } from '../../client/administration/member-records.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { count } from '../output/format-quantity.ts';
@@ -17,13 +18,21 @@ export function countVoters(servers: readonly mokv.v1.IRaftServer[]): number {
   return servers.filter((server) => server.voter).length;
 }
 
-/**
- * Counts the voters that are in contact with the leader, itself included; `status` is that of the
- * leader.
- */
-export function countInContact(status: mokv.v1.StatusResponse): number {
-  const voters = status.servers.filter((server) => server.voter);
-  return voters.filter((server) => !isSilent(raftMember(status, server))).length;
+export interface Attendance {
+  /** The voters that are in contact with the leader, itself included. */
+  readonly inContact: number;
+  /** Those of them that count for a quorum. */
+  readonly voting: number;
+}
+
+/** `status` is that of the leader. */
+export function attendanceOf(status: mokv.v1.StatusResponse): Attendance {
+  const inContact = status.servers
+    .filter((server) => server.voter)
+    .map((server) => raftMember(status, server))
+    .filter((voter) => !isSilent(voter));
+  const voting = inContact.filter(({ id }) => !withholdsVote({ status }, id));
+  return { inContact: inContact.length, voting: voting.length };
 }
 
 export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
@@ -33,6 +42,11 @@ export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
 /** Whether the leader can reach a member or, without a leader, whether this client can. */
 export function isInContact({ status, nodes }: ClusterView, member: MemberRecord): boolean {
   return status.role === 'leader' ? !isSilent(member) : nodes.has(member.id);
+}
+
+/** Whether a member counts for a quorum at present. */
+export function canVote(view: ClusterView, member: MemberRecord): boolean {
+  return isVoter(member) && isInContact(view, member) && !withholdsVote(view, member.id);
 }
 
 /** Whether the node that answers hears a leader, whose status this client does not get. */
@@ -54,13 +68,17 @@ export function outOfReach({ status, nodes }: ClusterView): string[] {
     .toSorted();
 }
 
-/** How many voters may fail, in words. If some are not in contact, how many more may. */
-export function quorumText(voters: number, inContact = voters): string {
+/** How many voters may fail, in words. If some do not count at present, how many more may. */
+export function quorumText(
+  voters: number,
+  { inContact, voting }: Attendance = { inContact: voters, voting: voters },
+): string {
   const { needed, can_lose } = quorumRecord(voters);
   const all = count(voters, 'voter');
-  if (inContact === voters) return `${all}, needs ${needed}, can lose ${can_lose}`;
-  const more = Math.max(inContact - needed, 0);
-  return `${inContact} of ${all} in contact, needs ${needed}, can lose ${more} more`;
+  if (voting === voters) return `${all}, needs ${needed}, can lose ${can_lose}`;
+  const more = Math.max(voting - needed, 0);
+  const state = voting === inContact ? 'in contact' : 'can vote';
+  return `${voting} of ${all} ${state}, needs ${needed}, can lose ${more} more`;
 }
 
 /** The same numbers as JSON. */

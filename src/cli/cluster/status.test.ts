@@ -125,6 +125,15 @@ describe('statusScreen', () => {
     expect(screen.split('\n')[4]).toBe(`quorum:      ${text}`);
   });
 
+  it('does not count on a voter that answers and cannot vote', () => {
+    const leader = leaderOf(healthy.servers ?? [], () => 10);
+    leader.peers = leader.peers.map((peer) => ({ ...peer, withholdsVote: peer.id === 'n3' }));
+    expect(screenOf({}, leader)).toContain('2 of 3 voters can vote, needs 2, can lose 0 more');
+    expect(statusRecord({ status: leader, leader })).toMatchObject({
+      quorum: { in_contact: 3, can_lose_now: 0 },
+    });
+  });
+
   it('does not claim that all are in contact when no leader says so', () => {
     const leaderless = statusScreen(
       { status: mokv.v1.StatusResponse.create(healthy), leader: undefined },

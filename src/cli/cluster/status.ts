@@ -18,7 +18,7 @@ import { count, formatAge, formatBytes, formatContact } from '../output/format-q
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { certificatesInForce, formatLeft, refusedFiles } from './certificates-in-force.ts';
-import { countInContact, countVoters, quorumRecord, quorumText } from './quorum.ts';
+import { attendanceOf, countVoters, quorumRecord, quorumText } from './quorum.ts';
 
 const limits = {
   /**
@@ -72,7 +72,7 @@ export const schemas: SchemasOf = (parts) => {
         .int()
         .nullable()
         .describe('voters that the leader hears from, itself included; null: no leader says'),
-      can_lose_now: z.int().nullable().describe('of those, how many more may fail'),
+      can_lose_now: z.int().nullable().describe('of those that can vote, how many more may fail'),
     }),
     log: z.object({
       commit_index: z.number(),
@@ -234,17 +234,17 @@ export function statusRecord({ status, leader }: StatusView): object {
 
 function contactText({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): string {
   if (leader === undefined) return `${quorumText(countVoters(servers))} when all are in contact`;
-  return quorumText(countVoters(leader.servers), countInContact(leader));
+  return quorumText(countVoters(leader.servers), attendanceOf(leader));
 }
 
 function contactRecord({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): object {
   const quorum = quorumRecord(countVoters(leader?.servers ?? servers));
   if (leader === undefined) return { ...quorum, in_contact: null, can_lose_now: null };
-  const inContact = countInContact(leader);
+  const { inContact, voting } = attendanceOf(leader);
   return {
     ...quorum,
     in_contact: inContact,
-    can_lose_now: Math.max(inContact - quorum.needed, 0),
+    can_lose_now: Math.max(voting - quorum.needed, 0),
   };
 }
 

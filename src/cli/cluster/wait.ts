@@ -1,11 +1,7 @@
 import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
-import {
-  isSilent,
-  type MemberRecord,
-  memberRecords,
-} from '../../client/administration/member-records.ts';
+import { memberRecords } from '../../client/administration/member-records.ts';
 import {
   type ResolvedSecurity,
   resolveConnection,
@@ -24,7 +20,7 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { isVoter } from './quorum.ts';
+import { canVote } from './quorum.ts';
 
 const limits = { pollMs: 200, attemptMs: 2000 } as const;
 
@@ -180,12 +176,8 @@ async function checkNodes(
 ): Promise<void> {
   const status = await cluster.leaderStatus(call);
   const pool = await gossip.members(call);
-  const members = memberRecords({ status, pool, nodes: new Map(), now: Date.now() });
-  const canVote = (member: MemberRecord): boolean =>
-    isVoter(member) && !status.peers.some((peer) => peer.id === member.id && peer.withholdsVote);
-  const alive = members.filter(
-    (member) => canVote(member) && member.gossip === 'alive' && !isSilent(member),
-  );
+  const view = { status, pool, nodes: new Map(), now: Date.now() };
+  const alive = memberRecords(view).filter((one) => canVote(view, one) && one.gossip === 'alive');
   if (alive.length >= nodes) return;
   const names = alive.map(({ id }) => id).join(', ');
   throw new MokvError('UNAVAILABLE', `${alive.length} of ${nodes} voters are alive: ${names}`, {

@@ -126,6 +126,15 @@ export function isEmptyVoter(
   return raft === 'voter' && node?.blank === true;
 }
 
+/** Whether a server counts for no quorum even when it answers, because it started empty or has moved. */
+export function withholdsVote(
+  { status, nodes }: Pick<ClusterView, 'status'> & Partial<Pick<ClusterView, 'nodes'>>,
+  id: string,
+): boolean {
+  const peer = status.peers.find((one) => one.id === id);
+  return peer?.withholdsVote === true || nodes?.get(id)?.blank === true;
+}
+
 /**
  * Whether it has not answered the leader for 2 s. The leader does not count such a node when a change needs a quorum.
  */

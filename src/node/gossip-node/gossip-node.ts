@@ -196,6 +196,12 @@ export class GossipNode {
     return endpoints;
   }
 
+  /** Like `join`, for a member that should be in the pool: the address is tried once, and not remembered. */
+  async reconnect(address: HostPort): Promise<void> {
+    const endpoints = await endpointsOf(address, this.address.host);
+    this.#react((now) => this.#gossip.reconnect(endpoints, now));
+  }
+
   /** Replaces all tags but those of `setTag`. Throws INVALID_ARGUMENT when they need more than 512 bytes. */
   setTags(tags: ReadonlyMap<string, string>): void {
     this.#input((now) => this.#gossip.setTags(new Map([...tags, ...this.#singleTags]), now));

@@ -15,6 +15,7 @@ import {
 } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
 import type { Membership } from '../membership/membership.ts';
+import { mendPool } from '../membership/mend-pool.ts';
 import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
@@ -97,6 +98,7 @@ export async function startGossip(
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
   shutdown.add(() => following.close());
+  shutdown.add(mendPool({ ...options, id, raft, pool }));
   access.open({ pool, leave: () => leave(pool, options) });
   shutdown.add(() => access.close());
   access.subscribe({

@@ -32,6 +32,7 @@ import {
   onPushPullAnswer,
   onPushPullFailure,
   reconnect,
+  reconnectTo,
   rejoinNext,
   repeatJoinIntent,
   retrySeeds,
@@ -114,6 +115,12 @@ export class Gossip {
   join(endpoints: readonly Endpoint[], now: number): void {
     advanceClock(this.#state, now);
     join(this.#state, endpoints);
+  }
+
+  /** Tries each endpoint once. */
+  reconnect(endpoints: readonly Endpoint[], now: number): void {
+    advanceClock(this.#state, now);
+    for (const to of endpoints) reconnectTo(this.#state, to);
   }
 
   /** Leaves the pool for good. That takes some seconds and ends with the event `leaveFinished`. */

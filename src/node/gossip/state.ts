@@ -106,8 +106,8 @@ export type PendingExchange =
   | { readonly type: 'tcpPing'; readonly seqNo: number };
 
 /**
- * `join` is for addresses that the owner has named, `rejoin` for members of the snapshot file, and `reconnect` for
- * failed members.
+ * `join` is for addresses that the owner has named, `rejoin` for members that a node which is alone knows of, and
+ * `reconnect` for failed members.
  */
 export type PushPullPurpose = 'join' | 'rejoin' | 'reconnect' | 'periodic';
 

@@ -85,3 +85,23 @@ describe('the leader of a cluster with an id', () => {
     return harness.replica.status().configuration.servers.map(({ id }) => id);
   }
 });
+
+it('a leader keeps a voter whose place in the quorum only a blank one could take', async () => {
+  const harness = new ReplicaHarness(['n1', 'n2', 'n3']);
+  harness.lead();
+  harness.tick(100);
+  for (const request of harness.sent) {
+    if (request.type !== 'appendEntries' || !request.heartbeat) continue;
+    const { rpcId, term, from, fromAddress, to, toAddress } = request;
+    harness.replica.receive({
+      ...{ rpcId, term, from: to, fromAddress: toAddress, to: from, toAddress: fromAddress },
+      ...{ success: to !== 'n2', lastLogIndex: 0, noRetryBackoff: false },
+      type: 'appendEntriesResponse',
+    });
+  }
+  harness.settle();
+  expect(harness.replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
+  await expect(
+    new Membership(harness.replica, () => Promise.reject()).remove('n3'),
+  ).rejects.toThrow('of the 2 voters left, 1 can vote and a quorum needs 2');
+});

@@ -24,7 +24,7 @@ import type {
   StopVerdict,
 } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
-import { okToStop } from './voter-health.ts';
+import { isReachable, okToStop } from './voter-health.ts';
 
 const limits = {
   probeMs: 200,
@@ -34,8 +34,8 @@ const limits = {
   catchUpMs: 60_000,
   /** The time limit for the target of a transfer to win its election. */
   transferMs: 3000,
-  /** A server that answered within this time counts as reachable. */
-  contactMs: 2000,
+  /** Within this time a new leader has the answers to its first heartbeats. */
+  firstAnswersMs: 1000,
 } as const;
 
 type Address = Pick<NewMember, 'id' | 'address'>;
@@ -103,7 +103,7 @@ export class Membership implements ClusterMembership {
   }
 
   async demote(id: ServerId): Promise<void> {
-    this.#refuseQuorumLoss(this.#server(id));
+    await this.#refuseQuorumLoss(this.#server(id));
     await this.#change({ type: 'demoteVoter', id });
   }
 
@@ -112,7 +112,7 @@ export class Membership implements ClusterMembership {
    * sent to the new leader, which makes the change.
    */
   async remove(id: ServerId, isExpulsion = false): Promise<void> {
-    this.#refuseQuorumLoss(this.#server(id));
+    await this.#refuseQuorumLoss(this.#server(id));
     const { leader, configuration } = this.#leading();
     if (leader?.id === id && votersOf(configuration).length > 1) {
       const successor = await this.transferLeadership(undefined);
@@ -231,18 +231,19 @@ export class Membership implements ClusterMembership {
     });
   }
 
-  /** Refuses a change if the reachable voters would be no quorum without this one. */
-  #refuseQuorumLoss({ id, suffrage }: Server): void {
+  /** Refuses a change if the other voters would be no quorum. One that started empty or has moved does not count. */
+  async #refuseQuorumLoss({ id, suffrage }: Server): Promise<void> {
     if (suffrage !== 'voter') return;
-    const { configuration, peers, leader } = this.#leading();
-    const remaining = votersOf(configuration).filter((voter) => voter.id !== id);
-    const reachable = remaining.filter((voter) => {
-      const lastContactMs = peers.find((peer) => peer.id === voter.id)?.lastContactMs;
-      return voter.id === leader?.id || (lastContactMs ?? limits.contactMs) < limits.contactMs;
-    });
+    const remaining = votersOf(this.#leading().configuration).filter((voter) => voter.id !== id);
     const quorum = majorityOf(remaining.length);
-    if (reachable.length >= quorum) return;
-    const arithmetic = `of the ${remaining.length} voters left, ${reachable.length} can be reached and a quorum needs ${quorum}`;
+    const voting = (): number => {
+      const { peers, leader } = this.#leading();
+      const answering = peers.filter((peer) => isReachable(peer) && peer.acceptsHeartbeats);
+      const ids = [leader?.id, ...answering.map((peer) => peer.id)];
+      return remaining.filter((voter) => ids.includes(voter.id)).length;
+    };
+    if (await poll(limits.firstAnswersMs, () => voting() >= quorum || undefined)) return;
+    const arithmetic = `of the ${remaining.length} voters left, ${voting()} can vote and a quorum needs ${quorum}`;
     throw new MokvError('CONDITION_FAILED', `without ${id} the cluster would stop: ${arithmetic}`, {
       hint: 'bring a voter back or add one first',
     });

@@ -135,6 +135,14 @@ describe('MembershipReconciler', () => {
     expect(world.changes).toEqual([]);
   });
 
+  it('takes back the request of a non-voter that was added while it was alone in the pool', async () => {
+    world = new World();
+    world.servers = [server('n1'), { ...server('n2'), suffrage: 'nonvoter' }];
+    world.run('n2', 'token');
+    expect(world.tag('n2', 'join')).toBe('token');
+    await until('the node to take its tag back', () => !world.tag('n2', 'join') || undefined);
+  });
+
   it('makes others voters while it waits for the proof of one that hangs', async () => {
     world = new World();
     world.hanging.add('n2');

@@ -4,7 +4,7 @@ import { serialQueue } from '../../shared/serial-queue.ts';
 import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Member } from '../gossip/output.ts';
-import { isVoter } from '../raft/membership/configuration.ts';
+import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { isBootstrapPending } from './bootstrap.ts';
 import type { Membership } from './membership.ts';
@@ -172,9 +172,11 @@ export class MembershipReconciler {
     const { configuration, isBlank, cluster } = status;
     const asking = joinTokens(members);
     const joined = this.#joined.filter((token) => asking.has(token));
-    const isVoting = !isBlank && isVoter(configuration, this.#options.id);
+    const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
+    // A non-voter whose request nobody can have heard was added by an operator, who decides about its vote.
+    const isIn = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
     const isDone =
-      this.#joinToken !== undefined && (isVoting || joinedTokens(members).has(this.#joinToken));
+      this.#joinToken !== undefined && (isIn || joinedTokens(members).has(this.#joinToken));
     const founding = isBootstrapPending(status) ? this.#founding : undefined;
     const isSame = founding === this.#founding && cluster?.id === this.#clusterId;
     if (!isDone && joined.length === this.#joined.length && isSame) return;

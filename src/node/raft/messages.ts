@@ -92,6 +92,8 @@ export interface PreVoteResponse extends Response {
    * configuration.
    */
   readonly leader?: { readonly id: ServerId; readonly configurationIndex: number } | undefined;
+  /** Where the sender gossips, as host:port. The transport adds it, and the core ignores it. */
+  readonly gossipAddress?: string | undefined;
 }
 
 /**

@@ -52,6 +52,7 @@ export function startPeerTransport(
   const transport: RaftTransport = new RaftTransport({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
+    gossipAddress: formatHostPort(config.advertised.gossip),
     settings,
     security: certificates && peerSecurity(certificates, authorization, revocations),
     random: Math.random,

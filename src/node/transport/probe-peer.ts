@@ -18,6 +18,8 @@ export interface ProbedPeer {
   readonly clusterId: string | undefined;
   /** The newest cluster version that its program can follow. */
   readonly clusterVersion: number;
+  /** Where it gossips, as host:port, if its program tells. */
+  readonly gossipAddress?: string | undefined;
 }
 
 interface ProbeOptions {
@@ -54,12 +56,10 @@ export async function probePeer(
       lastLogIndex: 0,
       lastLogTerm: 0,
     };
-    const { clusterId, clusterVersion = clusterVersions.first } = await sendPreVote(
-      socket,
-      preVote,
-      signal,
-    );
-    return { speaksMokv, clusterId, clusterVersion };
+    const answer = await sendPreVote(socket, preVote, signal);
+    const { clusterId, clusterVersion = clusterVersions.first } = answer;
+    const gossipAddress = answer.type === 'preVoteResponse' ? answer.gossipAddress : undefined;
+    return { speaksMokv, clusterId, clusterVersion, gossipAddress };
   } finally {
     socket.destroy();
   }

@@ -35,6 +35,8 @@ export interface RaftTransportOptions {
   readonly id: ServerId;
   /** The address of this node, exactly as the configuration has it. */
   readonly address: string;
+  /** Where this node gossips, which it tells those who probe it. */
+  readonly gossipAddress?: string;
   readonly settings: Pick<RaftSettings, 'rpcTimeoutMs'>;
   /** Undefined when the node was started without TLS (--insecure). */
   readonly security: TransportSecurity | undefined;
@@ -114,9 +116,11 @@ export class RaftTransport {
       case 'readIndex':
         this.#askReadIndex(message);
         return;
+      case 'preVoteResponse':
+        this.#answer({ ...message, gossipAddress: this.#options.gossipAddress });
+        return;
       case 'appendEntriesResponse':
       case 'requestVoteResponse':
-      case 'preVoteResponse':
       case 'installSnapshotResponse':
       case 'timeoutNowResponse':
       case 'readIndexResponse':

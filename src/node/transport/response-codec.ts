@@ -51,6 +51,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
         Term: response.term,
         Leader: response.leader?.id ?? '',
         ConfigurationIndex: response.leader?.configurationIndex ?? 0,
+        GossipAddr: response.gossipAddress ?? '',
       });
     case 'installSnapshotResponse':
       return answered(installSnapshotResponseRecord, {
@@ -122,6 +123,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         term: record.Term,
         granted,
         leader: id === '' ? undefined : { id, configurationIndex },
+        gossipAddress: record.GossipAddr || undefined,
       };
     }
     case 'installSnapshot': {

@@ -156,6 +156,7 @@ export const preVoteResponseRecord = struct({
    */
   Leader: omitEmpty(name),
   ConfigurationIndex: omitEmpty(uint),
+  GossipAddr: omitEmpty(name),
 });
 
 export const installSnapshotRecord = struct({

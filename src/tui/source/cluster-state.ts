@@ -1,11 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { findings } from '../../cli/checks/cluster-findings.ts';
-import {
-  isInContact,
-  isLeaderOutOfReach,
-  isVoter,
-  quorumRecord,
-} from '../../cli/cluster/quorum.ts';
+import { canVote, isLeaderOutOfReach, isVoter, quorumRecord } from '../../cli/cluster/quorum.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
 import { type Answer, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
@@ -85,7 +80,7 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
 function quorumOf(view: ClusterView, members: readonly MemberRecord[]): Quorum {
   const all = members.filter(isVoter);
   const { voters, needed } = quorumRecord(all.length);
-  const seen = all.filter((voter) => isInContact(view, voter)).length;
+  const seen = all.filter((voter) => canVote(view, voter)).length;
   // A leader steps down without a quorum.
   const healthy = isLeaderOutOfReach(view) ? Math.max(seen, needed) : seen;
   return { voters, healthy, needed, canLose: healthy - needed };

@@ -6,7 +6,7 @@ import {
 } from '../../../client/administration/member-records.ts';
 import { escapeLine } from '../../output/escape-control.ts';
 import { formatContact, formatDays, formatRtt } from '../../output/format-quantity.ts';
-import { isVoter, quorumText } from '../quorum.ts';
+import { attendanceOf, countVoters, quorumText } from '../quorum.ts';
 
 export const memberColumns = [
   ...['NODE', 'RAFT', 'GOSSIP', 'ADDR', 'MATCH', 'LAG', 'CONTACT', 'RTT', 'VERSION', 'CERT'],
@@ -55,13 +55,8 @@ export function membersSummary(view: ClusterView): string {
   const members = memberRecords(view);
   const silent = members.filter(isSilent).map(({ id }) => escapeLine(id));
   return [
-    votersText(members),
+    quorumText(countVoters(status.servers), attendanceOf(status)),
     ...(status.leaderId === '' ? ['there is no leader'] : []),
     ...(silent.length === 0 ? [] : [`without contact: ${silent.join(', ')}`]),
   ].join('; ');
-}
-
-function votersText(members: readonly MemberRecord[]): string {
-  const voters = members.filter(isVoter);
-  return quorumText(voters.length, voters.filter((voter) => !isSilent(voter)).length);
 }

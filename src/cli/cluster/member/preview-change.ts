@@ -6,7 +6,7 @@ import type { CommandContext } from '../../command-context.ts';
 import { escapeLine } from '../../output/escape-control.ts';
 import { count } from '../../output/format-quantity.ts';
 import { type OutputOptions, printResult } from '../../output/output.ts';
-import { countInContact, countVoters, quorumRecord, quorumText } from '../quorum.ts';
+import { attendanceOf, countVoters, quorumRecord, quorumText } from '../quorum.ts';
 
 /** Prints the cluster as it would be with this server; changes nothing. */
 export async function previewWith(
@@ -99,7 +99,7 @@ function withoutServer(
   const quorum = quorumRecord(left);
   const { healthy } = verdict;
   const others = status.servers.filter(({ id }) => id !== server.id);
-  const ok = left > 0 && countInContact({ ...status, servers: others }) >= quorum.needed;
+  const ok = left > 0 && attendanceOf({ ...status, servers: others }).voting >= quorum.needed;
   const text = removalText(status, server, verb);
   if (left === 0) return { text, ok, quorum, healthy };
   const wait = ok && healthy < quorum.needed ? ': writes wait until another has caught up' : '';

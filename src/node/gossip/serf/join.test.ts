@@ -184,6 +184,16 @@ describe('reconnecting', () => {
     expect(tries).toBeLessThan(40);
   });
 
+  it('tries an address that the owner names once, and joins through it when it is alone', () => {
+    const core = new GossipCore().forget();
+    core.call((now) => core.gossip.reconnect([2, 2, 1].map(peerEndpoint), now));
+    expect(core.exchanges.map(({ to }) => to)).toEqual([peerEndpoint(2)]);
+    core.call((now) => core.gossip.exchangeFailed(1, 'refused', now));
+    expect(core.forget().advance(5000).exchanges).toEqual([]);
+    core.call((now) => core.gossip.reconnect([peerEndpoint(2)], now));
+    expect(answered(core, 2, reply).eventsOf('joined').length).toBe(1);
+  });
+
   it('does not try members that have left', () => {
     const core = new GossipCore().receive(alive(2));
     core.receiveSerf({ type: 'leaveIntent', node: 'n2', ltime: 5, prune: false });

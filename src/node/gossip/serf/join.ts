@@ -29,6 +29,13 @@ export function join(state: GossipState, endpoints: readonly Endpoint[]): void {
   for (const to of others.slice(0, limits.seedsMax)) startPushPull(state, to, 'join');
 }
 
+/** One try of a node that the owner knows to be running. Unlike a seed, it is not remembered. */
+export function reconnectTo(state: GossipState, to: Endpoint): void {
+  const { nodes, lifeCycle } = state;
+  if (lifeCycle.type !== 'running' || isSameEndpoint(to, nodes.self.endpoint)) return;
+  if (!isUnderWay(state, to)) startPushPull(state, to, nodes.isAlone ? 'rejoin' : 'reconnect');
+}
+
 /** Tries the next member of the snapshot file. They are in random order (serf-wire §6.9). */
 export function rejoinNext(state: GossipState): void {
   const to = state.joining.rejoin.pop();
