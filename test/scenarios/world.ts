@@ -275,6 +275,7 @@ export class World {
     if (last !== undefined) {
       node.appliedIndex = last.index;
       node.appliedTerm = last.term;
+      node.raft?.applied(last.index);
     }
     for (const message of output.messages) {
       const isCut = this.#cut.has(message.from) || this.#cut.has(message.to);

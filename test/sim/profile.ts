@@ -20,7 +20,6 @@ export interface Profile {
   /** The average times of a message and of a synced write without faults. */
   readonly latencyMeanMs: number;
   readonly writeMeanMs: number;
-  readonly stuckWriteMs: number;
   /**
    * Whether each entry holds a single command, as long as a node of mökv belongs to the cluster.
    */
@@ -73,7 +72,6 @@ export function profileOf(seed: number, minutes: number): Profile {
     tickMs,
     latencyMeanMs,
     writeMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
-    stuckWriteMs: dice.magnitude(500, 4000),
     singleCommands,
     clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
     workload: workloadOf(diceOf(seed, 'workload profile')),

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
+import { nodeInOrder } from '../../../test/support/raft/leader-status.ts';
 import type { Member } from '../gossip/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
@@ -181,6 +182,7 @@ function statusOf(role: RaftStatus['role'], servers: readonly Server[]): RaftSta
     role,
     term: 1,
     leader: undefined,
+    ...nodeInOrder,
     leaderContactMs: 0,
     isBlank: false,
     isRemoved: false,

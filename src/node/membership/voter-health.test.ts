@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { nodeInOrder, peerInOrder } from '../../../test/support/raft/leader-status.ts';
 import type { Member, MemberStatus } from '../gossip/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
@@ -12,6 +13,7 @@ function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
     term: 2,
     leader: { id: 'n1', address: 'host:1' },
     leaderContactMs: 0,
+    ...nodeInOrder,
     isBlank: false,
     isRemoved: false,
     commitIndex: 5000,
@@ -31,6 +33,7 @@ function statusWith(peers: readonly Partial<PeerStatus>[]): RaftStatus {
       inflight: 0,
       lastContactMs: 10,
       acceptsHeartbeats: true,
+      ...peerInOrder,
       ...peer,
     })),
   };
@@ -59,7 +62,13 @@ describe('whether nodes may stop', () => {
       ['n2'],
       { ok: false, healthy: 1 },
     ],
-    ['one while another lags', [{}, { matchIndex: 3999 }], ['n2'], { ok: false, healthy: 1 }],
+    ['one while another is behind', [{}, { isCurrent: false }], ['n2'], { ok: false, healthy: 1 }],
+    [
+      'one while many entries are under way',
+      [{}, { matchIndex: 9 }],
+      ['n2'],
+      { ok: true, healthy: 2 },
+    ],
     [
       'the one that is down already',
       [{}, { lastContactMs: undefined }],
@@ -168,7 +177,7 @@ function clusterOf(situation: typeof usual): {
       isRemoved: false,
     },
     ...{ term: 2, leaderContactMs: 0, commitIndex: 10, lastIndex: 10, durableIndex: 10 },
-    ...{ snapshotIndex: 0, logBytes: 0 },
+    ...{ snapshotIndex: 0, logBytes: 0, ...nodeInOrder },
     peers: ids.slice(1).map((id) => peerOf(id, isDead(id) ? contactMs : 10)),
   };
   const members = ids.map((id) => memberOf(id, isDead(id) ? situation.member : 'alive'));
@@ -177,7 +186,7 @@ function clusterOf(situation: typeof usual): {
 
 function peerOf(id: string, lastContactMs: number | undefined): PeerStatus {
   const place = { state: 'pipeline', matchIndex: 10, nextIndex: 11, inflight: 0 } as const;
-  return { id, ...place, lastContactMs, acceptsHeartbeats: true };
+  return { id, ...place, ...peerInOrder, lastContactMs, acceptsHeartbeats: true };
 }
 
 function memberOf(name: string, status: MemberStatus): Member {

@@ -8,10 +8,6 @@ const limits = {
   /** A voter that answered within this time counts as reachable. */
   contactMs: 2000,
   /**
-   * A voter that lacks at most this many entries counts as healthy, because a busy leader has about as many under way.
-   */
-  lagEntriesMax: 1000,
-  /**
    * At least this many voters must remain, so that the cluster survives one more failure. A cluster of three voters
    * therefore never removes one.
    */
@@ -29,12 +25,11 @@ export function okToStop(status: RaftStatus, stopping: readonly ServerId[]): Sto
   return { ok, reason, voters: voters.length, healthy: fit.length, quorum };
 }
 
-function isHealthy({ leader, peers, commitIndex }: RaftStatus, id: ServerId): boolean {
-  if (id === leader?.id) return true;
+function isHealthy({ leader, peers, isCurrent }: RaftStatus, id: ServerId): boolean {
+  if (id === leader?.id) return isCurrent;
   const peer = peers.find((one) => one.id === id);
   // A voter that has lost its disk or has moved answers, but does not count for a quorum yet.
-  if (peer === undefined || !isReachable(peer) || !peer.acceptsHeartbeats) return false;
-  return commitIndex - peer.matchIndex <= limits.lagEntriesMax;
+  return peer !== undefined && isReachable(peer) && peer.acceptsHeartbeats && peer.isCurrent;
 }
 
 export function isReachable({ lastContactMs }: PeerStatus): boolean {

@@ -30,6 +30,10 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
     return;
   }
   resetElectionTimer(state, follower);
+  if (request.heartbeat) {
+    outbox.send({ ...answer, ...onHeartbeat(state, request), noRetryBackoff: false });
+    return;
+  }
   const provedIndex = request.prevLogIndex + request.entries.length;
   appendMissing(state, request.entries);
   // After the entries of this request, the log may hold entries of an older term (raft-wire §7).
@@ -37,7 +41,23 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
   invariant(state.commitIndex <= log.lastIndex, 'only what is in the log is committed');
   endBlankness(state, request);
   const success = !withholdsSuccess(state, request);
-  outbox.send({ ...answer, success, noRetryBackoff: false }, persistence.sequenceOf(provedIndex));
+  const response = { ...answer, success, noRetryBackoff: false };
+  outbox.promise(response, persistence.sequenceOf(provedIndex));
+}
+
+/**
+ * The response to a heartbeat says only that this node knows no newer term. That needs no disk: a
+ * majority had made this term durable before its leader could send anything.
+ */
+function onHeartbeat(state: RaftState, request: AppendEntries) {
+  const { persistence, commitIndex, appliedIndex, restore, now } = state;
+  state.lag.committed(request.commitBound ?? commitIndex, now);
+  state.paceMs = request.paceMs ?? 0;
+  return {
+    success: !withholdsSuccess(state, request),
+    ...persistence.writeTimes(now),
+    unapplied: (restore?.snapshot.index ?? state.applyingIndex) - appliedIndex,
+  };
 }
 
 /**

@@ -14,6 +14,7 @@ const limits = {
  *   counts as alive. The queued messages are handled in that time.
  * - A leader sends heartbeats at once and answers reads only after a quorum has answered those: a
  *   read round that is older than the lease starts again (I21).
+ * - The gap does not count as time that the disk took.
  *
  * Time never goes back: an input with an older time counts as simultaneous with the newest one.
  */
@@ -21,6 +22,7 @@ export function advanceClock(state: RaftState, now: number): void {
   const { heartbeatIntervalMs } = state.settings;
   if (now - state.now > limits.pauseHeartbeats * heartbeatIntervalMs) {
     state.graceUntil = now + heartbeatIntervalMs;
+    state.persistence.paused(now - state.now);
   }
   state.now = Math.max(state.now, now);
 }

@@ -26,6 +26,7 @@ export function advanceCommit(state: RaftState, leadership: Leadership): void {
     if (entry?.type !== entryTypes.command) leadership.commitToSend = index;
   }
   state.commitIndex = index;
+  leadership.committedAt = state.now;
 }
 
 /**

@@ -2,21 +2,38 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { isInGrace, nextElectionAt } from './clock.ts';
 import { entryTypes, noBytes } from './entry.ts';
+import { measureLag } from './lag.ts';
 import { mayVote } from './membership/blank.ts';
 import { clusterInLog } from './membership/cluster.ts';
-import { isOnlyVoter, isVoter, type ServerId, votersOf } from './membership/configuration.ts';
+import {
+  isOnlyVoter,
+  isVoter,
+  type Server,
+  type ServerId,
+  votersOf,
+} from './membership/configuration.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { PreVoteResponse, RequestVoteResponse } from './messages.ts';
+import type { WriteSequence } from './persistence.ts';
 import { failForwardedReads } from './read-index.ts';
 import { syncPeers } from './replication.ts';
 import { becomeFollower, stepDown } from './role.ts';
-import { type Candidate, type Leadership, type RaftState, requestTo } from './state.ts';
+import {
+  type Candidate,
+  knownLeader,
+  type Leadership,
+  type Poll,
+  type RaftState,
+  requestTo,
+} from './state.ts';
 
 const limits = {
   /**
    * A follower whose leader has disconnected campaigns within this share of the election timeout.
    */
   disconnectedShare: 0.15,
+  /** In election timeouts: a leader that gave way leaves the elections to others for this long. */
+  abstainTimeouts: 5,
 } as const;
 
 /**
@@ -36,7 +53,9 @@ export function leaderDisconnected(state: RaftState, id: ServerId): void {
 export function tickElection(state: RaftState): void {
   const { role } = state;
   if (role.type === 'leader' || state.now < role.electionAt || isInGrace(state)) return;
-  if (mayCampaign(state)) {
+  // A slow disk is still writing the vote of this node. The timer starts again with `onWritten`.
+  if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;
+  if (mayCampaign(state) && !abstains(state)) {
     campaign(state, 'nothing was heard of a leader');
   } else {
     const follower = stepDown(state, 'it may not campaign');
@@ -56,10 +75,15 @@ export function tickElection(state: RaftState): void {
  * lose its leadership again.
  */
 export function mayCampaign(state: RaftState): boolean {
-  const { persistence, settings } = state;
-  const writingFor = state.now - (persistence.writingSince ?? state.now);
+  const { writingMs } = state.persistence.writeTimes(state.now);
   const isFit = mayVote(state) && !state.isRetiring;
-  return isFit && mayLead(state) && writingFor < settings.electionTimeoutMs;
+  return isFit && mayLead(state) && writingMs < state.settings.electionTimeoutMs;
+}
+
+/** A leader that gave way has the longest log. It would win the next election, and be stuck again. */
+function abstains({ now, gaveWayAt, settings }: RaftState): boolean {
+  if (gaveWayAt === undefined) return false;
+  return now - gaveWayAt < limits.abstainTimeouts * settings.electionTimeoutMs;
 }
 
 function mayLead({ id, membership, commitIndex }: RaftState): boolean {
@@ -79,20 +103,23 @@ function campaign(state: RaftState, cause: string): void {
 
 /**
  * Asks the voters whether it could win, before it disturbs them with a new term (Raft thesis §9.6).
+ * Voters that owe it an answer in the current term are asked for that first: a slow disk may have
+ * kept their votes for longer than a request waits.
  */
 function preVote(state: RaftState, cause: string): void {
+  const votes = state.role.type === 'candidate' ? state.role.votes : undefined;
+  if (votes !== undefined) askForVotes(state, votes, false);
+  const preVotes = newPoll(state);
   const term = state.persistence.term + 1;
   const candidacy = candidacyOf(state);
-  const rpcIds = sendToVoters(state, (envelope) =>
-    state.outbox.send({ ...envelope, ...candidacy, type: 'preVote', term }),
-  );
-  becomeCandidate(state, 'preVote', rpcIds, { cause, isHandover: false });
+  for (const voter of unanswered(state, preVotes)) {
+    state.outbox.send({ ...requestTo(state, voter), ...candidacy, type: 'preVote', term });
+  }
+  becomeCandidate(state, { votes, preVotes }, { cause, isHandover: false });
   countVotes(state);
 }
 
-/**
- * Campaigns in a new term. The node's own vote counts once it is durable, like any other (I7, I8).
- */
+/** Campaigns in a new term. The node cannot win before its own vote is durable (I7, I8). */
 export function requestVotes(
   state: RaftState,
   cause: string,
@@ -102,11 +129,31 @@ export function requestVotes(
   const term = state.persistence.term + 1;
   state.persistence.setHardState({ term, votedFor: state.id, votedForAddress: state.address });
   state.outbox.withdrawOlderTerms(term);
-  const candidacy = candidacyOf(state);
-  const rpcIds = sendToVoters(state, (envelope) =>
-    state.outbox.send({ ...envelope, ...candidacy, type: 'requestVote', leadershipTransfer }),
-  );
-  becomeCandidate(state, 'vote', rpcIds, { cause, isHandover: leadershipTransfer });
+  const votes = newPoll(state);
+  askForVotes(state, votes, leadershipTransfer);
+  becomeCandidate(state, { votes, preVotes: undefined }, { cause, isHandover: leadershipTransfer });
+}
+
+/**
+ * The requests do not wait for the candidate's own vote, so that all disks work at once. With slow
+ * disks every voter would otherwise have become a candidate meanwhile. They do wait for the log that
+ * they name: a voter repeats its vote without a look at the log, also after the candidate's crash.
+ */
+function askForVotes(state: RaftState, votes: Poll, leadershipTransfer: boolean): void {
+  const candidacy = { ...candidacyOf(state), type: 'requestVote', leadershipTransfer } as const;
+  const after = state.persistence.sequenceOf(state.log.lastIndex);
+  for (const voter of unanswered(state, votes)) {
+    state.outbox.hold({ ...requestTo(state, voter), ...candidacy }, after);
+  }
+}
+
+function newPoll({ nextRpcId }: RaftState): Poll {
+  return { firstRpcId: nextRpcId, answers: new Map() };
+}
+
+function unanswered({ id, membership }: RaftState, { answers }: Poll): readonly Server[] {
+  const voters = votersOf(membership.configuration);
+  return voters.filter((voter) => voter.id !== id && !answers.has(voter.id));
 }
 
 /**
@@ -123,23 +170,36 @@ export function onPreVoteResponse(state: RaftState, response: PreVoteResponse): 
   const proposed = state.persistence.term + 1;
   if (!response.granted && response.term > proposed) {
     becomeFollower(state, response.term, undefined, `${response.from} is in a higher term`);
-  } else if (response.granted && response.term === proposed) {
-    count(state, 'preVote', response);
+  } else if (response.term === proposed) {
+    count(state, 'preVotes', response);
   }
 }
 
 export function onVoteResponse(state: RaftState, response: RequestVoteResponse): void {
-  if (response.granted && response.term === state.persistence.term) count(state, 'vote', response);
+  if (response.term === state.persistence.term) count(state, 'votes', response);
 }
 
 function count(
   state: RaftState,
-  phase: Candidate['phase'],
-  { from, rpcId }: PreVoteResponse | RequestVoteResponse,
+  kind: 'votes' | 'preVotes',
+  { from, rpcId, granted }: PreVoteResponse | RequestVoteResponse,
 ): void {
-  const { role } = state;
-  if (role.type !== 'candidate' || role.phase !== phase || role.rpcIds.get(from) !== rpcId) return;
-  role.granted.add(from);
+  const poll = state.role.type === 'candidate' ? state.role[kind] : undefined;
+  if (poll === undefined || rpcId < poll.firstRpcId || rpcId >= state.nextRpcId) return;
+  poll.answers.set(from, granted || poll.answers.get(from) === true);
+  countVotes(state);
+}
+
+/**
+ * A write has become durable. If it carried the vote, the other disks get as long again before this
+ * node takes the election for failed.
+ */
+export function onWritten(state: RaftState, sequence: WriteSequence): void {
+  const { role, persistence } = state;
+  if (role.type === 'leader' || sequence !== persistence.hardStateSequence) return;
+  if (persistence.hardState.votedFor !== '' && knownLeader(state) === undefined) {
+    role.electionAt = nextElectionAt(state) + persistence.writeTimes(state.now).lastWriteMs;
+  }
   countVotes(state);
 }
 
@@ -147,45 +207,29 @@ function count(
  * Moves to the next phase when a majority of the voters has granted its vote. Votes of non-voters
  * do not count (I11).
  */
-export function countVotes(state: RaftState): void {
-  const { role, persistence } = state;
-  if (role.type !== 'candidate') return;
-  const ownVoteCounts =
-    role.phase === 'preVote' || persistence.isDurable(persistence.hardStateSequence);
-  const won = hasQuorum(state.membership.configuration, (voter) =>
-    voter === state.id ? ownVoteCounts : role.granted.has(voter),
-  );
-  if (!won) return;
-  if (role.phase === 'vote') becomeLeader(state);
-  else requestVotes(state, 'it would win', { leadershipTransfer: false });
+function countVotes(state: RaftState): void {
+  const { role, persistence, membership } = state;
+  if (role.type !== 'candidate' || !persistence.isVoteDurable) return;
+  const isWon = (poll: Poll | undefined): boolean =>
+    poll !== undefined &&
+    hasQuorum(
+      membership.configuration,
+      (voter) => voter === state.id || poll.answers.get(voter) === true,
+    );
+  if (isWon(role.votes)) becomeLeader(state);
+  else if (isWon(role.preVotes)) requestVotes(state, 'it would win', { leadershipTransfer: false });
 }
 
 function becomeCandidate(
   state: RaftState,
-  phase: Candidate['phase'],
-  rpcIds: Candidate['rpcIds'],
+  polls: Pick<Candidate, 'votes' | 'preVotes'>,
   why: { readonly cause: string; readonly isHandover: boolean },
 ): void {
   const { role, persistence, outbox } = state;
   invariant(role.type !== 'leader', 'a leader does not campaign');
   if (role.type === 'follower') failForwardedReads(state, role, undefined);
-  const electionAt = nextElectionAt(state);
-  state.role = { type: 'candidate', phase, rpcIds, granted: new Set(), electionAt };
+  state.role = { type: 'candidate', ...polls, electionAt: nextElectionAt(state) };
   outbox.report({ type: 'roleChanged', role: 'candidate', term: persistence.term, ...why });
-}
-
-function sendToVoters(
-  state: RaftState,
-  send: (envelope: ReturnType<typeof requestTo>) => void,
-): ReadonlyMap<ServerId, number> {
-  const rpcIds = new Map<ServerId, number>();
-  for (const voter of votersOf(state.membership.configuration)) {
-    if (voter.id === state.id) continue;
-    const envelope = requestTo(state, voter);
-    rpcIds.set(voter.id, envelope.rpcId);
-    send(envelope);
-  }
-  return rpcIds;
 }
 
 /**
@@ -194,7 +238,7 @@ function sendToVoters(
  */
 function becomeLeader(state: RaftState): void {
   const { role, persistence, log, outbox } = state;
-  invariant(role.type === 'candidate' && role.phase === 'vote', 'only a candidate becomes leader');
+  invariant(role.type === 'candidate', 'only a candidate becomes leader');
   const leadership: Leadership = {
     type: 'leader',
     startIndex: log.lastIndex + 1,
@@ -203,6 +247,7 @@ function becomeLeader(state: RaftState): void {
     reads: { waiting: [], round: undefined },
     commitToSend: state.commitIndex,
     uncommittedBytes: 0,
+    committedAt: state.now,
     cluster: clusterInLog(state),
     hasCommands: log.firstIndex > 1 || log.some(({ type }) => type === entryTypes.command),
     transfer: undefined,
@@ -213,4 +258,5 @@ function becomeLeader(state: RaftState): void {
   outbox.report({ type: 'roleChanged', role: 'leader', term: persistence.term, cause });
   syncPeers(state, leadership);
   appendOwn(state, leadership, [{ type: entryTypes.noop, data: noBytes }]);
+  measureLag(state, leadership);
 }

@@ -1,5 +1,7 @@
 import { majorityOf } from '../../shared/majority.ts';
+import { commitBound } from './lag.ts';
 import { votersOf } from './membership/configuration.ts';
+import type { AppendEntriesResponse } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
 
@@ -14,7 +16,7 @@ const limits = {
 /** Sends the heartbeats that are due, however busy replication is (raft-wire §6). */
 export function tickHeartbeats(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
-    if (state.now >= peer.heartbeatAt) sendHeartbeat(state, peer);
+    if (state.now >= peer.heartbeatAt) sendHeartbeat(state, leadership, peer);
   }
 }
 
@@ -33,14 +35,14 @@ export function askQuorum(state: RaftState, leadership: Leadership, round: ReadR
   for (let votes = ownVotes; votes < majorityOf(voters.length); votes += 1) {
     const peer = takeFastest(state, peers);
     if (peer === undefined) break;
-    sendHeartbeat(state, peer);
+    sendHeartbeat(state, leadership, peer);
   }
   round.spares = peers;
 }
 
 /** Sends the heartbeats of a read round to its spares, because it has not ended in time. */
-export function askSpares(state: RaftState, round: ReadRound): void {
-  for (const peer of round.spares) sendHeartbeat(state, peer);
+export function askSpares(state: RaftState, leadership: Leadership, round: ReadRound): void {
+  for (const peer of round.spares) sendHeartbeat(state, leadership, peer);
   round.spares = [];
 }
 
@@ -65,7 +67,7 @@ function expectedMs({ now }: RaftState, { heartbeats, heartbeatMs }: Progress): 
 /**
  * Sends a heartbeat in the form that a Go peer answers without waiting for its disk (raft-wire §1).
  */
-function sendHeartbeat(state: RaftState, peer: Progress): void {
+function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress): void {
   peer.heartbeatAt = state.now + state.settings.heartbeatIntervalMs;
   if (peer.heartbeats.size >= limits.inflightMax) return;
   const request = requestTo(state, peer);
@@ -78,5 +80,25 @@ function sendHeartbeat(state: RaftState, peer: Progress): void {
     entries: [],
     leaderCommit: 0,
     heartbeat: true,
+    commitBound: commitBound(state, leadership),
+    paceMs: state.paceMs,
   });
+}
+
+export function onHeartbeatResponse(
+  { now }: RaftState,
+  peer: Progress,
+  { rpcId, success, writingMs = 0, lastWriteMs = 0, unapplied = 0 }: AppendEntriesResponse,
+): void {
+  const sentAt = peer.heartbeats.get(rpcId) ?? now;
+  peer.heartbeats.delete(rpcId);
+  peer.heartbeatMs = success ? now - sentAt : Number.POSITIVE_INFINITY;
+  peer.acceptsHeartbeats = success;
+  // The peer is blank. The commit index tells it when it is not blank any more.
+  if (!success) peer.sentCommit = 0;
+  peer.writingMs = writingMs;
+  peer.lastWriteMs = lastWriteMs;
+  if (writingMs > 0) peer.writingAt = now;
+  peer.unapplied = unapplied;
+  peer.lag.reached(peer.matchIndex - unapplied);
 }

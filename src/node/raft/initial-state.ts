@@ -1,6 +1,7 @@
 import { invariant } from '../../shared/invariant.ts';
 import type { Random } from '../../shared/random.ts';
 import { nextElectionAt } from './clock.ts';
+import { Lag } from './lag.ts';
 import { Log, type LogBase } from './log.ts';
 import { isOnlyVoter, type ServerId } from './membership/configuration.ts';
 import { Membership, noConfiguration } from './membership/membership.ts';
@@ -58,6 +59,11 @@ export function initialState(options: RaftOptions): RaftState {
     leaderContactAt: undefined,
     commitIndex: Math.max(snapshotIndex, commitIndex),
     applyingIndex: snapshotIndex,
+    appliedIndex: snapshotIndex,
+    lag: new Lag(),
+    paceMs: 0,
+    slowWritesMs: 0,
+    gaveWayAt: undefined,
     snapshot: durable.snapshot,
     restore: undefined,
     caughtUp: undefined,
@@ -70,6 +76,7 @@ export function initialState(options: RaftOptions): RaftState {
     reportedClusters: new Set(),
     nextRpcId: firstRpcId(random),
   };
+  state.lag.reached(snapshotIndex);
   if (!isOnlyVoter(membership.configuration, id)) follower.electionAt = nextElectionAt(state);
   return state;
 }

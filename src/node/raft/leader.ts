@@ -1,6 +1,8 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
+import { tickProgress } from './give-way.ts';
 import { askQuorum, tickHeartbeats } from './heartbeat.ts';
+import { measureLag } from './lag.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
@@ -31,8 +33,10 @@ export function tickLeader(state: RaftState, leadership: Leadership): void {
     for (const peer of leadership.peers.values()) expireRequests(state, peer);
   }
   if (hasQuorumContact(state, leadership)) {
+    measureLag(state, leadership);
     tickHeartbeats(state, leadership);
     tickTransfer(state, leadership);
+    if (state.role === leadership) tickProgress(state, leadership);
   } else {
     stepDown(state, 'no quorum answered within the lease');
   }

@@ -46,6 +46,13 @@ export interface AppendEntries extends Envelope {
   /** A heartbeat has a connection of its own and never waits for entries. */
   readonly heartbeat: boolean;
   /**
+   * Only in heartbeats of mokv: nothing is committed after this index. It commits nothing, and tells
+   * the receiver whether it is current (lag.ts).
+   */
+  readonly commitBound?: number | undefined;
+  /** With it: how long a write takes on the fastest majority of the disks. */
+  readonly paceMs?: number | undefined;
+  /**
    * Not on the wire. The receiver sets it if it knows that the sender fills a request up to this
    * many entries, whatever their size.
    */
@@ -62,6 +69,11 @@ export interface AppendEntriesResponse extends Response {
   readonly success: boolean;
   /** The logs did not match: the leader tries again at once with an earlier entry. */
   readonly noRetryBackoff: boolean;
+  /** Only from mokv, to a heartbeat: how long its disk takes (`WriteTimes`). Undefined means 0. */
+  readonly writingMs?: number | undefined;
+  readonly lastWriteMs?: number | undefined;
+  /** With them: how many entries it could apply, and has not yet. */
+  readonly unapplied?: number | undefined;
 }
 
 export interface RequestVote extends Envelope {

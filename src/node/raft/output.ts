@@ -1,6 +1,12 @@
 import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
-import type { RaftMessage } from './messages.ts';
+import type {
+  AppendEntriesResponse,
+  InstallSnapshotResponse,
+  RaftMessage,
+  RequestVote,
+  RequestVoteResponse,
+} from './messages.ts';
 import type { Persistence, WriteSequence } from './persistence.ts';
 
 /**
@@ -110,18 +116,23 @@ export interface Proposed {
   readonly index: number;
 }
 
-interface HeldMessage {
-  readonly message: RaftMessage;
-  readonly after: WriteSequence;
-}
+const limits = {
+  /** While the disk hangs, peers repeat their requests. The oldest of them were given up long ago. */
+  heldMax: 1024,
+} as const;
+
+/** A message that says what the disk of its sender holds. */
+type Pledge = RequestVote | RequestVoteResponse | AppendEntriesResponse | InstallSnapshotResponse;
 
 /**
- * Holds each message back until what it promises is on disk (I8). That is always the term and the
- * vote, and for a successful append also the entries. Events and read outcomes promise nothing.
+ * Holds each promise back until it is on disk (I8): a vote, and the acknowledgement of entries or of
+ * a snapshot. Other messages promise nothing and leave at once, so that a node with a slow disk is
+ * still heard. So do events and read outcomes.
  */
 export class Outbox {
   readonly #persistence: Persistence;
-  #held: HeldMessage[] = [];
+  #held: { readonly message: Pledge; readonly after: WriteSequence }[] = [];
+  #messages: RaftMessage[] = [];
   #events: RaftEvent[] = [];
   #reads: ReadOutcome[] = [];
 
@@ -129,9 +140,26 @@ export class Outbox {
     this.#persistence = persistence;
   }
 
-  /** Sends the message once the present hard state and the write `after` are durable. */
-  send(message: RaftMessage, after: WriteSequence = 0): void {
-    this.#held.push({ message, after: Math.max(after, this.#persistence.hardStateSequence) });
+  send(message: RaftMessage): void {
+    this.#messages.push(message);
+  }
+
+  /** Sends the response once the present term and vote, and the write `after`, are durable. */
+  promise(response: Exclude<Pledge, RequestVote>, after: WriteSequence = 0): void {
+    this.hold(response, Math.max(after, this.#persistence.hardStateSequence));
+  }
+
+  /** Sends the message once the write `after` is durable. */
+  hold(message: Pledge, after: WriteSequence): void {
+    if (this.#persistence.isDurable(after)) this.send(message);
+    else if (this.#held.push({ message, after }) > limits.heldMax) this.#held.shift();
+  }
+
+  /** Lets the messages leave that waited for the last write. */
+  release(): void {
+    const held = this.#held;
+    this.#held = [];
+    for (const { message, after } of held) this.hold(message, after);
   }
 
   report(event: RaftEvent): void {
@@ -149,49 +177,28 @@ export class Outbox {
    * dropped.
    */
   withdrawOlderTerms(term: number): void {
-    const after = this.#persistence.hardStateSequence;
-    this.#held = this.#held.flatMap((held) => {
-      if (this.#persistence.isDurable(held.after)) return [held];
-      const message = withdrawn(held.message, term);
-      return message === undefined ? [] : [{ message, after }];
-    });
+    for (const { message } of this.#held.splice(0)) {
+      if (message.type !== 'requestVote') this.send(withdrawn(message, term));
+    }
   }
 
   take(): { messages: RaftMessage[]; events: RaftEvent[]; reads: ReadOutcome[] } {
-    const messages: RaftMessage[] = [];
-    const held: HeldMessage[] = [];
-    for (const one of this.#held) {
-      if (this.#persistence.isDurable(one.after)) messages.push(one.message);
-      else held.push(one);
-    }
-    const taken = { messages, events: this.#events, reads: this.#reads };
-    this.#held = held;
+    const taken = { messages: this.#messages, events: this.#events, reads: this.#reads };
+    this.#messages = [];
     this.#events = [];
     this.#reads = [];
     return taken;
   }
 }
 
-/** Returns the rejection that replaces a response of an older term, or undefined for a request. */
-function withdrawn(message: RaftMessage, term: number): RaftMessage | undefined {
-  switch (message.type) {
+/** Returns the rejection that replaces a response of an older term. */
+function withdrawn(response: Exclude<Pledge, RequestVote>, term: number): RaftMessage {
+  switch (response.type) {
     case 'appendEntriesResponse':
-      return { ...message, term, success: false, noRetryBackoff: false };
+      return { ...response, term, success: false, noRetryBackoff: false };
     case 'requestVoteResponse':
-    case 'preVoteResponse':
-      return { ...message, term, granted: false };
+      return { ...response, term, granted: false };
     case 'installSnapshotResponse':
-      return { ...message, term, success: false };
-    case 'readIndexResponse':
-      return { ...message, term, index: 0 };
-    case 'timeoutNowResponse':
-      return { ...message, term };
-    case 'appendEntries':
-    case 'requestVote':
-    case 'preVote':
-    case 'installSnapshot':
-    case 'timeoutNow':
-    case 'readIndex':
-      return undefined;
+      return { ...response, term, success: false };
   }
 }

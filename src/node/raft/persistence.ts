@@ -29,9 +29,8 @@ export class Persistence {
   #writtenSequence: WriteSequence = 0;
   #durableIndex: number;
   #handedOverIndex: number;
-  #underWay:
-    | { readonly sequence: WriteSequence; index: number; readonly since: number }
-    | undefined;
+  #underWay: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
+  #lastWriteMs = 0;
   #pending: Pending = {};
 
   constructor(hardState: HardState, log: Log) {
@@ -54,12 +53,23 @@ export class Persistence {
     return this.#durableIndex;
   }
 
-  /** When the write under way began. Undefined when there is none. */
-  get writingSince(): number | undefined {
-    return this.#underWay?.since;
+  writeTimes(now: number): WriteTimes {
+    const since = this.#underWay?.since;
+    const writingMs = since === undefined ? 0 : Math.max(Math.round(now - since), 1);
+    return { writingMs, lastWriteMs: this.#lastWriteMs };
   }
 
-  /** The write that carries the present hard state. */
+  /** The process did not run for this time. The write under way may have ended at its start. */
+  paused(ms: number): void {
+    if (this.#underWay !== undefined) this.#underWay.since += ms;
+  }
+
+  /** Whether the present term and vote are durable. */
+  get isVoteDurable(): boolean {
+    return this.isDurable(this.#hardStateSequence);
+  }
+
+  /** The write that carries the present term, vote and end of blankness. */
   get hardStateSequence(): WriteSequence {
     return this.#hardStateSequence;
   }
@@ -96,7 +106,7 @@ export class Persistence {
   }
 
   /**
-   * Lets the votes and acknowledgements of this node count. No response leaves before this is
+   * Lets the votes and acknowledgements of this node count. None of them leaves before this is
    * durable.
    */
   endBlankness(): void {
@@ -104,8 +114,10 @@ export class Persistence {
     this.#replaceHardState(hardState);
   }
 
+  /** No message waits for this: the log or the snapshot holds the identity, too. */
   setCluster(cluster: ClusterIdentity): void {
-    this.#replaceHardState({ ...this.#hardState, cluster });
+    this.#hardState = { ...this.#hardState, cluster };
+    this.#pending.hardState = this.#hardState;
   }
 
   append(entries: readonly Entry[]): void {
@@ -153,10 +165,11 @@ export class Persistence {
     return write;
   }
 
-  written(sequence: WriteSequence): void {
+  written(sequence: WriteSequence, now: number): void {
     invariant(this.#underWay?.sequence === sequence, `write ${sequence} is not the one under way`);
     this.#durableIndex = Math.max(this.#durableIndex, this.#underWay.index);
     this.#writtenSequence = sequence;
+    this.#lastWriteMs = Math.round(now - this.#underWay.since);
     this.#underWay = undefined;
     invariant(this.#durableIndex <= this.log.lastIndex, 'what is durable is in the log');
   }
@@ -176,6 +189,13 @@ export class Persistence {
     this.#handedOverIndex = Math.min(this.#handedOverIndex, index);
     if (this.#underWay !== undefined) this.#underWay.index = Math.min(this.#underWay.index, index);
   }
+}
+
+/** How long a disk takes, in whole milliseconds. */
+export interface WriteTimes {
+  /** The write under way so far: at least 1, and 0 when there is none. */
+  readonly writingMs: number;
+  readonly lastWriteMs: number;
 }
 
 type Pending = {

@@ -1,3 +1,4 @@
+import { Lag } from './lag.ts';
 import type { ServerId } from './membership/configuration.ts';
 import type { ProgressState } from './output.ts';
 
@@ -49,6 +50,17 @@ export interface Progress {
   acceptsHeartbeats: boolean;
   /** When the peer last responded to this leader. */
   contactAt: number | undefined;
+  /** How long its disk takes (`WriteTimes`), as it last said. An older program does not say. */
+  writingMs: number;
+  lastWriteMs: number;
+  /** When it last said that its disk is writing. Its acknowledgements may wait for that. */
+  writingAt: number;
+  /** When entries last reached it, or it needed none (give-way.ts). */
+  servedAt: number;
+  /** How far it is from what a majority has committed. */
+  readonly lag: Lag;
+  /** How many of the entries that it holds it said it has yet to apply. */
+  unapplied: number;
   /** The newest request of this leader to which the peer responded with success. */
   confirmedRpcId: number;
   /**
@@ -73,7 +85,12 @@ export interface Inflight {
   readonly matchIndex: number;
 }
 
-export function newProgress(id: ServerId, address: string, lastIndex: number): Progress {
+export function newProgress(
+  id: ServerId,
+  address: string,
+  lastIndex: number,
+  now: number,
+): Progress {
   return {
     id,
     address,
@@ -91,6 +108,12 @@ export function newProgress(id: ServerId, address: string, lastIndex: number): P
     heartbeatMs: Number.POSITIVE_INFINITY,
     acceptsHeartbeats: false,
     contactAt: undefined,
+    writingMs: 0,
+    lastWriteMs: 0,
+    writingAt: Number.NEGATIVE_INFINITY,
+    servedAt: now,
+    lag: new Lag(),
+    unapplied: 0,
     confirmedRpcId: 0,
     clusterVersion: undefined,
     removedBy: undefined,
@@ -108,4 +131,5 @@ export function matched(progress: Progress, index: number): void {
   progress.matchIndex = Math.max(progress.matchIndex, index);
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1);
   progress.failures = 0;
+  progress.lag.reached(progress.matchIndex - progress.unapplied);
 }

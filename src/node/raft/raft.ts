@@ -3,8 +3,9 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
-import { countVotes, leaderDisconnected, tickElection } from './election.ts';
+import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
+import { noteWrite } from './give-way.ts';
 import { askSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
@@ -29,7 +30,7 @@ import { isSnapshotAwaited, onRequestLost, syncPeers } from './replication.ts';
 import { stepDown } from './role.ts';
 import { onSnapshotTaken } from './snapshot.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
-import { type RaftStatus, statusOf } from './status.ts';
+import { type Currency, currencyOf, type RaftStatus, statusOf } from './status.ts';
 import { step, willRefuse } from './step.ts';
 import { beginTransfer, retire, transferLost } from './transfer.ts';
 
@@ -159,9 +160,9 @@ export class Raft {
   hedgeRead(id: number, now: number): boolean {
     const state = this.#state;
     advanceClock(state, now);
-    const round = state.role.type === 'leader' ? state.role.reads.round : undefined;
-    if (round?.afterRpcId !== id) return false;
-    askSpares(state, round);
+    const { role } = state;
+    if (role.type !== 'leader' || role.reads.round?.afterRpcId !== id) return false;
+    askSpares(state, role, role.reads.round);
     return true;
   }
 
@@ -324,9 +325,18 @@ export class Raft {
 
   /** Reports that the write with this number is durable. */
   written(sequence: number, now: number): void {
-    advanceClock(this.#state, now);
-    this.#state.persistence.written(sequence);
-    countVotes(this.#state);
+    const state = this.#state;
+    advanceClock(state, now);
+    state.persistence.written(sequence, state.now);
+    state.outbox.release();
+    noteWrite(state);
+    onWritten(state, sequence);
+  }
+
+  /** Reports how far the state machine has come with what the output gave it. */
+  applied(index: number): void {
+    this.#state.appliedIndex = index;
+    this.#state.lag.reached(index);
   }
 
   /** The same as in `status()`, which costs more. */
@@ -337,6 +347,11 @@ export class Raft {
   /** The last committed one. */
   get clusterVersion(): number {
     return knownCluster(this.#state)?.version ?? clusterVersions.first;
+  }
+
+  /** The same as in `status()`, which costs more. */
+  currency(now: number): Currency {
+    return currencyOf(this.#state, now);
   }
 
   status(now: number): RaftStatus {

@@ -1,6 +1,7 @@
 import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
+import { onHeartbeatResponse } from './heartbeat.ts';
 import type { AppendEntriesResponse, InstallSnapshotResponse } from './messages.ts';
 import type { ProgressState } from './output.ts';
 import { type Inflight, matched, newProgress, type Progress, takeInflight } from './progress.ts';
@@ -107,17 +108,13 @@ export function onAppendResponse(
 ): void {
   peer.contactAt = state.now;
   if (response.success) peer.confirmedRpcId = Math.max(peer.confirmedRpcId, response.rpcId);
-  const sentAt = peer.heartbeats.get(response.rpcId);
-  if (sentAt !== undefined) {
-    peer.heartbeats.delete(response.rpcId);
-    peer.heartbeatMs = response.success ? state.now - sentAt : Number.POSITIVE_INFINITY;
-    peer.acceptsHeartbeats = response.success;
-    // The peer is blank. The commit index tells it when it is not blank any more.
-    if (!response.success) peer.sentCommit = 0;
+  if (peer.heartbeats.has(response.rpcId)) {
+    onHeartbeatResponse(state, peer, response);
     return;
   }
   const request = takeInflight(peer, response.rpcId);
   if (request === undefined) return;
+  peer.servedAt = state.now;
   if (response.success) accepted(state, peer, request);
   else rejected(state, peer, request, response);
 }
@@ -168,6 +165,7 @@ export function onSnapshotResponse(
   peer.contactAt = state.now;
   const request = takeInflight(peer, response.rpcId);
   if (request === undefined) return;
+  peer.servedAt = state.now;
   if (response.success) {
     matched(peer, request.lastIndex);
     peer.snapshotFrom = undefined;
@@ -188,13 +186,16 @@ export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): 
   }
 }
 
-/** Counts requests without a response as lost once their time is over. */
+/**
+ * Counts requests without a response as lost once their time is over. That time starts again while
+ * the peer says that its disk is writing.
+ */
 export function expireRequests(state: RaftState, peer: Progress): void {
   const { settings, now } = state;
   const appendMs = settings.rpcTimeoutMs;
   const timeoutMs = peer.state === 'snapshot' ? limits.snapshotTimeoutMs : appendMs;
   const [oldest] = peer.inflight;
-  if (oldest !== undefined && now - oldest.sentAt >= timeoutMs) {
+  if (oldest !== undefined && now - Math.max(oldest.sentAt, peer.writingAt) >= timeoutMs) {
     onRequestLost(state, peer, oldest.rpcId);
   }
   for (const [rpcId, sentAt] of peer.heartbeats) {
@@ -236,7 +237,7 @@ export function syncPeers(state: RaftState, leadership: Leadership): void {
     // A peer that comes back after its removal may have lost its disk, and one at another address
     // may be a copy.
     if (known === undefined || known.removedBy !== undefined || known.address !== address) {
-      const progress = newProgress(id, address, state.log.lastIndex);
+      const progress = newProgress(id, address, state.log.lastIndex, state.now);
       // Otherwise the leader would seem to lose contact when many peers move at once.
       if (known?.removedBy === undefined) progress.contactAt = known?.contactAt;
       leadership.peers.set(id, progress);

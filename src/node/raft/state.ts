@@ -1,6 +1,7 @@
 import { type ClusterIdentity, clusterVersions } from '../../shared/cluster-identity.ts';
 import type { Random } from '../../shared/random.ts';
 import type { SnapshotMeta } from './entry.ts';
+import type { Lag } from './lag.ts';
 import type { Log } from './log.ts';
 import type { ServerId } from './membership/configuration.ts';
 import type { Membership } from './membership/membership.ts';
@@ -63,6 +64,16 @@ export interface RaftState {
     | undefined;
   /** Every entry up to this index was handed to the state machine. */
   applyingIndex: number;
+  /** Every entry up to this index was applied by the state machine. */
+  appliedIndex: number;
+  /** How far the state machine is from what a majority has committed. */
+  readonly lag: Lag;
+  /** How long a write takes on the fastest majority of the disks, as the leader last measured. */
+  paceMs: number;
+  /** How long the last writes to this node's disk took together, as far as all were slow. */
+  slowWritesMs: number;
+  /** When this node gave up leadership for lack of progress, if no other has led since. */
+  gaveWayAt: number | undefined;
   /** The time of the newest input. */
   now: number;
   /** After a pause, until this time no other node counts as silent (clock.ts). */
@@ -121,12 +132,18 @@ export interface ForwardedReads {
 
 export interface Candidate {
   readonly type: 'candidate';
-  /** In the pre-vote phase the current term is still the one before. */
-  readonly phase: 'preVote' | 'vote';
-  /** The requests of this campaign. Only responses to them count. */
-  readonly rpcIds: ReadonlyMap<ServerId, number>;
-  readonly granted: Set<ServerId>;
+  /** The votes in the current term, if this node campaigns in it. */
+  readonly votes: Poll | undefined;
+  /** The pre-votes for the next term. Votes that slow disks delay still count meanwhile. */
+  readonly preVotes: Poll | undefined;
   electionAt: number;
+}
+
+export interface Poll {
+  /** Only responses to this request and to later ones count. */
+  readonly firstRpcId: number;
+  /** Whether each voter that has responded has granted it. */
+  readonly answers: Map<ServerId, boolean>;
 }
 
 export interface Leadership {
@@ -143,6 +160,8 @@ export interface Leadership {
    */
   commitToSend: number;
   uncommittedBytes: number;
+  /** When the commit index last grew, or nothing waited for it. */
+  committedAt: number;
   /** The identity that the log gives the cluster, committed or not. */
   cluster: ClusterIdentity | undefined;
   /**
@@ -178,6 +197,8 @@ export interface ReadRound {
 export interface Transfer {
   readonly target: Leader;
   readonly until: number;
+  /** Why the leader steps down if the target does not take over. Undefined: it goes on then. */
+  cause: string | undefined;
   /** The TimeoutNow without a response. Undefined while the target is catching up. */
   rpcId: number | undefined;
 }

@@ -1,10 +1,14 @@
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import { hasSlowDisk, isUnreached } from './give-way.ts';
+import { isCurrent } from './lag.ts';
 import { isBlank } from './membership/blank.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
 import { addressToProbe } from './membership/relocation.ts';
 import type { Leader, ProgressState, RoleName } from './output.ts';
-import { knownCluster, knownLeader, type RaftState } from './state.ts';
+import type { WriteTimes } from './persistence.ts';
+import type { Progress } from './progress.ts';
+import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
 
 /** Returns what an operator sees of a node. */
 export function statusOf(state: RaftState, now: number): RaftStatus {
@@ -15,6 +19,9 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     term: persistence.term,
     leader: knownLeader(state),
     leaderContactMs: leaderContactMs(state, now),
+    ...currencyOf(state, now),
+    disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
+    uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
     isBlank: isBlank(state),
     isRemoved: isRemovedMember(state),
     expelled: state.expelled,
@@ -27,15 +34,37 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     logBytes: log.bytes,
     configuration: membership.latest.configuration,
     configurationIndex: membership.latest.configurationIndex,
-    peers: peers.map((peer) => ({
-      id: peer.id,
-      state: peer.state,
-      matchIndex: peer.matchIndex,
-      nextIndex: peer.nextIndex,
-      inflight: peer.inflight.length,
-      lastContactMs: peer.contactAt === undefined ? undefined : now - peer.contactAt,
-      acceptsHeartbeats: peer.acceptsHeartbeats,
-    })),
+    peers: peers.map((peer) => peerStatusOf(state, peer, now)),
+  };
+}
+
+/** A node that knows no leader cannot know what is committed. */
+export function currencyOf(state: RaftState, now: number): Currency {
+  const lagMs = state.lag.msAt(now);
+  return { lagMs, isCurrent: knownLeader(state) !== undefined && isCurrent(state, lagMs) };
+}
+
+function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: number): number {
+  return commitIndex === log.lastIndex ? 0 : now - role.committedAt;
+}
+
+function peerStatusOf(state: RaftState, peer: Progress, now: number): PeerStatus {
+  const lastContactMs = peer.contactAt === undefined ? undefined : now - peer.contactAt;
+  // A silent peer may hold everything, but it cannot know that.
+  const heldMs = peer.lag.msAt(now);
+  const lagMs = heldMs === undefined ? undefined : Math.max(heldMs, lastContactMs ?? 0);
+  return {
+    id: peer.id,
+    state: peer.state,
+    matchIndex: peer.matchIndex,
+    nextIndex: peer.nextIndex,
+    inflight: peer.inflight.length,
+    lastContactMs,
+    acceptsHeartbeats: peer.acceptsHeartbeats,
+    lagMs,
+    isCurrent: isCurrent(state, lagMs),
+    writingMs: peer.writingMs,
+    unreachedMs: isUnreached(state, peer) ? now - peer.servedAt : 0,
   };
 }
 
@@ -60,7 +89,17 @@ function leaderContactMs(state: RaftState, now: number): number | undefined {
   return leaderContactAt === undefined ? undefined : now - leaderContactAt;
 }
 
-export interface RaftStatus {
+export interface Currency {
+  /**
+   * The node has applied everything that was committed so many milliseconds ago. Undefined when it
+   * has not got that far since it started; of a peer, since this leader began.
+   */
+  readonly lagMs: number | undefined;
+  /** By the definition in lag.ts. A node that is not current is behind. */
+  readonly isCurrent: boolean;
+}
+
+export interface RaftStatus extends Currency {
   readonly role: RoleName;
   readonly term: number;
   readonly leader: Leader | undefined;
@@ -69,6 +108,10 @@ export interface RaftStatus {
    * leader: 0 within the lease, else the time since a quorum last responded.
    */
   readonly leaderContactMs: number | undefined;
+  /** `isSlow`: its last writes were all slow, for some seconds. */
+  readonly disk: WriteTimes & { readonly isSlow: boolean };
+  /** For how long this leader has had entries to commit, and has committed none. Else 0. */
+  readonly uncommittedMs: number;
   /** The node started with an empty disk, and its votes and acknowledgements do not count yet. */
   readonly isBlank: boolean;
   /** The node was removed from the cluster, as far as it knows. */
@@ -94,7 +137,7 @@ export interface RaftStatus {
   readonly peers: readonly PeerStatus[];
 }
 
-export interface PeerStatus {
+export interface PeerStatus extends Currency {
   readonly id: ServerId;
   readonly state: ProgressState;
   readonly matchIndex: number;
@@ -106,4 +149,8 @@ export interface PeerStatus {
   readonly lastContactMs: number | undefined;
   /** Whether the last response to a heartbeat was a success. A blank peer rejects heartbeats. */
   readonly acceptsHeartbeats: boolean;
+  /** How long a write to its disk has been under way, as it last said. 0 when there is none. */
+  readonly writingMs: number;
+  /** For how long entries have not reached it, though heartbeats do. 0 until that is certain. */
+  readonly unreachedMs: number;
 }

@@ -1,5 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
 import { mayCampaign, requestVotes } from './election.ts';
+import { isResponsive } from './lag.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { TimeoutNow } from './messages.ts';
 import type { Refusal } from './output.ts';
@@ -31,7 +32,7 @@ export function beginTransfer(
     return invalid(`${target} is no voter`);
   }
   const until = state.now + state.settings.electionTimeoutMs;
-  leadership.transfer = { target: server, until, rpcId: undefined };
+  leadership.transfer = { target: server, until, cause: undefined, rpcId: undefined };
   return { type: 'transferring', target };
 }
 
@@ -44,7 +45,18 @@ export function retire(state: RaftState): boolean {
   state.isRetiring = true;
   const { role } = state;
   if (role.type === 'candidate') stepDown(state, stops);
-  return role.type === 'leader' && beginTransfer(state, role, undefined).type === 'transferring';
+  return role.type === 'leader' && handOver(state, role, stops);
+}
+
+/**
+ * Transfers leadership to the best voter, and steps down if that does not take over. Returns false,
+ * and goes on leading, when there is no other voter.
+ */
+export function handOver(state: RaftState, leadership: Leadership, cause: string): boolean {
+  beginTransfer(state, leadership, undefined);
+  if (leadership.transfer === undefined) return false;
+  leadership.transfer.cause = cause;
+  return true;
 }
 
 /** Asks the target to campaign once it holds the whole log. */
@@ -63,7 +75,8 @@ export function tickTransfer(state: RaftState, leadership: Leadership): void {
   const { transfer } = leadership;
   if (transfer === undefined || state.now < transfer.until) return;
   leadership.transfer = undefined;
-  if (state.isRetiring) stepDown(state, stops);
+  const cause = transfer.cause ?? (state.isRetiring ? stops : undefined);
+  if (cause !== undefined) stepDown(state, cause);
 }
 
 /** TimeoutNow got no response. It is sent again while there is time. */
@@ -73,8 +86,7 @@ export function transferLost(leadership: Leadership, rpcId: number): void {
 
 /**
  * Campaigns at once, without a pre-vote, if the request comes from the leader that this node
- * follows. A late request must not depose that leader's successor. The response leaves before the
- * term of the campaign is stored.
+ * follows. A late request must not depose that leader's successor.
  */
 export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
   const { role, outbox } = state;
@@ -92,13 +104,9 @@ function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefi
   const voters = [...leadership.peers.values()].filter((peer) =>
     isVoter(state.membership.configuration, peer.id),
   );
-  const isHealthy = ({
-    acceptsHeartbeats,
-    contactAt = Number.NEGATIVE_INFINITY,
-  }: Progress): number =>
-    Number(acceptsHeartbeats && state.now - contactAt < state.settings.leaderLeaseTimeoutMs);
+  const rank = (peer: Progress): number => Number(isResponsive(state, peer));
   const [best] = voters.sort(
-    (one, other) => isHealthy(other) - isHealthy(one) || other.matchIndex - one.matchIndex,
+    (one, other) => rank(other) - rank(one) || other.matchIndex - one.matchIndex,
   );
   return best?.id;
 }

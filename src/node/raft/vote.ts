@@ -31,17 +31,21 @@ export function onRequestVote(state: RaftState, request: RequestVote): void {
     const cause = `it voted for ${request.from}`;
     resetElectionTimer(state, becomeFollower(state, persistence.term, knownLeader(state), cause));
   }
-  outbox.send({ ...responseTo(state, request), type: 'requestVoteResponse', granted });
+  const response = { ...responseTo(state, request), type: 'requestVoteResponse', granted } as const;
+  if (granted) outbox.promise(response);
+  else outbox.send(response);
 }
 
 /**
  * Handles PreVote. A granted pre-vote promises nothing: no state is stored, no term adopted, no
- * timer reset (raft-wire §8.8), and an earlier vote does not matter.
+ * timer reset (raft-wire §8.8), and an earlier vote does not matter. But while a slow disk is still
+ * writing that vote, its election is not over, and the next one would only undo it.
  */
 export function onPreVote(state: RaftState, request: PreVote): void {
   const { outbox, persistence } = state;
   const granted =
     mayVote(state) &&
+    persistence.isVoteDurable &&
     isAddressedHere(state, request) &&
     !isNonMember(state, request) &&
     !hasOtherLeader(state, request) &&

@@ -40,8 +40,6 @@ export interface ReplicaOptions {
   /** The store of the newest snapshot, or an empty one. */
   readonly store: Store;
   readonly ports: ReplicaPorts;
-  /** A leader whose write takes longer gives up leadership (raft-wire §8.3). */
-  readonly stuckWriteMs: number;
   readonly snapshotLimits: SnapshotLimits;
 }
 
@@ -53,7 +51,6 @@ export interface ReplicaOptions {
 export class Replica {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
-  readonly #stuckWriteMs: number;
   readonly #proposals = new Proposals();
   readonly #largeWrites = new LargeWrites();
   readonly #reads = new Reads();
@@ -65,16 +62,15 @@ export class Replica {
   readonly #formats: CommandFormats;
   readonly #applier: Applier;
   #inbox: RaftMessage[] = [];
-  #writeStarted: number | undefined;
+  #isWriting = false;
   #turnDue = false;
   #commitSendDue = false;
   #hedgeDue = false;
   #stopped = false;
 
-  constructor({ id, raft, store, ports, stuckWriteMs, snapshotLimits }: ReplicaOptions) {
+  constructor({ id, raft, store, ports, snapshotLimits }: ReplicaOptions) {
     this.#raft = raft;
     this.#ports = ports;
-    this.#stuckWriteMs = stuckWriteMs;
     this.#formats = new CommandFormats(
       raft,
       (server) => server === id || ports.readsBatches(server),
@@ -255,10 +251,8 @@ export class Replica {
     this.#guard(() => {
       this.#turn();
       const now = this.#ports.now();
-      if (this.#writeStarted !== undefined && now - this.#writeStarted > this.#stuckWriteMs) {
-        this.#raft.stepDown('its disk has not finished a write', now);
-      }
       this.#raft.tick(now);
+      if (!this.#raft.isLeader) this.#leaveProposals(now);
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
       this.store.sweep(limits.sweptPerTick);
@@ -314,7 +308,7 @@ export class Replica {
    * peer.
    */
   #propose(now: number): void {
-    if (this.#writeStarted !== undefined || !this.#proposals.hasWaiting) return;
+    if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.next;
     const batches = this.#nextBatches(format, now);
     for (const [place, waiting] of batches.entries()) {
@@ -340,6 +334,15 @@ export class Replica {
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
     return this.#proposals.takeBatches(format, this.#largeWrites.bytesMax(now));
+  }
+
+  /**
+   * A former leader whose disk hangs does not learn what became of its entries. Their callers are told so, and can ask
+   * the new leader.
+   */
+  #leaveProposals(now: number): void {
+    if (!this.#isWriting || !this.#proposals.areOpen || this.leader === undefined) return;
+    if (!this.#raft.currency(now).isCurrent) this.#proposals.restored(Number.POSITIVE_INFINITY);
   }
 
   #expire(): void {
@@ -368,7 +371,7 @@ export class Replica {
   #pump(): void {
     const output = this.#raft.takeOutput();
     for (const message of output.messages) this.#ports.send(message);
-    if (this.#writeStarted === undefined) this.#write();
+    if (!this.#isWriting) this.#write();
     this.#release(output);
     if (!this.#applier.isRestoring) this.#snapshots.saveIfDue(this.#raft, this.store);
     this.#sendCommitLater();
@@ -404,6 +407,7 @@ export class Replica {
     this.#applier.add(output.committed);
     if (this.#applier.isDue) {
       this.#applier.applySome();
+      this.#raft.applied(this.store.appliedIndex);
       this.#reads.applied(this.store.appliedIndex);
     }
     if (this.#applier.isDue) this.#wake();
@@ -415,13 +419,13 @@ export class Replica {
     if (taken === undefined) return;
     const write = { ...taken, commitIndex: this.#raft.commitIndex };
     const started = this.#ports.now();
-    this.#writeStarted = started;
+    this.#isWriting = true;
     this.#ports.disk.write(write, (error) => {
       if (this.#stopped) return;
       this.#guard(() => {
         if (error !== undefined) throw error;
         const now = this.#ports.now();
-        this.#writeStarted = undefined;
+        this.#isWriting = false;
         this.#ports.observer.writeDurable(now - started, write.entries.length);
         this.#raft.written(write.sequence, now);
         this.#turn();
@@ -442,6 +446,7 @@ export class Replica {
   #restored(meta: SnapshotMeta): void {
     this.#snapshots.restored(meta);
     this.#proposals.restored(meta.index);
+    this.#raft.applied(meta.index);
     // Reads may wait for an index that the snapshot contains, and the next entry may take long.
     this.#reads.applied(this.store.appliedIndex);
   }

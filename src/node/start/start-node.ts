@@ -124,7 +124,6 @@ async function startParts(
     store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
-    stuckWriteMs: settings.electionTimeoutMs,
     snapshotLimits: defaultSnapshotLimits,
     ports: {
       now: monotonicMs,

@@ -22,8 +22,15 @@ export class PeerClient {
 
   constructor(options: PeerClientOptions) {
     this.#options = options;
-    this.#heartbeats = new PeerConnection(options);
     this.#log = new PeerConnection(options);
+    this.#heartbeats = new PeerConnection({
+      ...options,
+      onResponse: (response) => {
+        // The acknowledgement of entries waits for the peer's disk, however slow that is.
+        if (response.type === 'appendEntriesResponse' && response.writingMs) this.#log.prolong();
+        options.onResponse(response);
+      },
+    });
   }
 
   /** Whether nothing is under way and no connection is open. */

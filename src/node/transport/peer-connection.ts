@@ -44,7 +44,7 @@ export interface PeerConnectionOptions {
 interface PendingRequest {
   readonly request: RaftRequest;
   readonly bytes: Buffer;
-  readonly deadline: number;
+  deadline: number;
 }
 
 /**
@@ -104,6 +104,13 @@ export class PeerConnection {
     if (this.#state.type === 'open') this.#state.socket.write(bytes);
     if (this.#state.type === 'idle') this.#connect();
     if (this.#timer === undefined) this.#setTimer(this.#options.rpcTimeoutMs);
+  }
+
+  /** Starts the time of the waiting requests again, because the peer is still at work on them. */
+  prolong(): void {
+    if (this.#state.type !== 'open') return;
+    const deadline = performance.now() + this.#options.rpcTimeoutMs;
+    for (const pending of this.#pending) pending.deadline = deadline;
   }
 
   /** The peer was heard from, so the next request may connect at once. */
@@ -238,7 +245,7 @@ export class PeerConnection {
    * timers before it reads sockets, so the response may have been there for long.
    */
   #expire(head: PendingRequest, turns: number): void {
-    if (this.#pending[0] !== head) {
+    if (this.#pending[0] !== head || performance.now() < head.deadline) {
       if (this.#timer === undefined && this.#state.type !== 'closed') this.#checkTimes();
     } else if (turns > 0) setImmediate(() => this.#expire(head, turns - 1));
     else this.#fail(`no answer within ${this.#options.rpcTimeoutMs} ms`);
@@ -323,6 +330,8 @@ function isSameFrame(a: AppendEntries, b: AppendEntries): boolean {
     a.prevLogIndex === b.prevLogIndex &&
     a.leaderCommit === b.leaderCommit &&
     a.heartbeat === b.heartbeat &&
+    a.commitBound === b.commitBound &&
+    a.paceMs === b.paceMs &&
     a.term === b.term &&
     a.clusterId === b.clusterId &&
     a.prevLogTerm === b.prevLogTerm &&

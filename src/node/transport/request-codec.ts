@@ -175,6 +175,8 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     PrevLogEntry: prevLogIndex,
     PrevLogTerm: prevLogTerm,
     Term: request.term,
+    CommitBound: request.commitBound ?? 0,
+    PaceMs: request.paceMs ?? 0,
   });
 }
 
@@ -221,6 +223,8 @@ function decodeAppendEntries(
     entries,
     leaderCommit,
     heartbeat: entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0,
+    commitBound: record.CommitBound || undefined,
+    paceMs: record.PaceMs || undefined,
   };
   const problem = problemOfEntries(entries, message);
   if (problem !== undefined) throw refused(problem);

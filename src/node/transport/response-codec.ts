@@ -36,6 +36,9 @@ export function encodeResponse(response: RaftResponse): Buffer {
         NoRetryBackoff: response.noRetryBackoff,
         Success: response.success,
         Term: response.term,
+        WritingMs: response.writingMs ?? 0,
+        LastWriteMs: response.lastWriteMs ?? 0,
+        Unapplied: response.unapplied ?? 0,
       });
     case 'requestVoteResponse':
       return answered(requestVoteResponseRecord, {
@@ -102,6 +105,9 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         lastLogIndex: record.LastLog,
         success: record.Success,
         noRetryBackoff: record.NoRetryBackoff,
+        writingMs: record.WritingMs || undefined,
+        lastWriteMs: record.LastWriteMs || undefined,
+        unapplied: record.Unapplied || undefined,
       };
     }
     case 'requestVote': {

@@ -98,6 +98,9 @@ export const appendEntriesRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...ofRequest,
+  /** Only in heartbeats, by which a follower knows whether it is current. */
+  CommitBound: omitEmpty(uint),
+  PaceMs: omitEmpty(uint),
 });
 
 export const appendEntriesResponseRecord = struct({
@@ -109,6 +112,10 @@ export const appendEntriesResponseRecord = struct({
   Success: bool,
   Term: uint,
   ...ofAnswer,
+  /** Only to heartbeats, by which a leader knows why a follower lags. */
+  WritingMs: omitEmpty(uint),
+  LastWriteMs: omitEmpty(uint),
+  Unapplied: omitEmpty(uint),
 });
 
 export const requestVoteRecord = struct({

@@ -116,7 +116,6 @@ async function startNode(options: Options) {
     id,
     raft,
     store: await loadStore(storage, durable.snapshot),
-    stuckWriteMs: settings.electionTimeoutMs,
     snapshotLimits: {
       logBytesMin: Number.MAX_SAFE_INTEGER,
       logBytesMax: Number.MAX_SAFE_INTEGER,

@@ -95,26 +95,24 @@ describe('LogMatching (I3)', () => {
 
 describe('Promises (I8)', () => {
   const envelope = { rpcId: 1, from: 'n1', fromAddress: '', to: 'n2', toAddress: '', term: 2 };
-  const votes: readonly RaftMessage[] = [
-    {
-      ...envelope,
-      type: 'requestVote',
-      lastLogIndex: 0,
-      lastLogTerm: 0,
-      leadershipTransfer: false,
-    },
-    { ...envelope, type: 'requestVoteResponse', granted: true },
-  ];
 
-  it.each(votes)('notices that $type leaves before term and vote are on disk', (message) => {
+  it('notices a vote that leaves before term and vote are on disk', () => {
+    const message: RaftMessage = { ...envelope, type: 'requestVoteResponse', granted: true };
     const disk = new LogView();
     const promises = new Promises('n1');
     expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sends .* with term 0 on disk/);
     disk.apply({ hardState: { ...nobody, term: 2 }, entries: [] });
     expect(() => promises.leaves(message, disk)).toThrow(/I8: n1 sends .* vote is on disk/);
-    const votedFor = message.type === 'requestVote' ? 'n1' : 'n2';
-    disk.apply({ hardState: { term: 2, votedFor, votedForAddress: '' }, entries: [] });
+    disk.apply({ hardState: { term: 2, votedFor: 'n2', votedForAddress: '' }, entries: [] });
     expect(() => promises.leaves(message, disk)).not.toThrow();
+  });
+
+  it('notices a candidate that names a log that is not on disk', () => {
+    const log = { lastLogIndex: 2, lastLogTerm: 1, leadershipTransfer: false };
+    const message: RaftMessage = { ...envelope, ...log, type: 'requestVote' };
+    const promises = new Promises('n1');
+    expect(() => promises.leaves(message, logOf(1))).toThrow(/before the log that it names/);
+    expect(() => promises.leaves(message, logOf(1, 1))).not.toThrow();
   });
 
   it('notices an acknowledged entry that is not on disk', () => {

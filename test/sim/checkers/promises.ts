@@ -31,7 +31,7 @@ export class Promises {
   leaves(message: RaftMessage, durable: LogView): void {
     const { hardState } = durable;
     const what = (): string => `${this.#node} sends ${message.type} of term ${message.term}`;
-    if (!isVoteless(message)) {
+    if (this.#restsOnTerm(message)) {
       check(
         message.term <= hardState.term,
         'I8',
@@ -41,9 +41,9 @@ export class Promises {
     switch (message.type) {
       case 'requestVote':
         check(
-          hardState.term > message.term || hardState.votedFor === this.#node,
+          durable.has(message.lastLogIndex, message.lastLogTerm),
           'I8',
-          () => `${what()} before its own vote is on disk`,
+          () => `${what()} before the log that it names is on disk`,
         );
         break;
       case 'requestVoteResponse':
@@ -60,6 +60,13 @@ export class Promises {
         break;
       default:
     }
+  }
+
+  /** Whether the message leads, votes or acknowledges in its term. */
+  #restsOnTerm(message: RaftMessage): boolean {
+    if (message.type === 'appendEntries' || message.type === 'installSnapshot') return true;
+    if (message.type === 'requestVoteResponse') return message.granted;
+    return 'success' in message && message.success && this.#proofs.has(message.rpcId);
   }
 
   #acknowledges(
@@ -81,17 +88,4 @@ export class Promises {
 function proofOf({ prevLogIndex, prevLogTerm, entries }: AppendEntries): Proof {
   const last = entries.at(-1);
   return last ?? { index: prevLogIndex, term: prevLogTerm };
-}
-
-/** The term of these messages is a proposal, that of a request, or missing. */
-function isVoteless({ type }: RaftMessage): boolean {
-  switch (type) {
-    case 'preVote':
-    case 'preVoteResponse':
-    case 'timeoutNow':
-    case 'timeoutNowResponse':
-      return true;
-    default:
-      return false;
-  }
 }

@@ -151,7 +151,6 @@ export class Watch implements Observer {
         break;
       case 'requestVote':
         if (this.elections.isContested(id, message.term)) this.#hit('splitVote');
-        this.elections.voted(id, message.term, id);
         break;
       case 'requestVoteResponse':
         if (message.granted) this.elections.voted(id, message.term, message.to);
@@ -345,6 +344,10 @@ export class Watch implements Observer {
       this.#hit('twoLeadersAtOnce');
     }
     const { configuration } = process.raft;
+    const { hardState } = this.diskOf(process.machine);
+    const hasVoted = hardState.term === term && hardState.votedFor === node;
+    check(hasVoted, 'I8', () => `${node} leads in term ${term} before its own vote is on disk`);
+    this.elections.voted(node, term, node);
     this.elections.won(node, term, configuration);
   }
 

@@ -56,7 +56,6 @@ export class SimProcess implements RunningProcess {
       raft: this.raft,
       store: opened.store,
       ports: this.#ports(),
-      stuckWriteMs: profile.stuckWriteMs,
       snapshotLimits: {
         logBytesMin: 64 * 1024,
         logBytesMax: 256 * 1024,

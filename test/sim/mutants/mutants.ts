@@ -19,10 +19,12 @@ const kv = 'src/node/kv';
 
 export const mutants: readonly Mutant[] = [
   one('pre-votes count as votes', `${raft}/election.ts`, {
-    '} else if (response.granted && response.term === proposed) {':
-      '} else if (response.granted && response.term >= proposed - 1) {',
-    "if (role.type !== 'candidate' || role.phase !== phase || role.rpcIds.get(from) !== rpcId) return;":
-      "if (role.type !== 'candidate' || rpcId < 0) return;",
+    'if (isWon(role.votes)) becomeLeader(state);':
+      'if (isWon(role.votes) || (role.votes && isWon(role.preVotes))) becomeLeader(state);',
+  }),
+  one('a candidate wins before its own vote is on disk', `${raft}/election.ts`, {
+    "role.type !== 'candidate' || !persistence.isVoteDurable":
+      "role.type !== 'candidate' || !persistence",
   }),
   one('the vote is forgotten at a restart', `${raft}/initial-state.ts`, {
     'new Persistence(hardState, log)':
@@ -70,7 +72,7 @@ export const mutants: readonly Mutant[] = [
     '  return version;\n}': '  return Math.min(version, clusterVersions.first);\n}',
   }),
   one('votes leave before they are on disk', `${raft}/output.ts`, {
-    'after: Math.max(after, this.#persistence.hardStateSequence)': 'after',
+    'Math.max(after, this.#persistence.hardStateSequence)': 'after',
   }),
   one('appends are acknowledged before they are on disk', `${raft}/append.ts`, {
     'persistence.sequenceOf(provedIndex)': '0',
@@ -84,8 +86,7 @@ export const mutants: readonly Mutant[] = [
     "invariant(this.#durableIndex <= this.log.lastIndex, 'what is durable is in the log');": '',
   }),
   one('acknowledgements of an older term still leave', `${raft}/output.ts`, {
-    'const message = withdrawn(held.message, term);':
-      'const message = withdrawn(held.message, term) && held.message;',
+    'this.send(withdrawn(message, term));': 'this.send(withdrawn(message, term) && message);',
   }),
   one('entries of older terms commit by counting', `${raft}/commit.ts`, {
     'if (index <= state.commitIndex || index < leadership.startIndex) return;':

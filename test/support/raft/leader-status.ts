@@ -3,6 +3,15 @@ import type { PeerStatus, RaftStatus } from '../../../src/node/raft/status.ts';
 
 export const clusterId = '0123456789abcdef';
 
+/** The part of a node's status that says that it is current, and that nothing waits. */
+export const nodeInOrder = {
+  ...{ lagMs: 0, isCurrent: true, uncommittedMs: 0 },
+  disk: { writingMs: 0, lastWriteMs: 1, isSlow: false },
+} as const;
+
+/** The same of a peer. */
+export const peerInOrder = { lagMs: 10, isCurrent: true, writingMs: 0, unreachedMs: 0 } as const;
+
 /** What a leader knows of its voters. All are healthy unless `peers` says otherwise. */
 export function leaderStatus(
   leader: string,
@@ -12,14 +21,14 @@ export function leaderStatus(
   const indexes = { commitIndex: 9, lastIndex: 9, durableIndex: 9, snapshotIndex: 0 };
   return {
     ...{ role: 'leader', term: 2, leader: { id: leader, address: `${leader}:1` }, ...indexes },
-    ...{ leaderContactMs: 0, isBlank: false, isRemoved: false, logBytes: 0 },
+    ...{ leaderContactMs: 0, isBlank: false, isRemoved: false, logBytes: 0, ...nodeInOrder },
     cluster: { id: clusterId, version: 2 },
     configuration: { servers: voters.map((id) => ({ id, address: `${id}:1`, suffrage: 'voter' })) },
     configurationIndex: 1,
     peers: voters
       .filter((id) => id !== leader)
       .map((id) => ({
-        ...{ id, state: 'pipeline', matchIndex: 9, nextIndex: 10, inflight: 0 },
+        ...{ id, state: 'pipeline', matchIndex: 9, nextIndex: 10, inflight: 0, ...peerInOrder },
         ...{ lastContactMs: 10, acceptsHeartbeats: true, ...peers[id] },
       })),
   };

@@ -55,7 +55,6 @@ export class ReplicaHarness {
         now: 0,
       }),
       store: new Store(),
-      stuckWriteMs: 1000,
       snapshotLimits: {
         logBytesMin: manyEntries,
         logBytesMax: manyEntries,

@@ -14,6 +14,7 @@ import { inSlices } from '../../../src/node/server/time-slices.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
+import { nodeInOrder } from '../raft/leader-status.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
@@ -174,6 +175,8 @@ export class FakeNode implements LocalNode {
     const server = { id: this.id, address: '127.0.0.1:8400' };
     return {
       role: this.hasLeader ? 'leader' : 'candidate',
+      ...nodeInOrder,
+      isCurrent: this.hasLeader,
       isBlank: false,
       isRemoved: false,
       term: this.term,

@@ -1,0 +1,118 @@
+import { isInGrace } from './clock.ts';
+import { diskMs, isResponsive } from './lag.ts';
+import { hasQuorum } from './membership/quorum.ts';
+import type { Progress } from './progress.ts';
+import { stepDown } from './role.ts';
+import type { Leadership, RaftState } from './state.ts';
+import { handOver } from './transfer.ts';
+
+const limits = {
+  /** Other disks are better when they are so many times as fast. Equal ones differ by three syncs. */
+  betterFactor: 4,
+  /** In election timeouts: a write that takes this long is slow, ... */
+  slowWriteTimeouts: 0.5,
+  /** ... and so is a disk whose slow writes in a row have taken this long. */
+  slowDiskTimeouts: 5,
+  /** In election timeouts: a leader that gave way in vain tries that again after this time. */
+  retryTimeouts: 20,
+} as const;
+
+/**
+ * A leader that makes no progress gives way if a majority of the voters could do better without it.
+ * Otherwise it stays: a slow leader is better than none, and one that cannot commit still serves
+ * reads (docs/internals/decisions.md, "A leader is judged by its progress").
+ */
+export function tickProgress(state: RaftState, leadership: Leadership): void {
+  for (const peer of leadership.peers.values()) {
+    if (isInGrace(state) || !awaitsEntries(state, peer)) peer.servedAt = state.now;
+  }
+  if (isInGrace(state) || state.commitIndex === state.log.lastIndex) {
+    leadership.committedAt = state.now;
+  }
+  if (isInGrace(state) || leadership.transfer !== undefined) return;
+  if (hasWorseDisk(state, leadership)) {
+    state.gaveWayAt = state.now;
+    handOver(state, leadership, 'its disk is much slower than those of the others');
+  } else if (hasWorseLinks(state, leadership)) {
+    state.gaveWayAt = state.now;
+    stepDown(state, 'its entries do not reach a majority, its heartbeats do');
+  }
+}
+
+/** Whether a peer that answers heartbeats lacks entries, and nothing explains why. */
+function awaitsEntries(state: RaftState, peer: Progress): boolean {
+  const isSilent = state.now - (peer.contactAt ?? 0) >= state.settings.leaderLeaseTimeoutMs;
+  // A large snapshot takes any time. Only one that was lost tells of the link.
+  const getsSnapshot = peer.state === 'snapshot' && peer.failures === 0;
+  const isExcused = isSilent || getsSnapshot || peer.snapshotFrom !== undefined;
+  return peer.matchIndex < state.log.lastIndex && !isExcused && peer.writingMs === 0;
+}
+
+/**
+ * Whether entries do not reach this peer, though heartbeats do. The time is enough to replace a
+ * connection that broke without a sign.
+ */
+export function isUnreached(state: RaftState, peer: Progress): boolean {
+  return state.now - peer.servedAt >= stallMs(state);
+}
+
+function stallMs({ settings }: RaftState): number {
+  return settings.rpcTimeoutMs + settings.electionTimeoutMs;
+}
+
+/** The leader applies only what its own disk holds, so that disk sets the pace for all clients. */
+function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
+  const own = state.persistence.writeTimes(state.now);
+  if (own.writingMs < state.settings.electionTimeoutMs && !hasSlowDisk(state)) return false;
+  // What an older program or mökv does not report shows in how long it has owed an answer.
+  const peerMs = (peer: Progress): number =>
+    isUnreached(state, peer) ? diskMs(peer) : Math.max(diskMs(peer), state.now - peer.servedAt);
+  return areMajority(
+    state,
+    leadership,
+    (peer) => peerMs(peer) * limits.betterFactor <= diskMs(own),
+  );
+}
+
+/**
+ * Whether nothing is committed only because of the peers that entries do not reach, and the other
+ * voters could elect a leader. Whether they reach each other shows only when they try.
+ */
+function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
+  const { now, settings, gaveWayAt = Number.NEGATIVE_INFINITY } = state;
+  if (now - leadership.committedAt < stallMs(state)) return false;
+  if (now - gaveWayAt < limits.retryTimeouts * settings.electionTimeoutMs) return false;
+  const wouldAcknowledge = (peer: Progress | undefined): boolean =>
+    peer !== undefined && (isUnreached(state, peer) || peer.matchIndex > state.commitIndex);
+  const wouldCommit = hasQuorum(
+    state.membership.configuration,
+    (voter) => voter === state.id || wouldAcknowledge(leadership.peers.get(voter)),
+  );
+  const isIdle = (peer: Progress): boolean => peer.writingMs === 0;
+  const isAnyUnreached = [...leadership.peers.values()].some((peer) => isUnreached(state, peer));
+  return wouldCommit && isAnyUnreached && areMajority(state, leadership, isIdle);
+}
+
+/** Whether the peers that could vote, and pass the test, are a majority without the leader. */
+function areMajority(
+  state: RaftState,
+  leadership: Leadership,
+  test: (peer: Progress) => boolean,
+): boolean {
+  return hasQuorum(state.membership.configuration, (voter) => {
+    const peer = leadership.peers.get(voter);
+    return peer !== undefined && isResponsive(state, peer) && test(peer);
+  });
+}
+
+/** Counts the write that has just become durable. */
+export function noteWrite(state: RaftState): void {
+  const { lastWriteMs: ms } = state.persistence.writeTimes(state.now);
+  const isSlow = ms >= limits.slowWriteTimeouts * state.settings.electionTimeoutMs;
+  state.slowWritesMs = isSlow ? state.slowWritesMs + ms : 0;
+}
+
+/** Whether the last writes were all slow, for some seconds. */
+export function hasSlowDisk({ slowWritesMs, settings }: RaftState): boolean {
+  return slowWritesMs >= limits.slowDiskTimeouts * settings.electionTimeoutMs;
+}
