@@ -3362,6 +3362,12 @@ export namespace mokv {
 
             /** StatusResponse alarms */
             alarms?: (mokv.v1.IAlarm[]|null);
+
+            /** StatusResponse behind */
+            behind?: (boolean|null);
+
+            /** StatusResponse lagMs */
+            lagMs?: (number|null);
         }
 
         /** Represents a StatusResponse. */
@@ -3483,6 +3489,12 @@ export namespace mokv {
 
             /** StatusResponse alarms. */
             public alarms: mokv.v1.IAlarm[];
+
+            /** StatusResponse behind. */
+            public behind?: (boolean|null);
+
+            /** StatusResponse lagMs. */
+            public lagMs?: (number|null);
 
             /**
              * Creates a new StatusResponse instance using the specified properties.
@@ -3854,6 +3866,12 @@ export namespace mokv {
 
             /** PeerProgress withholdsVote */
             withholdsVote?: (boolean|null);
+
+            /** PeerProgress behind */
+            behind?: (boolean|null);
+
+            /** PeerProgress lagMs */
+            lagMs?: (number|null);
         }
 
         /** Represents a PeerProgress. */
@@ -3885,6 +3903,12 @@ export namespace mokv {
 
             /** PeerProgress withholdsVote. */
             public withholdsVote: boolean;
+
+            /** PeerProgress behind. */
+            public behind?: (boolean|null);
+
+            /** PeerProgress lagMs. */
+            public lagMs?: (number|null);
 
             /**
              * Creates a new PeerProgress instance using the specified properties.

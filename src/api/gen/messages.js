@@ -8697,6 +8697,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IBackupStatus|null} [backup] StatusResponse backup
              * @property {string|null} [commit] StatusResponse commit
              * @property {Array.<mokv.v1.IAlarm>|null} [alarms] StatusResponse alarms
+             * @property {boolean|null} [behind] StatusResponse behind
+             * @property {number|null} [lagMs] StatusResponse lagMs
              */
 
             /**
@@ -9015,12 +9017,40 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.alarms = $util.emptyArray;
 
+            /**
+             * StatusResponse behind.
+             * @member {boolean|null|undefined} behind
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.behind = null;
+
+            /**
+             * StatusResponse lagMs.
+             * @member {number|null|undefined} lagMs
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.lagMs = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(StatusResponse.prototype, "_leaderContactMs", {
                 get: $util.oneOfGetter($oneOfFields = ["leaderContactMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_behind", {
+                get: $util.oneOfGetter($oneOfFields = ["behind"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(StatusResponse.prototype, "_lagMs", {
+                get: $util.oneOfGetter($oneOfFields = ["lagMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -9131,6 +9161,10 @@ export const mokv = $root.mokv = (() => {
                 if (message.alarms != null && message.alarms.length)
                     for (let i = 0; i < message.alarms.length; ++i)
                         $root.mokv.v1.Alarm.encode(message.alarms[i], writer.uint32(/* id 37, wireType 2 =*/298).fork(), q + 1).ldelim();
+                if (message.behind != null && Object.hasOwnProperty.call(message, "behind"))
+                    writer.uint32(/* id 45, wireType 0 =*/360).bool(message.behind);
+                if (message.lagMs != null && Object.hasOwnProperty.call(message, "lagMs"))
+                    writer.uint32(/* id 46, wireType 0 =*/368).uint64(message.lagMs);
                 return writer;
             };
 
@@ -9324,6 +9358,14 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.alarms && message.alarms.length))
                                 message.alarms = [];
                             message.alarms.push($root.mokv.v1.Alarm.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 45: {
+                            message.behind = reader.bool();
+                            break;
+                        }
+                    case 46: {
+                            message.lagMs = reader.uint64();
                             break;
                         }
                     default:
@@ -10198,6 +10240,8 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [inFlight] PeerProgress inFlight
              * @property {number|null} [lastContactMs] PeerProgress lastContactMs
              * @property {boolean|null} [withholdsVote] PeerProgress withholdsVote
+             * @property {boolean|null} [behind] PeerProgress behind
+             * @property {number|null} [lagMs] PeerProgress lagMs
              */
 
             /**
@@ -10271,12 +10315,40 @@ export const mokv = $root.mokv = (() => {
              */
             PeerProgress.prototype.withholdsVote = false;
 
+            /**
+             * PeerProgress behind.
+             * @member {boolean|null|undefined} behind
+             * @memberof mokv.v1.PeerProgress
+             * @instance
+             */
+            PeerProgress.prototype.behind = null;
+
+            /**
+             * PeerProgress lagMs.
+             * @member {number|null|undefined} lagMs
+             * @memberof mokv.v1.PeerProgress
+             * @instance
+             */
+            PeerProgress.prototype.lagMs = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(PeerProgress.prototype, "_lastContactMs", {
                 get: $util.oneOfGetter($oneOfFields = ["lastContactMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(PeerProgress.prototype, "_behind", {
+                get: $util.oneOfGetter($oneOfFields = ["behind"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(PeerProgress.prototype, "_lagMs", {
+                get: $util.oneOfGetter($oneOfFields = ["lagMs"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -10322,6 +10394,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.lastContactMs);
                 if (message.withholdsVote != null && Object.hasOwnProperty.call(message, "withholdsVote"))
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.withholdsVote);
+                if (message.behind != null && Object.hasOwnProperty.call(message, "behind"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.behind);
+                if (message.lagMs != null && Object.hasOwnProperty.call(message, "lagMs"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.lagMs);
                 return writer;
             };
 
@@ -10385,6 +10461,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 7: {
                             message.withholdsVote = reader.bool();
+                            break;
+                        }
+                    case 8: {
+                            message.behind = reader.bool();
+                            break;
+                        }
+                    case 9: {
+                            message.lagMs = reader.uint64();
                             break;
                         }
                     default:

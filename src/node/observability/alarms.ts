@@ -5,6 +5,11 @@ type Severity = 'warning' | 'critical';
 
 /** Every kind of alarm, with its severity. The names are part of the API: docs/running/alarms.md lists them. */
 const severities = {
+  'nothing-committed': 'critical',
+  'disk-hangs': 'critical',
+  'disk-slow': 'warning',
+  'entries-not-delivered': 'warning',
+  behind: 'warning',
   'contents-differ': 'critical',
   'damaged-file': 'critical',
 } as const satisfies Record<string, Severity>;

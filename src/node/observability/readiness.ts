@@ -1,5 +1,6 @@
 import type { Logger } from '../../shared/logger.ts';
 import type { LocalNode, NodeStatus } from '../server/local-node.ts';
+import { lagText } from './progress-alarms.ts';
 
 const limits = {
   pollMs: 250,
@@ -11,10 +12,10 @@ export type ReadinessState =
   | { readonly type: 'notReady'; readonly reason: string };
 
 /**
- * Tells whether this node can serve. It must know a leader, and a read barrier must have passed since the start, which
- * proves that the node has everything that was acknowledged before.
+ * Tells whether this node can serve. It must be current (raft/current.ts), and a read barrier must have passed since
+ * the start, which proves that the node has everything that was acknowledged before.
  *
- *   starting --leader known, read barrier passed--> ready <--leader lost / known again--> no leader
+ *   starting --leader known, read barrier passed--> ready <--current / not current--> no leader, or behind
  */
 export class Readiness {
   readonly #node: LocalNode;
@@ -42,6 +43,7 @@ export class Readiness {
       const reason = `catching up: applied ${appliedIndex} of at least ${raft.commitIndex}`;
       return { type: 'notReady', reason };
     }
+    if (!raft.isCurrent) return { type: 'notReady', reason: `behind: ${lagText(raft)}` };
     return { type: 'ready' };
   }
 

@@ -65,6 +65,16 @@ function roleMetrics(raft: () => RaftStatus): MetricFamily[] {
       read: () => Number(raft().leader !== undefined),
     },
     {
+      name: 'mokv_raft_current',
+      help: '1 while the node is current: it knows a leader, and has applied what was committed a few seconds ago.',
+      read: () => Number(raft().isCurrent),
+    },
+    {
+      name: 'mokv_raft_lag_seconds',
+      help: 'The node has applied everything that was committed so long ago. Infinite until it first has.',
+      read: () => (raft().lagMs ?? Number.POSITIVE_INFINITY) / 1000,
+    },
+    {
       name: 'mokv_raft_voters',
       help: 'Voters of the configuration.',
       read: () => raft().configuration.servers.filter((one) => one.suffrage === 'voter').length,
@@ -95,6 +105,11 @@ function peerMetrics(raft: () => RaftStatus): MetricFamily[] {
       read: () => ofPeers((peer) => Number(isReachable(peer))),
     },
     {
+      name: 'mokv_raft_peer_current',
+      help: 'On the leader: 1 while this member is current.',
+      read: () => ofPeers((peer) => Number(peer.isCurrent)),
+    },
+    {
       name: 'mokv_raft_peer_lag_entries',
       help: 'On the leader: committed entries that this member has not confirmed.',
       read: () => ofPeers((peer, { commitIndex }) => Math.max(0, commitIndex - peer.matchIndex)),
@@ -114,6 +129,11 @@ function logMetrics(raft: () => RaftStatus): MetricFamily[] {
       name: 'mokv_raft_durable_index',
       help: 'Index of the last entry on the disk.',
       read: () => raft().durableIndex,
+    },
+    {
+      name: 'mokv_log_sync_waiting_seconds',
+      help: 'How long the write to the log that is under way has taken so far; 0 when there is none.',
+      read: () => raft().disk.writingMs / 1000,
     },
     {
       name: 'mokv_raft_snapshot_index',

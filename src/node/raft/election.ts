@@ -1,8 +1,8 @@
 import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { isInGrace, nextElectionAt } from './clock.ts';
+import { measureLag } from './current.ts';
 import { entryTypes, noBytes } from './entry.ts';
-import { measureLag } from './lag.ts';
 import { mayVote } from './membership/blank.ts';
 import { clusterInLog } from './membership/cluster.ts';
 import {

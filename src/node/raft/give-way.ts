@@ -1,5 +1,5 @@
 import { isInGrace } from './clock.ts';
-import { diskMs, isResponsive } from './lag.ts';
+import { diskMs, isResponsive } from './current.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { Progress } from './progress.ts';
 import { stepDown } from './role.ts';

@@ -1,5 +1,5 @@
 import { majorityOf } from '../../shared/majority.ts';
-import { commitBound } from './lag.ts';
+import { commitBound } from './current.ts';
 import { votersOf } from './membership/configuration.ts';
 import type { AppendEntriesResponse } from './messages.ts';
 import type { Progress } from './progress.ts';

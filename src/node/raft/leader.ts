@@ -1,8 +1,8 @@
 import { isInGrace } from './clock.ts';
 import { advanceCommit } from './commit.ts';
+import { measureLag } from './current.ts';
 import { tickProgress } from './give-way.ts';
 import { askQuorum, tickHeartbeats } from './heartbeat.ts';
-import { measureLag } from './lag.ts';
 import { raiseClusterVersion } from './membership/cluster.ts';
 import { isVoter } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';

@@ -47,7 +47,7 @@ export interface AppendEntries extends Envelope {
   readonly heartbeat: boolean;
   /**
    * Only in heartbeats of mokv: nothing is committed after this index. It commits nothing, and tells
-   * the receiver whether it is current (lag.ts).
+   * the receiver whether it is current (current.ts).
    */
   readonly commitBound?: number | undefined;
   /** With it: how long a write takes on the fastest majority of the disks. */

@@ -168,8 +168,10 @@ describe('Raft', () => {
   describe('as a voter (raft-wire §5)', () => {
     const granted = (requests: RequestVote[], configuration = voters('a', 'b', 'c')) => {
       const raft = raftOf(durableOf(configuration));
-      for (const request of requests) raft.step(request, 10);
-      const { messages } = drain(raft, 10);
+      const messages = requests.flatMap((request) => {
+        raft.step(request, 10);
+        return drain(raft, 10).messages;
+      });
       return messages.map((message) => [message.term, 'granted' in message && message.granted]);
     };
 

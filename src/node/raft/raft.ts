@@ -3,6 +3,7 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
+import { isHeldUp } from './current.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
 import { noteWrite } from './give-way.ts';
@@ -263,6 +264,11 @@ export class Raft {
   /** The same as in `status()`, which costs more. */
   get leader(): Leader | undefined {
     return knownLeader(this.#state);
+  }
+
+  /** Whether a linearizable read would wait much longer here than on the leader. */
+  get isHeldUp(): boolean {
+    return isHeldUp(this.#state);
   }
 
   get term(): number {

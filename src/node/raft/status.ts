@@ -1,6 +1,6 @@
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
+import { commitBound, isCurrent } from './current.ts';
 import { hasSlowDisk, isUnreached } from './give-way.ts';
-import { isCurrent } from './lag.ts';
 import { isBlank } from './membership/blank.ts';
 import { type Configuration, type ServerId, serverOf } from './membership/configuration.ts';
 import { quorumContactAt } from './membership/quorum.ts';
@@ -40,7 +40,9 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
 
 /** A node that knows no leader cannot know what is committed. */
 export function currencyOf(state: RaftState, now: number): Currency {
-  const lagMs = state.lag.msAt(now);
+  const { role, appliedIndex, lag } = state;
+  const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
+  const lagMs = hasAll ? leaderContactMs(state, now) : lag.msAt(now);
   return { lagMs, isCurrent: knownLeader(state) !== undefined && isCurrent(state, lagMs) };
 }
 
@@ -95,7 +97,7 @@ export interface Currency {
    * has not got that far since it started; of a peer, since this leader began.
    */
   readonly lagMs: number | undefined;
-  /** By the definition in lag.ts. A node that is not current is behind. */
+  /** By the definition in current.ts. A node that is not current is behind. */
   readonly isCurrent: boolean;
 }
 

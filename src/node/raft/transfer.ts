@@ -1,6 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
+import { isResponsive } from './current.ts';
 import { mayCampaign, requestVotes } from './election.ts';
-import { isResponsive } from './lag.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { TimeoutNow } from './messages.ts';
 import type { Refusal } from './output.ts';

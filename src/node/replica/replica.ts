@@ -103,6 +103,10 @@ export class Replica {
     return this.#raft.leader;
   }
 
+  get isHeldUp(): boolean {
+    return this.#raft.isHeldUp;
+  }
+
   get term(): number {
     return this.#raft.term;
   }

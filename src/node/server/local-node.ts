@@ -22,6 +22,8 @@ export interface LocalNode extends StoreClock {
   /** May be this node. Undefined while none is known. */
   readonly leader: Leader | undefined;
   readonly term: number;
+  /** It follows, and is behind or has a much slower disk than the others. The leader would answer a read sooner. */
+  readonly isHeldUp: boolean;
   /** Where clients reach a server of the Raft configuration. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**

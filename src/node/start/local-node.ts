@@ -32,6 +32,9 @@ export function localNodeOf(
     get timeMs() {
       return replica.timeMs;
     },
+    get isHeldUp() {
+      return replica.isHeldUp;
+    },
     get lastBatchMs() {
       return replica.store.timeMs;
     },

@@ -14,9 +14,11 @@ import { GossipAccess } from '../gossip-node/gossip-access.ts';
 import { checkGossipKey, startGossip } from '../gossip-node/start-gossip.ts';
 import { Membership } from '../membership/membership.ts';
 import { retire } from '../membership/retire.ts';
+import type { Alarms } from '../observability/alarms.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import { createMetrics, type Metrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
+import { watchProgress } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
 import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
 import type { DurableState } from '../raft/persistence.ts';
@@ -148,7 +150,7 @@ async function startParts(
   const node = localNodeOf(config.nodeName, replica, changes, clientAddresses(config, access));
   audit.clusterId = () => node.clusterId;
   const forwarding = startForwarding(shutdown, { config, node, replica, transport });
-  const { readiness, statistics } = startObserving(shutdown, node, log);
+  const { readiness, statistics } = startObserving(shutdown, node, log, alarms);
   const administration = new Administration({
     ...options,
     ...{ journal, replica, membership, readiness, reloads, ...tls },
@@ -218,12 +220,14 @@ function startObserving(
   shutdown: Shutdown,
   node: LocalNode,
   log: Logger,
+  alarms: Alarms,
 ): { readonly readiness: Readiness; readonly statistics: Statistics } {
   const readiness = new Readiness(node);
   shutdown.add(() => readiness.close());
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
   );
+  shutdown.add(watchProgress(alarms, () => node.status().raft));
   const statistics = new Statistics(() => node.status());
   shutdown.add(() => statistics.close());
   return { readiness, statistics };

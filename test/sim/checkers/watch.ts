@@ -347,7 +347,6 @@ export class Watch implements Observer {
     const { hardState } = this.diskOf(process.machine);
     const hasVoted = hardState.term === term && hardState.votedFor === node;
     check(hasVoted, 'I8', () => `${node} leads in term ${term} before its own vote is on disk`);
-    this.elections.voted(node, term, node);
     this.elections.won(node, term, configuration);
   }
 

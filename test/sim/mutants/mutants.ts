@@ -251,9 +251,10 @@ export const mutants: readonly Mutant[] = [
   }),
   one(
     'a hung disk does not depose the leader',
-    `${replica}/replica.ts`,
+    `${raft}/give-way.ts`,
     {
-      "this.#raft.stepDown('its disk has not finished a write', now);": '',
+      'if (hasWorseDisk(state, leadership)) {':
+        'if (hasWorseDisk(state, leadership) && state.now < 0) {',
     },
     'costs availability while the disk hangs; after the quiet begins nothing of it is left',
   ),

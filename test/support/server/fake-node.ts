@@ -26,6 +26,7 @@ export class FakeNode implements LocalNode {
   readonly commands: Command[] = [];
   /** How often a linearizable read asked the leader. */
   barriers = 0;
+  isHeldUp = false;
   hasLeader = true;
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */

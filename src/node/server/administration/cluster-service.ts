@@ -8,7 +8,7 @@ import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
-import type { PeerStatus } from '../../raft/status.ts';
+import type { Currency, PeerStatus } from '../../raft/status.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
@@ -194,6 +194,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     ...(raft.leaderContactMs === undefined
       ? {}
       : { leaderContactMs: Math.round(raft.leaderContactMs) }),
+    ...currencyOf(raft),
     ready: readiness.state().type === 'ready',
     drained: readiness.isDrained,
     rssBytes: process.memoryUsage.rss(),
@@ -219,7 +220,23 @@ function peerProgress(peer: PeerStatus): mokv.v1.IPeerProgress {
   const { id, state, matchIndex, nextIndex, inflight, lastContactMs, acceptsHeartbeats } = peer;
   const contact = lastContactMs === undefined ? {} : { lastContactMs: Math.round(lastContactMs) };
   const withholdsVote = !acceptsHeartbeats;
-  return { id, state, matchIndex, nextIndex, inFlight: inflight, withholdsVote, ...contact };
+  return {
+    id,
+    state,
+    matchIndex,
+    nextIndex,
+    inFlight: inflight,
+    withholdsVote,
+    ...contact,
+    ...currencyOf(peer),
+  };
+}
+
+function currencyOf({
+  isCurrent,
+  lagMs,
+}: Currency): Pick<mokv.v1.IPeerProgress, 'behind' | 'lagMs'> {
+  return { behind: !isCurrent, ...(lagMs === undefined ? {} : { lagMs: Math.round(lagMs) }) };
 }
 
 /** The methods of mokv.v1.Cluster that change one node. */

@@ -49,6 +49,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: kvMethods.range,
       ...{ onLeader: 'ifNeeded', relay, ...usesKeys('list') },
+      isLinearizable: (requestRange) => !isSerializable(requestRange),
       handle: (requestRange, _, call) =>
         answer(context, call, { requestRange }, rangeOf(requestRange)),
     }),
@@ -71,6 +72,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: kvMethods.txn,
       onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
+      isLinearizable: (requestTxn) => !readsOnly({ requestTxn }, isSerializable),
       ...{ relay, ...usesKeys('txn') },
       handle: (requestTxn, _, call) =>
         answer(context, call, { requestTxn }, transactionOf(requestTxn)),
@@ -165,6 +167,10 @@ async function execute(
   }
 }
 
+function isSerializable({ serializable }: pb.IRangeRequest): boolean {
+  return serializable === true;
+}
+
 async function resultOf(
   { node, member, reads, writes }: EtcdContext,
   call: ServedCall,
@@ -176,10 +182,9 @@ async function resultOf(
     invariant(operation.type !== 'range', 'a range is a query');
     return accepted(await writes.propose(call.user, operation), operation.type);
   }
-  const isSerializable = readsOnly(request, ({ serializable }) => serializable === true);
   const ranges = operationsOf(query).filter((each) => each.type === 'range');
   // A transaction that only compares has not asked for less than a linearizable answer.
-  if (!isSerializable || ranges.length === 0) await reads.barrier();
+  if (!readsOnly(request, isSerializable) || ranges.length === 0) await reads.barrier();
   else await member.serializable(Math.max(...ranges.map(({ revision }) => revision)));
   // The query would go back to an old revision without a pause.
   const old = ranges.find(({ revision }) => revision > 0);

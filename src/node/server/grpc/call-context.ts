@@ -64,7 +64,8 @@ export interface CallRecord {
 
 /** The checks and records that every call passes. */
 export interface Gate {
-  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader' | 'status'> & ClientAddresses;
+  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader' | 'isHeldUp' | 'status'> &
+    ClientAddresses;
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Authorization;
   readonly audit: AuditRecorder;
@@ -156,6 +157,11 @@ export class CallContext {
     if (!this.#call.requiresLeader || node.leader !== undefined) return;
     const { leaderContactMs = electionMs } = node.status().raft;
     if (leaderContactMs >= electionMs) throw notLeader(undefined);
+  }
+
+  /** @throws NOT_LEADER if the caller finds the leader itself. */
+  referToLeader(): void {
+    if (this.leaderCalls === undefined) throw notLeader(this.#gate.node.leader);
   }
 
   /** Whether so many responses wait for this user that no large one should be added. */

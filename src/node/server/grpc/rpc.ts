@@ -67,6 +67,8 @@ interface UnaryRpc<Request, Response> {
    * A function tells the requests that only the leader can do from those that it does if needed.
    */
   readonly onLeader?: true | 'ifNeeded' | ((request: Request) => boolean);
+  /** Tells the reads that wait for this node's disk. A node that is held up leaves them to the leader. */
+  readonly isLinearizable?: (request: Request) => boolean;
   /** Makes the response of this node from that of the leader. */
   readonly relay?: (response: Buffer) => Buffer;
   handle(request: Request, user: string, call: ServedCall): Promise<Response> | Response;
@@ -93,6 +95,8 @@ interface ServerStreamRpc<Request, Response> {
   readonly audit?: AuditRule<Request, undefined>;
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
+  /** As for a unary method. A stream is not passed on, so only a caller that finds the leader itself is sent there. */
+  readonly isLinearizable?: (request: Request) => boolean;
   /** Resolves when everything has been written. */
   handle(
     request: Request,
@@ -203,14 +207,16 @@ type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Res
 
 /** What each call needs, in an object of the same shape for all methods: V8 reads that faster. */
 function servedUnary<Request, Response>(gate: Gate, rpc: UnaryRpc<Request, Response>) {
-  const { method, requires, onLeader, relay, handle } = rpc;
+  const { method, requires, onLeader, isLinearizable, relay, handle } = rpc;
   const audit = callAudit(gate.audit, method.path, rpc.audit);
+  const codec = codecOf(method);
   return {
     gate,
     path: method.path,
-    codec: codecOf(method),
+    codec,
     requires,
     onLeader,
+    isLinearizable,
     relay,
     handle,
     audit,
@@ -227,11 +233,13 @@ async function serveUnary<Request, Response>(
   noteCall();
   const isRead = message instanceof Uint8Array;
   if (isRead && codec.isHeavy?.(message)) await heavyStep(context.peer);
-  const isElsewhere = !isLeader(gate.node) && needsLeader(rpc, message);
+  const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.isLinearizable, codec, message);
+  const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
   if (isElsewhere && (await isForwarded({ context, call, message, relay }))) return;
   const received = isRead ? codec.deserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received);
+    if (isHeldUp) context.referToLeader();
     const response = await rpc.handle(request, context.user, context);
     call.sendOnly(codec.serialize(response));
     context.succeeded();
@@ -245,13 +253,15 @@ async function serveUnary<Request, Response>(
   }
 }
 
-function needsLeader<Request, Response>(
-  { onLeader, codec }: ServedUnary<Request, Response>,
+/** Whether the rule is true, or is a test that the request passes. */
+function holdsOf<Request, Response>(
+  rule: UnaryRpc<Request, Response>['onLeader'],
+  codec: ServedUnary<Request, Response>['codec'],
   message: Buffer | MokvError,
 ): boolean {
-  if (typeof onLeader !== 'function') return onLeader === true;
+  if (typeof rule !== 'function') return rule === true;
   const request = Buffer.isBuffer(message) ? codec.deserialize(message) : message;
-  return !(request instanceof MokvError) && onLeader(request);
+  return !(request instanceof MokvError) && rule(request);
 }
 
 /** The leader cannot see whether the caller reads. A larger response is dropped when too many wait for it here. */
@@ -315,6 +325,7 @@ async function serveStream<Request, Response>(
   const context = new CallContext(gate, rpc.method.path, call);
   try {
     const request = context.admit(rpc.requires, received);
+    if (gate.node.isHeldUp && rpc.isLinearizable?.(request)) context.referToLeader();
     // An endless stream may last for days, so it is recorded when it begins.
     if (rpc.isEndless) audit?.(context, received, {});
     await rpc.handle(request, new ResponseStream(call), context.user, context);

@@ -42,6 +42,7 @@ import {
   txnResponseOf,
 } from './response-of-outcome.ts';
 import { sessionsRpc } from './sessions-rpc.ts';
+import { isPlainRead } from './store-reads.ts';
 
 /** The service api.KV, which mökv has, too. */
 export function kvRpcs(context: KeyContext): Rpc[] {
@@ -50,6 +51,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
     unary({
       method: kvService.get,
       onLeader: 'ifNeeded',
+      isLinearizable: isPlainRead,
       requires: { type: 'key', action: 'consume', keyOf: (request) => request.key },
       audit: { type: 'operation', operationOf: (get) => ({ get }), resultOf: (get) => ({ get }) },
       handle: (request, _user, call) => reads.get(request, call.peer),
@@ -82,6 +84,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
     }),
     serverStream({
       method: kvService.list,
+      isLinearizable: isPlainRead,
       requires: { type: 'someKey', actions: ['consume'] },
       audit: { type: 'range', operation: 'list', rangeOf: () => undefined },
       handle: async (request, stream, user) => {
@@ -137,6 +140,7 @@ export function keysRpcs(context: KeyContext): Rpc[] {
 function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
   return serverStream({
     method: { ...keysService.range, responseSerialize: (message: Buffer) => message },
+    isLinearizable: isPlainRead,
     requires: {
       type: 'asked',
       check: ({ range }, user, policy) => checkSomeOfRange({ user, policy }, 'consume', range),

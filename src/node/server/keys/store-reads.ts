@@ -151,14 +151,16 @@ export class StoreReads {
   }
 
   /**
-   * The time since the last contact with a leader. After a start it only counts when the node has caught up, because
+   * The time since the last contact with a leader, or since the node had all that was committed, if that is longer. After a start it only counts when the node has caught up, because
    * it may lack older writes until then. Without a leader, the data of a started node is at most as old as its last
    * batch.
    */
   #ageMs(): number {
-    const { leaderContactMs, leader, isRemoved } = this.#node.status().raft;
+    const { leaderContactMs, lagMs = 0, leader, isRemoved } = this.#node.status().raft;
     if (isRemoved) throw removedNode(this.#node.id);
-    if (this.#hasCaughtUp() && leaderContactMs !== undefined) return leaderContactMs;
+    if (this.#hasCaughtUp() && leaderContactMs !== undefined) {
+      return Math.max(leaderContactMs, lagMs);
+    }
     const { lastBatchMs } = this.#node;
     if (leader === undefined && lastBatchMs > 0) {
       // The clocks of two nodes can differ, but the data is at least as old as the start.
