@@ -14,6 +14,9 @@ export interface Operation {
   readonly answer: Answer;
 }
 
+/** What a client learns of an item. */
+export type ReadItem = Pick<Item, 'value' | 'modRevision'>;
+
 /** The prefix of keys that no history covers. Only the log shows what happens to them. */
 export const unrecordedPrefix = 'x';
 
@@ -47,11 +50,11 @@ export interface Expected {
 export type Answer =
   | { readonly type: 'set'; readonly revision: number; readonly created: boolean }
   | { readonly type: 'delete'; readonly revision: number; readonly existed: boolean }
-  | { readonly type: 'get'; readonly item: Item | undefined }
+  | { readonly type: 'get'; readonly item: ReadItem | undefined }
   | {
       readonly type: 'conditionFailed';
       readonly revision: number;
-      readonly current: Item | undefined;
+      readonly current: ReadItem | undefined;
     }
   /** The node answered that the operation had no effect and never will have one. */
   | { readonly type: 'notApplied' }

@@ -17,9 +17,10 @@ export interface Profile {
   readonly settings: RaftSettings;
   readonly snapshotEntriesMax: number;
   readonly tickMs: number;
-  /** The average times of a message and of a synced write without faults. */
+  /** The average times of a message and of a sync without faults. */
   readonly latencyMeanMs: number;
-  readonly writeMeanMs: number;
+  readonly syncMeanMs: number;
+  readonly segmentBytes: number;
   /**
    * Whether each entry holds a single command, as long as a node of mökv belongs to the cluster.
    */
@@ -71,7 +72,8 @@ export function profileOf(seed: number, minutes: number): Profile {
     snapshotEntriesMax: Math.round(dice.magnitude(5, 500)),
     tickMs,
     latencyMeanMs,
-    writeMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
+    syncMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
+    segmentBytes: Math.round(diceOf(seed, 'segments').magnitude(1000, 100_000)),
     singleCommands,
     clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
     workload: workloadOf(diceOf(seed, 'workload profile')),

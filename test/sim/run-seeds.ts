@@ -3,10 +3,13 @@ import { profileOf } from './profile.ts';
 import { type RunResult, run } from './run.ts';
 
 export interface SeedRange {
-  readonly first: number;
-  readonly count: number;
+  readonly seeds: readonly number[];
   readonly minutes: number;
   readonly jobs: number;
+}
+
+export function seedsFrom(first: number, count: number): readonly number[] {
+  return Array.from({ length: count }, (_, position) => first + position);
 }
 
 /** Runs all seeds, or until `onResult` returns that it has seen enough. */
@@ -14,14 +17,14 @@ export async function runSeeds(
   range: SeedRange,
   onResult: (result: RunResult) => 'goOn' | 'enough',
 ): Promise<void> {
-  const { first, count, minutes, jobs } = range;
+  const { seeds, minutes, jobs } = range;
   if (jobs > 1) {
     await runInWorkers(new URL('./seed-worker.ts', import.meta.url), range, onResult);
     return;
   }
   const restore = withoutStacks();
-  for (let seed = first; seed < first + count; seed += 1) {
-    if (onResult(run(profileOf(seed, minutes))) === 'enough') break;
+  for (const seed of seeds) {
+    if (onResult(await run(profileOf(seed, minutes))) === 'enough') break;
   }
   restore();
 }
@@ -42,14 +45,14 @@ export function withoutStacks(): () => void {
 /** @param worker a seed-worker.ts of this tree or of a copy */
 export async function runInWorkers(
   worker: URL,
-  { first, count, minutes, jobs }: SeedRange,
+  { seeds, minutes, jobs }: SeedRange,
   onResult: (result: RunResult) => 'goOn' | 'enough',
 ): Promise<void> {
   const children: ChildProcess[] = [];
   const ends: Promise<void>[] = [];
-  for (let job = 0; job < Math.min(jobs, count); job += 1) {
-    const share = Math.ceil((count - job) / jobs);
-    const child = fork(worker, [first + job, jobs, share, minutes].map(String), {
+  for (let job = 0; job < Math.min(jobs, seeds.length); job += 1) {
+    const share = seeds.filter((_, position) => position % jobs === job);
+    const child = fork(worker, [minutes, ...share].map(String), {
       serialization: 'advanced',
     });
     children.push(child);

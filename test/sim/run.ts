@@ -21,6 +21,7 @@ import { KnownAddresses } from './network/known-addresses.ts';
 import { Network } from './network/network.ts';
 import { type Profile, scheduleOf } from './profile.ts';
 import { Scheduler } from './scheduler.ts';
+import { divertNode } from './system/divert-node.ts';
 import { Trace } from './trace.ts';
 import type { World } from './world.ts';
 
@@ -64,15 +65,16 @@ interface KnownServers {
  * Runs one cluster from its first start to its last check. Only the profile and these faults decide
  * what happens.
  */
-export function run(
+export async function run(
   profile: Profile,
   faults: readonly ScheduledFault[] = scheduleOf(profile),
-): RunResult {
+): Promise<RunResult> {
+  await divertNode();
   const simulation = new Simulation(profile);
   let violation: Failure | undefined;
   try {
-    simulation.disturb(faults);
-    simulation.calmDown();
+    await simulation.disturb(faults);
+    await simulation.calmDown();
     simulation.checkEnd();
   } catch (error) {
     violation = simulation.failureOf(error);
@@ -157,25 +159,25 @@ class Simulation {
   }
 
   /** The safety phase: no invariant may be violated, whatever happens. */
-  disturb(faults: readonly ScheduledFault[]): void {
+  async disturb(faults: readonly ScheduledFault[]): Promise<void> {
     for (const { timeMs, fault, id } of faults) {
       this.#scheduler.after(timeMs, () => {
         this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
         this.#nemesis.strike(fault);
       });
     }
-    this.#scheduler.runUntil(this.#profile.safetyMs);
+    await this.#scheduler.runUntil(this.#profile.safetyMs);
   }
 
   /** The liveness phase (I19): all faults have ended, so the cluster must work. */
-  calmDown(): void {
+  async calmDown(): Promise<void> {
     this.#nemesis.stop();
     this.#network.heal();
     this.#world.knownAddresses.heal();
     for (const machine of this.#machines) machine.heal();
     const { electionTimeoutMs } = this.#profile.settings;
     const before = this.#acknowledged;
-    this.#runFor(electionTimeoutMs * limits.electionTimeoutsToCommit + this.#writingMs());
+    await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToCommit + this.#writingMs());
     const { leader } = this;
     if (this.#acknowledged === before) {
       throw new Violation(
@@ -183,19 +185,19 @@ class Simulation {
         `no write was acknowledged in ten election timeouts of quiet; ${leader}`,
       );
     }
-    this.#waitFor(() => this.#operator.isIdle, limits.repairMs);
+    await this.#waitFor(() => this.#operator.isIdle, limits.repairMs);
     this.#operator.stop();
     for (const client of [...this.#clients, ...this.#sessions]) client.stop();
-    this.#runFor(electionTimeoutMs * limits.electionTimeoutsToConverge);
-    this.#stayCalm(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
+    await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToConverge);
+    await this.#stayCalm(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
   }
 
   /**
    * I11: no node, and in particular no removed server, disturbs a leader that all nodes can reach.
    */
-  #stayCalm(durationMs: number): void {
+  async #stayCalm(durationMs: number): Promise<void> {
     const before = this.#watch.leaderOf();
-    this.#runFor(durationMs);
+    await this.#runFor(durationMs);
     const after = this.#watch.leaderOf();
     if (before === undefined || after !== before) {
       throw new Violation(
@@ -263,7 +265,7 @@ class Simulation {
       })),
     };
     for (const machine of founders) machine.bootstrap(bootstrapWrite(configuration));
-    for (const machine of this.#machines) machine.start();
+    for (const machine of this.#machines.slice(founders.length)) machine.start();
   }
 
   /** Servers that were not there at the bootstrap are added in the normal way. */
@@ -347,12 +349,12 @@ class Simulation {
     return timeoutMs + (20 * thinkMeanMs) / (clients * (1 - reads));
   }
 
-  #waitFor(condition: () => boolean, atMostMs: number): void {
+  async #waitFor(condition: () => boolean, atMostMs: number): Promise<void> {
     const end = this.#scheduler.now + atMostMs;
-    while (!condition() && this.#scheduler.now < end) this.#runFor(100);
+    while (!condition() && this.#scheduler.now < end) await this.#runFor(100);
   }
 
-  #runFor(durationMs: number): void {
-    this.#scheduler.runUntil(this.#scheduler.now + durationMs);
+  async #runFor(durationMs: number): Promise<void> {
+    await this.#scheduler.runUntil(this.#scheduler.now + durationMs);
   }
 }

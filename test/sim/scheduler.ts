@@ -30,6 +30,8 @@ export class Scheduler {
    */
   readonly #soon: Event[] = [];
   #soonDone = 0;
+  #expectsReactions = false;
+  #failure: { readonly error: unknown } | undefined;
 
   get now(): number {
     return this.#now;
@@ -56,15 +58,41 @@ export class Scheduler {
     event.run = undefined;
   }
 
+  /** The present event has settled a promise or made one. All that follows from it runs before the next event. */
+  expectReactions(): void {
+    this.#expectsReactions = true;
+  }
+
+  /** Ends the run if this work rejects, as an event does that throws. */
+  follow(work: Promise<unknown>): void {
+    this.expectReactions();
+    work.catch((error: unknown) => {
+      this.#failure ??= { error };
+    });
+  }
+
   /** Runs all events up to this time, which is the present time afterwards. */
-  runUntil(time: number): void {
+  async runUntil(time: number): Promise<void> {
+    // Only within a reaction does the next tick wait for all other reactions.
+    await Promise.resolve();
+    do {
+      await new Promise((resolve) => process.nextTick(resolve));
+      this.#expectsReactions = false;
+      if (this.#failure !== undefined) throw this.#failure.error;
+    } while (this.#runToReactions(time));
+    this.#now = time;
+  }
+
+  /** Returns false when no event is left that is due by then. */
+  #runToReactions(time: number): boolean {
     for (let next = this.#take(time); next !== undefined; next = this.#take(time)) {
       if (next.run === undefined) continue;
       this.#now = next.time;
       this.#executed += 1;
       next.run();
+      if (this.#expectsReactions) return true;
     }
-    this.#now = time;
+    return false;
   }
 
   /** Returns the next event if it is due by then. */

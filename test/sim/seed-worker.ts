@@ -2,11 +2,9 @@ import { profileOf } from './profile.ts';
 import { run } from './run.ts';
 import { withoutStacks } from './run-seeds.ts';
 
-/** Runs every `step`th seed from `first` on, and sends each result to the parent process. */
-const [first = 1, step = 1, count = 1, minutes = 1] = process.argv.slice(2).map(Number);
+/** Runs the seeds, and sends each result to the parent process. */
+const [minutes = 1, ...seeds] = process.argv.slice(2).map(Number);
 
 withoutStacks();
-for (let done = 0; done < count; done += 1) {
-  process.send?.(run(profileOf(first + done * step, minutes)));
-}
+for (const seed of seeds) process.send?.(await run(profileOf(seed, minutes)));
 process.disconnect?.();

@@ -12,42 +12,43 @@ const limits = {
  * faults, and then it uses delta debugging (Zeller 1999). The rest of the run changes with every
  * fault that is left out, so the result is smaller but not necessarily the smallest.
  */
-export function shrink(
+export async function shrink(
   profile: Profile,
   faults: readonly ScheduledFault[],
   invariant: string,
-): readonly ScheduledFault[] {
+): Promise<readonly ScheduledFault[]> {
   let runs = 0;
-  const fails = (some: readonly ScheduledFault[]): boolean => {
+  const fails = async (some: readonly ScheduledFault[]): Promise<boolean> => {
+    if (runs >= limits.runsMax) return false;
     runs += 1;
-    return run(profile, some).violation?.invariant === invariant;
+    return (await run(profile, some)).violation?.invariant === invariant;
   };
   let kept = faults;
   for (const faultClass of new Set(faults.map((fault) => fault.faultClass))) {
     const fewer = kept.filter((fault) => fault.faultClass !== faultClass);
-    if (runs < limits.runsMax && fewer.length < kept.length && fails(fewer)) kept = fewer;
+    if (fewer.length < kept.length && (await fails(fewer))) kept = fewer;
   }
   let parts = 2;
   while (kept.length > 1 && runs < limits.runsMax) {
-    const fewer = withoutOnePart(kept, parts, (some) => runs < limits.runsMax && fails(some));
+    const fewer = await withoutOnePart(kept, parts, fails);
     if (fewer !== undefined) {
       kept = fewer;
       parts = Math.max(2, parts - 1);
     } else if (parts >= kept.length) break;
     else parts = Math.min(kept.length, parts * 2);
   }
-  return kept.length === 1 && fails([]) ? [] : kept;
+  return kept.length === 1 && (await fails([])) ? [] : kept;
 }
 
-function withoutOnePart(
+async function withoutOnePart(
   faults: readonly ScheduledFault[],
   parts: number,
-  fails: (some: readonly ScheduledFault[]) => boolean,
-): readonly ScheduledFault[] | undefined {
+  fails: (some: readonly ScheduledFault[]) => Promise<boolean>,
+): Promise<readonly ScheduledFault[] | undefined> {
   const size = Math.ceil(faults.length / parts);
   for (let start = 0; start < faults.length; start += size) {
     const fewer = [...faults.slice(0, start), ...faults.slice(start + size)];
-    if (fails(fewer)) return fewer;
+    if (await fails(fewer)) return fewer;
   }
   return undefined;
 }

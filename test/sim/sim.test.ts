@@ -1,21 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { diceOf } from './dice.ts';
 import { faultClasses, faultClassNames } from './faults/fault-classes.ts';
-import { minutes, runFirstSeeds } from './first-seeds.ts';
 import { blockedWays } from './network/partitions.ts';
 import { profileOf, scheduleOf } from './profile.ts';
-import { run } from './run.ts';
+import { runApart } from './run-apart.ts';
 import { Scheduler } from './scheduler.ts';
 
 describe('the simulator', () => {
-  it('finds nothing wrong in the first seeds', async () => {
-    expect(await runFirstSeeds(5)).toMatchObject({ problems: [], seedsWithoutWrites: [] });
-  });
-
-  it('does the same again with the same seed, and something else with another', () => {
-    const [first, again, other] = [7, 7, 8].map((seed) => run(profileOf(seed, minutes)));
-    expect({ ...again, marks: 0 }).toEqual({ ...first, marks: 0 });
-    expect(other?.hash).not.toBe(first?.hash);
+  it('finds nothing wrong in the first seeds, and does the same again with the same seed', async () => {
+    const { results, ...found } = await runApart([1, 2, 3, 4, 5, 2]);
+    expect(found).toMatchObject({ problems: [], seedsWithoutWrites: [] });
+    expect(results[5]).toEqual(results[1]);
+    expect(new Set(results.map(({ hash }) => hash)).size).toBe(5);
   });
 
   it('can leave faults out without shifting the others', () => {
@@ -49,7 +45,7 @@ function kindOf(fault: Readonly<Record<string, unknown>>): string {
 }
 
 describe('Scheduler', () => {
-  it('runs events by their time, and by their order where that is equal', () => {
+  it('runs events by their time, and by their order where that is equal', async () => {
     const scheduler = new Scheduler();
     const order: string[] = [];
     const dice = diceOf(1, 'scheduler');
@@ -59,12 +55,27 @@ describe('Scheduler', () => {
         order.push(`${String(time).padStart(2)} ${String(position).padStart(3)}`),
       );
     });
-    scheduler.runUntil(25);
+    await scheduler.runUntil(25);
     const early = order.length;
     expect(early).toBe(times.filter((time) => time <= 25).length);
-    scheduler.runUntil(50);
+    await scheduler.runUntil(50);
     expect(order).toEqual([...order].sort());
     expect([order.length, scheduler.executed, scheduler.now]).toEqual([500, 500, 50]);
+  });
+
+  it('runs all that follows from a promise before the next event', async () => {
+    const scheduler = new Scheduler();
+    const order: string[] = [];
+    const work = async () => {
+      for (let step = 0; step < 100; step += 1) await Promise.resolve();
+      order.push(`reaction at ${scheduler.now}`);
+    };
+    scheduler.after(1, () => scheduler.follow(work()));
+    scheduler.after(1, () => order.push('event'));
+    scheduler.after(2, () => scheduler.follow(Promise.reject(new Error('broken'))));
+    scheduler.after(3, () => order.push('too late'));
+    await expect(scheduler.runUntil(5)).rejects.toThrow('broken');
+    expect(order).toEqual(['reaction at 1', 'event']);
   });
 });
 

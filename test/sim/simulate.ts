@@ -5,7 +5,7 @@ import { runMutants } from './mutants/run-mutants.ts';
 import { profileOf, scheduleOf } from './profile.ts';
 import { explain, Summary } from './report.ts';
 import { type RunResult, run } from './run.ts';
-import { runSeeds } from './run-seeds.ts';
+import { runSeeds, seedsFrom } from './run-seeds.ts';
 import { shrink } from './shrink.ts';
 
 const usage = `Runs simulated clusters, each decided by its seed alone.
@@ -39,9 +39,9 @@ const { values } = parseArgs({
   allowNegative: true,
 });
 
+const firstSeed = numberOf('seed', values.seed);
 const range = {
-  first: numberOf('seed', values.seed),
-  count: numberOf('seeds', values.seeds),
+  seeds: seedsFrom(firstSeed, numberOf('seeds', values.seeds)),
   minutes: numberOf('minutes', values.minutes),
   jobs: numberOf('jobs', values.jobs),
 };
@@ -49,7 +49,7 @@ const range = {
 if (values.help) print(usage);
 else if (values.mutants)
   process.exitCode = await runMutants({ ...range, only: values.only, print });
-else if (values.faults !== undefined) process.exitCode = replay(values.faults);
+else if (values.faults !== undefined) process.exitCode = await replay(values.faults);
 else process.exitCode = await simulate();
 
 async function simulate(): Promise<number> {
@@ -67,21 +67,21 @@ async function simulate(): Promise<number> {
   return values.marks ? reportMarks(summary) : 0;
 }
 
-function report(result: RunResult): number {
+async function report(result: RunResult): Promise<number> {
   const profile = profileOf(result.seed, range.minutes);
   const atMs = result.violation?.atMs ?? 0;
   const struck = scheduleOf(profile).filter(({ timeMs }) => timeMs <= atMs);
   const { invariant } = result.violation ?? { invariant: '' };
-  const faults = values.shrink ? shrink(profile, struck, invariant) : struck;
-  print(explain(run(profile, faults), profile, faults));
+  const faults = values.shrink ? await shrink(profile, struck, invariant) : struck;
+  print(explain(await run(profile, faults), profile, faults));
   return 1;
 }
 
-function replay(list: string): number {
-  const profile = profileOf(range.first, range.minutes);
+async function replay(list: string): Promise<number> {
+  const profile = profileOf(firstSeed, range.minutes);
   const ids = new Set(list === 'none' ? [] : list.split(',').map(Number));
   const faults: readonly ScheduledFault[] = scheduleOf(profile).filter(({ id }) => ids.has(id));
-  const result = run(profile, faults);
+  const result = await run(profile, faults);
   print(`trace ${result.hash}, ${result.events} events`);
   print(explain(result, profile, faults));
   return result.violation === undefined ? 0 : 1;

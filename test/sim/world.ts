@@ -2,20 +2,22 @@ import type { Store } from '../../src/node/kv/store.ts';
 import type { SnapshotMeta } from '../../src/node/raft/entry.ts';
 import type { RaftMessage, RaftRequest, RaftResponse } from '../../src/node/raft/messages.ts';
 import type { Output } from '../../src/node/raft/output.ts';
-import type { HardState, Write } from '../../src/node/raft/persistence.ts';
+import type { DurableState, Write } from '../../src/node/raft/persistence.ts';
 import type { Raft } from '../../src/node/raft/raft.ts';
-import type { ReplicaDisk, ReplicaObserver } from '../../src/node/replica/ports.ts';
+import type { Done, ReplicaDisk, ReplicaObserver } from '../../src/node/replica/ports.ts';
 import type { Replica } from '../../src/node/replica/replica.ts';
+import type { StoreReads } from '../../src/node/server/keys/store-reads.ts';
 import type { ChangeFeed } from '../../src/node/start/local-node.ts';
+import type { LogView } from './checkers/log-view.ts';
 import type { Dice } from './dice.ts';
 import type { CrashPoint, DiskFailure } from './faults/fault.ts';
 import type { Clock } from './machine/clock.ts';
-import type { BatchWriter, DiskImage, OpenedImage } from './machine/disk-image.ts';
 import type { Marks } from './marks.ts';
 import type { KnownAddresses } from './network/known-addresses.ts';
 import type { Links } from './network/links.ts';
 import type { Profile } from './profile.ts';
 import type { Scheduler } from './scheduler.ts';
+import type { Directory } from './system/files.ts';
 import type { Trace } from './trace.ts';
 
 /** What the parts of one run share. */
@@ -48,12 +50,14 @@ export interface DiskFaults {
   slowMs: number;
   slowUntil: number;
   stalledUntil: number;
-  /** The fault of the next write. */
+  /** The error that the next write to the log, or to a snapshot, meets. */
   failure: DiskFailure | undefined;
-  /** The fault of the next snapshot. */
-  snapshotFailure: DiskFailure | undefined;
-  /** After an append without space, LevelDB acknowledges writes and loses them. */
-  losesWrites: boolean;
+}
+
+/** What a node finds when it starts. */
+export interface Found {
+  readonly durable: DurableState;
+  readonly store: Store;
 }
 
 export interface SimMachine {
@@ -63,7 +67,8 @@ export interface SimMachine {
   readonly number: number;
   readonly clock: Clock;
   readonly faults: DiskFaults;
-  readonly image: DiskImage;
+  /** The content of its disk. */
+  readonly root: Directory;
   readonly process: RunningProcess | undefined;
   readonly condition: Condition;
   /** Its data was damaged, so it may refuse to start. */
@@ -79,10 +84,12 @@ export interface RunningProcess {
   readonly machine: SimMachine;
   /** The newest cluster version that its program can follow. */
   readonly clusterVersion: number;
-  readonly writer: BatchWriter;
   readonly raft: Raft;
   readonly replica: Replica;
   readonly disk: SnapshotReceivingDisk;
+  readonly reads: StoreReads;
+  /** Whether it has applied everything that was acknowledged before it started, as far as it knows. */
+  readonly hasCaughtUp: boolean;
   /** The changes of this process's store, for watchers. */
   readonly changes: ChangeFeed;
   /** Responses to the received requests, by the ids that these got when they arrived. */
@@ -90,6 +97,8 @@ export interface RunningProcess {
   readonly isAlive: boolean;
   readonly isPaused: boolean;
   run(work: () => void): void;
+  /** Runs production code that has promises. Only a MokvError reaches `done`: any other ends the run. */
+  call<Result>(work: () => Promise<Result | undefined>, done: Done<Result>): void;
   receive(message: RaftRequest | RaftResponse): void;
   nextInboundId(): number;
 }
@@ -99,11 +108,8 @@ export interface SnapshotReceivingDisk extends ReplicaDisk {
    * A peer sends a snapshot, which is complete in memory. `done` is called when the file is
    * durable.
    */
-  receiveSnapshot(meta: SnapshotMeta, payload: Buffer, done: () => void): void;
-  /** The disk works again. Slow writes finish soon. */
-  hurry(): void;
-  /** The process has crashed. Each write under way is either durable or lost. */
-  crash(): void;
+  receiveSnapshot(meta: SnapshotMeta, payload: Buffer, done: Done<void>): void;
+  readSnapshot(meta: SnapshotMeta, done: Done<Buffer>): void;
 }
 
 export interface SimNetwork {
@@ -133,11 +139,11 @@ export interface Connection {
 
 /** Sees everything that happens, and throws a Violation when an invariant is violated. */
 export interface Observer {
-  started(machine: SimMachine, opened: OpenedImage): void;
-  refusedToStart(machine: SimMachine): void;
+  started(machine: SimMachine, found: Found): void;
+  refusedToStart(machine: SimMachine, error: Error): void;
   /** The disk has lost everything. */
   wiped(machine: SimMachine): void;
-  diskOf(machine: SimMachine): { readonly hardState: HardState };
+  diskOf(machine: SimMachine): LogView;
   died(process: RunningProcess): void;
   crashedAt(machine: SimMachine, point: CrashPoint): void;
   received(process: RunningProcess, message: RaftMessage): void;

@@ -5,7 +5,7 @@ import {
 } from '../../../src/node/raft/membership/configuration.ts';
 import type { DurableState, HardState } from '../../../src/node/raft/persistence.ts';
 
-interface ConfigurationEntry {
+export interface ConfigurationEntry {
   readonly index: number;
   readonly configuration: Configuration;
 }

@@ -21,6 +21,8 @@ export class ProcessView {
   comparedIndex = 0;
   /** The last entry of the snapshot that its store started with, or 0. */
   snapshotIndex = 0;
+  /** The highest index whose effect a client had seen when it started. */
+  answeredAtStart = 0;
   /** When it last heard from a leader, or led, by its own clock. */
   leaderSignMs = Number.NEGATIVE_INFINITY;
   #appliedIndex = 0;

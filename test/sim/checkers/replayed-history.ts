@@ -1,5 +1,4 @@
-import type { Item } from '../../../src/node/kv/items.ts';
-import { type Call, describeOperation, type Operation } from '../history.ts';
+import { type Call, describeOperation, type Operation, type ReadItem } from '../history.ts';
 import { check } from './violation.ts';
 
 /** One change of a key in the committed log. */
@@ -157,7 +156,7 @@ class ReplayedLog {
   /** The operation read this item. */
   #placeOfRead(
     operation: Operation,
-    { key, item }: { readonly key: string; readonly item: Item | undefined },
+    { key, item }: { readonly key: string; readonly item: ReadItem | undefined },
     floor: number,
   ): number {
     if (item === undefined) return this.#earliestAbsence(operation, key, floor);

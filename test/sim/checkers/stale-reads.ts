@@ -1,4 +1,4 @@
-import type { Item } from '../../../src/node/kv/items.ts';
+import type { ReadItem } from '../history.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
@@ -7,7 +7,7 @@ interface StaleRead {
   readonly appliedIndex: number;
   readonly revision: number;
   readonly key: string;
-  readonly item: Item | undefined;
+  readonly item: ReadItem | undefined;
   /** The age that the answer reports. */
   readonly ageMs: number;
   /**
@@ -62,6 +62,6 @@ export class StaleReads {
   }
 }
 
-function isSame(item: Item | undefined, expected: Item | undefined): boolean {
+function isSame(item: ReadItem | undefined, expected: ReadItem | undefined): boolean {
   return item?.modRevision === expected?.modRevision && item?.value === expected?.value;
 }

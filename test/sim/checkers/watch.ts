@@ -5,16 +5,17 @@ import type { Output, RaftEvent } from '../../../src/node/raft/output.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { ReplicaObserver } from '../../../src/node/replica/ports.ts';
 import type { CrashPoint } from '../faults/fault.ts';
-import type { OpenedImage } from '../machine/disk-image.ts';
+import { segmentNumbersOf } from '../machine/data-directory.ts';
 import type { MarkName } from '../marks.ts';
-import type { Observer, RunningProcess, SimMachine, World } from '../world.ts';
+import type { Found, Observer, RunningProcess, SimMachine, World } from '../world.ts';
 import { Commits } from './commits.ts';
 import { CommittedLog } from './committed-log.ts';
 import { Elections } from './elections.ts';
 import { LogMatching } from './log-matching.ts';
-import { LogView } from './log-view.ts';
+import { type ConfigurationEntry, LogView } from './log-view.ts';
 import { arrivals, departures } from './message-names.ts';
 import { ProcessView } from './process-view.ts';
+import { checkRestart } from './restarts.ts';
 import { check } from './violation.ts';
 
 const limits = {
@@ -31,6 +32,8 @@ export class Watch implements Observer {
   answeredIndex = 0;
   /** Lost disks stay here, because what they acknowledged was synced and counted. */
   readonly #disks = new Map<string, LogView>();
+  /** The same with the write that was under way when the node died. Its next start shows what became of it. */
+  readonly #issued = new Map<string, LogView>();
   /** The snapshot from which each node last started. */
   readonly #snapshots = new Map<string, number>();
   readonly #matching = new LogMatching();
@@ -53,6 +56,12 @@ export class Watch implements Observer {
     return empty;
   }
 
+  /** The newest configurations that its disk has, or may have. */
+  configurationsOf(machine: SimMachine): readonly ConfigurationEntry[] {
+    const logs = [this.diskOf(machine), this.#issued.get(machine.id)];
+    return logs.flatMap((log) => log?.latestConfiguration ?? []);
+  }
+
   candidates(): readonly string[] {
     return [...this.#processes.values()].filter((view) => view.isCandidate).map(({ node }) => node);
   }
@@ -62,45 +71,33 @@ export class Watch implements Observer {
     if (known !== undefined) return known;
     const view = new ProcessView(process.machine.id, this.diskOf(process.machine).copy());
     view.snapshotIndex = this.#snapshots.get(process.machine.id) ?? 0;
+    view.answeredAtStart = this.answeredIndex;
     this.#processes.set(process, view);
     return view;
   }
 
-  /** I6 and I20: a start accepts exactly what was synced. */
-  started(machine: SimMachine, { durable, store }: OpenedImage): void {
+  started(machine: SimMachine, { durable, store }: Found): void {
     const known = this.#programs.get(machine.id) ?? 0;
     this.#programs.set(machine.id, Math.max(known, machine.clusterVersion));
-    const disk = this.diskOf(machine);
-    const found = LogView.of(durable);
-    const { term, votedFor } = durable.hardState;
-    const isBehind = term < disk.hardState.term;
-    const forgot = term === disk.hardState.term && votedFor !== disk.hardState.votedFor;
-    check(
-      !isBehind && !forgot,
-      'I6',
-      () => `${machine.id} starts in term ${term}, voted for '${votedFor}', and had more on disk`,
-    );
+    const synced = this.diskOf(machine);
+    const issued = this.#issued.get(machine.id) ?? synced;
+    this.#issued.delete(machine.id);
+    if (checkRestart(machine.id, durable, { synced, issued }) === 'issued') {
+      this.#hit('crashWithWriteDurableUnanswered');
+    } else if (issued.lastIndex > synced.lastIndex) this.#hit('crashWithWriteLost');
     const { snapshot } = durable;
-    // Entries that conflict with a snapshot are not committed and may be deleted, with all after
-    // them (Raft paper §7).
-    const isReplaced = snapshot !== undefined && !disk.has(snapshot.index, snapshot.term);
-    const isWhole = found.lastIndex >= disk.lastIndex || isReplaced;
-    check(
-      isWhole,
-      'I20',
-      () => `${machine.id} starts with a log to ${found.lastIndex}, synced was ${disk.lastIndex}`,
-    );
-    disk.terms.forEach((synced, position) => {
-      const index = disk.baseIndex + position + 1;
-      const isSame = isReplaced || found.has(index, synced);
-      check(isSame, 'I20', () => `${machine.id} starts with another entry ${index}`);
-    });
+    const { term, votedFor } = durable.hardState;
+    if (votedFor !== '') this.elections.voted(machine.id, term, votedFor);
+    const found = LogView.of(durable);
     this.#disks.set(machine.id, found);
     if (snapshot !== undefined) {
       this.committedLog.compareSnapshot(machine.id, snapshot, store.view());
       if (durable.entries.length > 0) this.#hit('restartWithSnapshotAndLog');
     }
     this.#snapshots.set(machine.id, snapshot?.index ?? 0);
+    const segments = segmentNumbersOf(machine.root);
+    if (segments.length > 1) this.#hit('restartWithSeveralSegments');
+    if (segments.length > 0 && !segments.includes(1)) this.#hit('restartAfterSegmentsWereRemoved');
     if (machine.isRotten) this.#hit('damagedDiskStartedAnyway');
     this.#record('start', machine.id, [term, found.lastIndex]);
   }
@@ -109,12 +106,13 @@ export class Watch implements Observer {
     this.commits.wiped(machine.id, this.diskOf(machine));
     this.elections.wiped(machine.id);
     this.#disks.set(machine.id, new LogView());
+    this.#issued.delete(machine.id);
     this.#record('wiped', machine.id, [0, 0]);
     this.#hit('diskWiped');
   }
 
-  refusedToStart(machine: SimMachine): void {
-    check(machine.isRotten, 'I20', () => `${machine.id} refuses an intact disk`);
+  refusedToStart(machine: SimMachine, { message }: Error): void {
+    check(machine.isRotten, 'I20', () => `${machine.id} refuses an intact disk: ${message}`);
     this.#record('refusedToStart', machine.id, [0, 0]);
     this.#hit('damagedDiskRefused');
   }
@@ -123,6 +121,7 @@ export class Watch implements Observer {
     const view = this.viewOf(process);
     if (view.leaderTerm > 0) this.#hit('crashOfLeader');
     this.#processes.delete(process);
+    this.#issued.set(view.node, view.issued);
     this.#record('died', process.machine.id, [view.leaderTerm, view.appliedIndex]);
   }
 
@@ -403,8 +402,9 @@ const marksOfPoints: Readonly<Record<CrashPoint, MarkName>> = {
   afterSend: 'crashAfterSend',
   snapshotSaved: 'crashDuringSnapshotSaved',
   snapshotReceived: 'crashDuringSnapshotReceived',
-  whileSavingSnapshot: 'crashDuringSnapshotSaved',
-  whileReceivingSnapshot: 'crashDuringSnapshotReceived',
+  whileSyncingLog: 'crashDuringSyncOfLog',
+  whileSyncingSnapshot: 'crashDuringSyncOfSnapshot',
+  whileStarting: 'crashDuringStart',
 };
 
 /** A leader that steps down counts from the last responses that it got. */

@@ -1,7 +1,12 @@
-import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
+import type { api } from '../../../src/api/gen/messages.js';
+import {
+  type ByteString,
+  byteStringOf,
+  byteStringOfText,
+} from '../../../src/shared/byte-string.ts';
 import { type ErrorCode, MokvError } from '../../../src/shared/errors.ts';
 import { Violation } from '../checkers/violation.ts';
-import type { Answer } from '../history.ts';
+import type { Answer, ReadItem } from '../history.ts';
 import type { Marks } from '../marks.ts';
 import type { RunningProcess } from '../world.ts';
 
@@ -13,6 +18,33 @@ export function answerOfError(error: Error, marks: Marks): Answer {
   if (definiteFailures.has(error.code)) return { type: 'notApplied' };
   marks.hit('outcomeUnknown');
   return { type: 'unknown' };
+}
+
+/** Reads a key as the service does. The answer for an absent key has nothing. */
+export function get(
+  process: RunningProcess,
+  request: api.IGetRequest,
+  done: (error: Error | undefined, found?: api.IGetResponse) => void,
+): void {
+  // Large answers take turns by the name of their caller, in a table that outlives the process.
+  callers += 1;
+  process.call(
+    () => process.reads.get(request, String(callers)),
+    (error, found) => {
+      const isAbsent = error instanceof MokvError && error.code === 'NOT_FOUND';
+      done(isAbsent ? undefined : error, found);
+    },
+  );
+}
+
+let callers = 0;
+
+export function itemOf(found: api.IGetResponse | undefined): ReadItem | undefined {
+  if (found === undefined) return undefined;
+  return {
+    value: byteStringOf(found.value ?? Buffer.alloc(0)),
+    modRevision: found.modRevision ?? 0,
+  };
 }
 
 /** Returns the leader, if the error names one. */

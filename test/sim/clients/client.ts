@@ -4,7 +4,7 @@ import type { Watch } from '../checkers/watch.ts';
 import type { Dice } from '../dice.ts';
 import type { Answer, Call, History, Operation } from '../history.ts';
 import type { RunningProcess, SimMachine, World } from '../world.ts';
-import { answerOfError, keyOf, leaderOf, onlyOnce } from './answers.ts';
+import { answerOfError, get, itemOf, keyOf, leaderOf, onlyOnce } from './answers.ts';
 
 export interface ClientOptions {
   readonly number: number;
@@ -120,9 +120,7 @@ export class Client {
     const key = keyOf(call.key);
     switch (call.type) {
       case 'get':
-        process.replica.readBarrier((error) => {
-          once();
-          const { store } = process.replica;
+        get(process, { key }, (error, found) => {
           if (error !== undefined) {
             if (error.message.startsWith('the leader could')) {
               this.#options.world.marks.hit('readFailedWithoutQuorum');
@@ -132,8 +130,8 @@ export class Client {
           }
           const { marks, watch } = this.#options.world;
           if (!watch.leads(process)) marks.hit('readOnFollower');
-          this.#answered(store.appliedIndex);
-          answer({ type: 'get', item: store.get(key) });
+          this.#answered(process.replica.store.appliedIndex);
+          answer({ type: 'get', item: itemOf(found) });
         });
         break;
       case 'set': {

@@ -1,25 +1,15 @@
+import { api } from '../../../src/api/gen/messages.js';
 import { StaleReads } from '../checkers/stale-reads.ts';
 import type { RunningProcess } from '../world.ts';
-import { keyOf } from './answers.ts';
+import { get, itemOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';
-
-/** Whether a node may serve stale reads, as determined in src/node/observability/readiness.ts. */
-interface Readiness {
-  /**
-   * What had been acknowledged when the last successful barrier was requested. Undefined if there
-   * was none.
-   */
-  floor: number | undefined;
-  isPending: boolean;
-  readonly reads: StaleReads;
-}
 
 type StaleReaderOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch' | 'servers'>;
 
-/** Reads from any node, as src/node/server/keys/store-reads.ts does when an answer may be stale. */
+/** Reads from any node, and accepts a stale answer. */
 export class StaleReader {
   readonly #options: StaleReaderOptions;
-  readonly #readiness = new WeakMap<RunningProcess, Readiness>();
+  readonly #checkers = new WeakMap<RunningProcess, StaleReads>();
   #isStopped = false;
 
   constructor(options: StaleReaderOptions) {
@@ -50,58 +40,34 @@ export class StaleReader {
 
   #read(process: RunningProcess, key: string): void {
     const { world, watch } = this.#options;
-    const { machine, replica } = process;
-    const readiness = this.#readinessOf(process);
-    const { leaderContactMs, leader } = replica.status();
-    if (readiness.floor === undefined && leader === undefined && replica.store.timeMs > 0) {
-      // The age depends on wall clocks, which mean nothing here. The answer only has to be a state
-      // that the log had.
-      readiness.reads.answered({
-        ...this.#answerOf(process, key),
-        ageMs: 0,
-        silenceMs: 0,
-        floor: 0,
+    const { appliedIndex, revision } = process.replica.store;
+    const { hasCaughtUp } = process;
+    const { leaderSignMs, answeredAtStart } = watch.viewOf(process);
+    // Until it has caught up, the age depends on wall clocks, which mean nothing here.
+    const hasAge = hasCaughtUp && !watch.leads(process);
+    const silenceMs = hasAge ? process.machine.clock.now() - leaderSignMs : 0;
+    get(process, { key, consistency: api.Consistency.CONSISTENCY_STALE }, (error, found) => {
+      if (error !== undefined) {
+        world.marks.hit('staleReadRefused');
+        return;
+      }
+      if (appliedIndex < watch.commits.index) world.marks.hit('staleReadBehindLeader');
+      this.#checkerOf(process).answered({
+        appliedIndex,
+        revision: found?.revision ?? revision,
+        key,
+        item: itemOf(found),
+        ageMs: found === undefined ? silenceMs : (found.ageMs ?? 0),
+        silenceMs,
+        floor: hasCaughtUp ? answeredAtStart : 0,
       });
-      return;
-    }
-    if (readiness.floor === undefined || leaderContactMs === undefined) {
-      world.marks.hit('staleReadRefused');
-      this.#catchUp(process, readiness);
-      return;
-    }
-    const answer = this.#answerOf(process, key);
-    if (answer.appliedIndex < watch.commits.index) world.marks.hit('staleReadBehindLeader');
-    const isLeader = watch.leads(process);
-    readiness.reads.answered({
-      ...answer,
-      ageMs: Math.ceil(leaderContactMs),
-      silenceMs: isLeader ? 0 : machine.clock.now() - watch.viewOf(process).leaderSignMs,
-      floor: readiness.floor,
     });
   }
 
-  #answerOf({ replica: { store } }: RunningProcess, key: string) {
-    const { appliedIndex, revision } = store;
-    return { appliedIndex, revision, key, item: store.get(keyOf(key)) };
-  }
-
-  #readinessOf(process: RunningProcess): Readiness {
-    const known = this.#readiness.get(process);
-    if (known !== undefined) return known;
-    const { id } = process.machine;
-    const reads = new StaleReads(id, this.#options.watch.committedLog.history);
-    const readiness: Readiness = { floor: undefined, isPending: false, reads };
-    this.#readiness.set(process, readiness);
-    return readiness;
-  }
-
-  #catchUp(process: RunningProcess, readiness: Readiness): void {
-    if (readiness.isPending) return;
-    readiness.isPending = true;
-    const floor = this.#options.watch.answeredIndex;
-    process.replica.readBarrier((error) => {
-      readiness.isPending = false;
-      if (error === undefined) readiness.floor = floor;
-    });
+  #checkerOf(process: RunningProcess): StaleReads {
+    const { history } = this.#options.watch.committedLog;
+    const checker = this.#checkers.get(process) ?? new StaleReads(process.machine.id, history);
+    this.#checkers.set(process, checker);
+    return checker;
   }
 }

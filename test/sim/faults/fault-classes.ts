@@ -2,10 +2,10 @@ import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import type { Dice } from '../dice.ts';
 import type {
   CrashPoint,
+  DiskFailure,
   Fault,
   MembershipChange,
   PartitionShape,
-  Rotten,
   Victim,
 } from './fault.ts';
 
@@ -89,7 +89,8 @@ export const faultClasses = {
     }),
   },
   crashAll: { everyMs: 20_000, draw: (dice) => ({ type: 'crashAll', downMs: down(dice) }) },
-  crashAt: { everyMs: 3000, draw: crashAt },
+  crashAt: { everyMs: 3000, draw: (dice) => crashAt(dice.pick(crashPoints), dice) },
+  crashInSync: { everyMs: 1500, draw: (dice) => crashAt('whileSyncingLog', dice) },
   pause: { everyMs: 6000, draw: (dice) => pause(anyone(dice), dice) },
   pauseLeader: { everyMs: 6000, draw: (dice) => pause(leader(dice), dice) },
   stutter: {
@@ -132,7 +133,7 @@ export const faultClasses = {
     draw: (dice) => ({
       type: 'slowDisk',
       victim: anyone(dice),
-      writeMs: dice.magnitude(5, 5000),
+      syncMs: dice.magnitude(5, 5000),
       forMs: dice.magnitude(500, 10_000),
     }),
   },
@@ -152,12 +153,12 @@ export const faultClasses = {
     draw: (dice) => ({
       type: 'rot',
       victim: anyone(dice),
-      what: dice.pick(rotten),
+      what: dice.pick(['segment', 'segment', 'database', 'snapshot', 'highWaterMark']),
+      how: dice.pick(['flip', 'flip', 'cut', 'remove']),
       place: dice.random(),
     }),
   },
   loseDisk: { everyMs: 25_000, draw: (dice) => ({ type: 'loseDisk', victim: anyone(dice) }) },
-  staleDisk: { everyMs: 25_000, draw: (dice) => ({ type: 'staleDisk', victim: anyone(dice) }) },
   wipeDisk: { everyMs: 10_000, draw: (dice) => ({ type: 'wipeDisk', victim: anyone(dice) }) },
   membership: {
     everyMs: 4000,
@@ -240,16 +241,14 @@ const shapes: readonly PartitionShape[] = [
   'bridge',
 ];
 
-const rotten: readonly Rotten[] = ['log', 'hardState', 'snapshot', 'missingTail', 'missingEntry'];
-
 const crashPoints: readonly CrashPoint[] = [
   'beforeWrite',
   'afterWriteBeforeAnswer',
   'afterSend',
   'snapshotSaved',
   'snapshotReceived',
-  'whileSavingSnapshot',
-  'whileReceivingSnapshot',
+  'whileSyncingSnapshot',
+  'whileStarting',
 ];
 
 const changes: readonly MembershipChange[] = [
@@ -279,22 +278,17 @@ function bad(quality: (Fault & { type: 'badNetwork' })['quality'], dice: Dice): 
   return { type: 'badNetwork', quality, forMs: dice.magnitude(200, 20_000) };
 }
 
-function crashAt(dice: Dice): Fault {
-  return {
-    type: 'crashAt',
-    victim: anyone(dice),
-    point: dice.pick(crashPoints),
-    downMs: down(dice),
-  };
+function crashAt(point: CrashPoint, dice: Dice): Fault {
+  return { type: 'crashAt', victim: anyone(dice), point, downMs: down(dice) };
 }
 
 function pause(victim: Victim, dice: Dice): Fault {
   return { type: 'pause', victim, forMs: dice.magnitude(10, 30_000) };
 }
 
-function diskError(error: (Fault & { type: 'diskError' })['error'], dice: Dice): Fault {
-  const of = dice.pick(['write', 'write', 'snapshot'] as const);
-  return { type: 'diskError', victim: anyone(dice), error, of, downMs: down(dice) };
+function diskError(error: DiskFailure['error'], dice: Dice): Fault {
+  const of = dice.pick(['log', 'log', 'snapshot'] as const);
+  return { type: 'diskError', victim: anyone(dice), error, of };
 }
 
 function down(dice: Dice): number {

@@ -87,20 +87,13 @@ export type Fault =
   | {
       readonly type: 'slowDisk';
       readonly victim: Victim;
-      readonly writeMs: number;
+      readonly syncMs: number;
       readonly forMs: number;
     }
   | { readonly type: 'stalledDisk'; readonly victim: Victim; readonly forMs: number }
-  | {
-      readonly type: 'diskError';
-      readonly victim: Victim;
-      readonly error: DiskFailure;
-      readonly of: 'write' | 'snapshot';
-      readonly downMs: number;
-    }
-  | { readonly type: 'rot'; readonly victim: Victim; readonly what: Rotten; readonly place: number }
+  | ({ readonly type: 'diskError'; readonly victim: Victim } & DiskFailure)
+  | ({ readonly type: 'rot'; readonly victim: Victim } & Damage)
   | { readonly type: 'loseDisk'; readonly victim: Victim }
-  | { readonly type: 'staleDisk'; readonly victim: Victim }
   /** The node starts again at once, under its name, with an empty directory. */
   | { readonly type: 'wipeDisk'; readonly victim: Victim }
   /** The same, but it bootstraps a cluster of its own before its old cluster reaches it. */
@@ -124,19 +117,30 @@ export type Fault =
     }
   | { readonly type: 'burst'; readonly writes: number; readonly place: number };
 
-/** A point during a write, an install or a send at which a machine crashes. */
+/** A point during a start, a write, an install or a send at which a machine crashes. */
 export type CrashPoint =
   | 'beforeWrite'
   | 'afterWriteBeforeAnswer'
   | 'afterSend'
   | 'snapshotSaved'
   | 'snapshotReceived'
-  | 'whileSavingSnapshot'
-  | 'whileReceivingSnapshot';
+  | 'whileSyncingLog'
+  | 'whileSyncingSnapshot'
+  | 'whileStarting';
 
-export type DiskFailure = 'noSpace' | 'readWriteError' | 'syncError';
+export interface DiskFailure {
+  /** A write is cut short; a sync fails and writes nothing; a sync fails although it has written. */
+  readonly error: 'noSpace' | 'readWriteError' | 'syncError';
+  readonly of: 'log' | 'snapshot';
+}
 
-export type Rotten = 'log' | 'hardState' | 'snapshot' | 'missingTail' | 'missingEntry';
+export interface Damage {
+  readonly what: 'segment' | 'database' | 'snapshot' | 'highWaterMark';
+  /** One bit changes, the end of the file is lost, or all of it. */
+  readonly how: 'flip' | 'cut' | 'remove';
+  /** Which file of the kind, and where in it, in [0, 1). */
+  readonly place: number;
+}
 
 export type MembershipChange =
   | 'addNonvoter'

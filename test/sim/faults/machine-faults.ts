@@ -1,4 +1,5 @@
 import type { Watch } from '../checkers/watch.ts';
+import { damageFile } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { World } from '../world.ts';
 import type { Fault } from './fault.ts';
@@ -30,6 +31,7 @@ export function strikeMachine(fault: MachineFault, context: MachineFaultContext)
       break;
     case 'crashAt':
       machine.armCrash(fault.point, fault.downMs);
+      if (fault.point === 'whileStarting') machine.crash(0);
       break;
     case 'crashLoop':
       crashAgain(fault, fault.times, context);
@@ -73,14 +75,7 @@ export function strikeMachine(fault: MachineFault, context: MachineFaultContext)
 type DiskFault = Extract<
   MachineFault,
   {
-    readonly type:
-      | 'slowDisk'
-      | 'stalledDisk'
-      | 'diskError'
-      | 'rot'
-      | 'loseDisk'
-      | 'staleDisk'
-      | 'wipeDisk';
+    readonly type: 'slowDisk' | 'stalledDisk' | 'diskError' | 'rot' | 'loseDisk' | 'wipeDisk';
   }
 >;
 
@@ -90,22 +85,20 @@ function strikeDisk(fault: DiskFault, context: MachineFaultContext): void {
   const { now } = world.scheduler;
   switch (fault.type) {
     case 'slowDisk':
-      faults.slowMs = fault.writeMs;
+      faults.slowMs = fault.syncMs;
       faults.slowUntil = now + fault.forMs;
       break;
     case 'stalledDisk':
       faults.stalledUntil = now + fault.forMs;
       break;
     case 'diskError':
-      if (fault.of === 'write') faults.failure = fault.error;
-      else faults.snapshotFailure = fault.error;
+      faults.failure = fault;
       break;
     case 'rot':
       rot(fault, context);
       break;
     case 'loseDisk':
-    case 'staleDisk':
-      loseDisk(fault.type, context);
+      if (context.operator.mayDamage(machine)) machine.loseDisk();
       break;
     case 'wipeDisk':
       if (context.operator.mayDamage(machine)) machine.wipe();
@@ -113,42 +106,20 @@ function strikeDisk(fault: DiskFault, context: MachineFaultContext): void {
 }
 
 /**
- * A running node does not notice damage to its disk. It shows at the next start, which follows at
- * once.
+ * The damage shows at the next start, which follows at once. The storage is closed in order first: damage to a write
+ * that the high-water mark does not know yet looks like a write that a crash has interrupted.
  */
 function rot(fault: Fault & { type: 'rot' }, { machine, operator }: MachineFaultContext): void {
-  if (!operator.mayDamage(machine)) return;
+  if (!machine.isUp || !operator.mayDamage(machine)) return;
   machine.crash(0);
-  machine.isRotten = true;
-  const { image } = machine;
-  switch (fault.what) {
-    case 'hardState':
-      image.flipBit(0, fault.place);
-      break;
-    case 'snapshot':
-      image.flipBitOfSnapshot(fault.place);
-      break;
-    case 'missingTail':
-      image.loseTail(2 + Math.floor(fault.place * 5));
-      break;
-    case 'log':
-    case 'missingEntry':
-      image.damageEntry(fault.what, fault.place);
-  }
-  machine.start();
-}
-
-/**
- * An operator never starts an old directory under its old name, not even for a removed server:
- * nodes with the old configuration would count its votes. This operator does not start an empty
- * directory either, although that is safe (wipeDisk). The server is replaced.
- */
-function loseDisk(
-  type: 'loseDisk' | 'staleDisk',
-  { machine, operator }: MachineFaultContext,
-): void {
-  if (!operator.mayDamage(machine)) return;
-  machine.loseDisk(type);
+  machine.openStopped(
+    async () => {},
+    () => {
+      machine.isRotten = true;
+      damageFile(machine.root, fault);
+      machine.start();
+    },
+  );
 }
 
 function crashAgain(

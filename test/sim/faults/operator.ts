@@ -107,7 +107,9 @@ export class Operator {
   /** Whether one more voter may lose its data, whichever configuration turns out to be in force. */
   mayDamage(machine: Machine): boolean {
     const { watch, machines } = this.#options;
-    const onDisk = machines.map((one) => watch.diskOf(one).latestConfiguration?.configuration);
+    const onDisk = machines
+      .flatMap((one) => watch.configurationsOf(one))
+      .map(({ configuration }) => configuration);
     // A leader uses a configuration as soon as it has appended it, before it is on any disk.
     const inMemory = machines.map(({ process }) => process?.replica.status().configuration);
     const known = [...onDisk, ...inMemory].filter((one) => one !== undefined);
@@ -216,11 +218,10 @@ export class Operator {
   /** Whether a configuration that may still be committed contains the server. */
   #isProposed(id: string): boolean {
     const { watch, machines } = this.#options;
-    return machines.some((machine) => {
-      const latest = watch.diskOf(machine).latestConfiguration;
-      if (latest === undefined || latest.index <= watch.committedLog.lastIndex) return false;
-      return latest.configuration.servers.some((server) => server.id === id);
-    });
+    return machines
+      .flatMap((machine) => watch.configurationsOf(machine))
+      .filter(({ index }) => index > watch.committedLog.lastIndex)
+      .some(({ configuration }) => configuration.servers.some((server) => server.id === id));
   }
 
   #replace(server: Server): void {

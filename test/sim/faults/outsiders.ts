@@ -6,11 +6,12 @@ import { entryTypes } from '../../../src/node/raft/entry.ts';
 import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { Output, RaftEvent } from '../../../src/node/raft/output.ts';
-import type { HardState, Write } from '../../../src/node/raft/persistence.ts';
+import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { ReplicaObserver } from '../../../src/node/replica/ports.ts';
+import { loadStore, saveSnapshot } from '../../../src/node/start/replica-disk.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { LogView } from '../checkers/log-view.ts';
 import { check } from '../checkers/violation.ts';
-import type { DiskImage } from '../machine/disk-image.ts';
 import { Machine, type MachinePlace } from '../machine/machine.ts';
 import type { Observer, RunningProcess, SimMachine, World } from '../world.ts';
 
@@ -56,7 +57,7 @@ export class Outsiders {
         ended: () => member.startEmpty(),
       },
     );
-    outsider.process?.run(() => {
+    scheduler.after(0, () => {
       outsider.process?.replica.bootstrap({ servers: [{ id, address, suffrage: 'voter' }] });
     });
     marks.hit('secondClusterFounded');
@@ -65,35 +66,36 @@ export class Outsiders {
 
   /** A copy of its disk is started while the member runs. */
   copy(member: Machine, forMs: number): void {
-    this.#startBeside(member, 'copy', member.image.copy(), forMs);
+    this.#startBeside(member, 'copy', forMs);
     this.#worldOf().marks.hit('diskCopied');
   }
 
   /** A new cluster is made of its data, although the old majority still exists. */
   recover(member: Machine, forMs: number): void {
-    const image = member.image.copy();
-    const { durable, store } = image.open();
-    if (durable.entries.length === 0 && durable.snapshot === undefined) return;
-    const { random } = this.#worldOf().dice.process;
-    const contents = { ...wholeOf(member.id, durable, store), servers: [] };
-    const { snapshot, state } = planRecovery(contents, this.#nextAddress(), random);
-    image.saveSnapshot(snapshot, Buffer.concat([...encodeSnapshot(state)]));
-    this.#startBeside(member, 'recovered', image, forMs);
-    this.#worldOf().marks.hit('clusterRecovered');
-  }
-
-  #nextAddress(): string {
-    return `10.1.0.${this.#count + 1}:8400`;
+    const { dice, marks, watch } = this.#worldOf();
+    if (watch.diskOf(member).lastIndex === 0) return;
+    const outsider = this.#startBeside(member, 'recovered', forMs);
+    outsider.openStopped(
+      async ({ storage, durable }) => {
+        const store = await loadStore(storage, durable.snapshot);
+        const contents = { ...wholeOf(member.id, durable, store), servers: [] };
+        const { snapshot, state } = planRecovery(contents, outsider.address, dice.process.random);
+        await saveSnapshot(storage, snapshot, encodeSnapshot(state));
+        marks.hit('clusterRecovered');
+      },
+      () => outsider.start(),
+    );
   }
 
   /** The node has the name of the member, so that some nodes take it for the member. */
-  #startBeside({ id }: Machine, kind: 'copy' | 'recovered', image: DiskImage, forMs: number): void {
+  #startBeside({ id, root }: Machine, kind: 'copy' | 'recovered', forMs: number): Machine {
     const { knownAddresses, scheduler } = this.#worldOf();
-    const address = this.#nextAddress();
+    const address = `10.1.0.${this.#count + 1}:8400`;
     knownAddresses.seen(id, address, true);
     const ended = () => knownAddresses.forget(id, address);
-    const outsider = this.#start(kind, { id, address, image }, { ended });
+    const outsider = this.#start(kind, { id, address, root: root.copy() }, { ended });
     scheduler.after(forMs, () => this.#end(outsider));
+    return outsider;
   }
 
   /** The operator ends all of them. */
@@ -144,7 +146,7 @@ class Bystander implements Observer {
   readonly #onEvent: (event: RaftEvent) => void;
   /** Requests whose success would count for entries or for a leader. */
   readonly #countable = new Set<number>();
-  #hardState: HardState = { term: 0, votedFor: '', votedForAddress: '' };
+  readonly #disk = new LogView();
 
   constructor(kind: Outsider, onEvent: (event: RaftEvent) => void) {
     this.#kind = kind;
@@ -189,12 +191,12 @@ class Bystander implements Observer {
     );
   }
 
-  diskOf(): { readonly hardState: HardState } {
-    return { hardState: this.#hardState };
+  diskOf(): LogView {
+    return this.#disk;
   }
 
   writeDurable(_: SimMachine, { hardState }: Omit<Write, 'sequence'>): void {
-    this.#hardState = hardState ?? this.#hardState;
+    this.#disk.apply({ hardState, entries: [] });
   }
 
   observerOf(process: RunningProcess): ReplicaObserver {

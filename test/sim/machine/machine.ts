@@ -1,19 +1,28 @@
 import type { Write } from '../../../src/node/raft/persistence.ts';
+import { loadStore } from '../../../src/node/start/replica-disk.ts';
+import { type OpenedStorage, openStorage } from '../../../src/node/storage/open-storage.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import type { CrashPoint } from '../faults/fault.ts';
+import { Directory } from '../system/files.ts';
 import type { Condition, DiskFaults, RunningProcess, SimMachine, World } from '../world.ts';
 import { Clock } from './clock.ts';
-import { DiskImage, type OpenedImage } from './disk-image.ts';
+import { dataDir, formatOf, partOf } from './data-directory.ts';
+import { ProcessSystem } from './process-system.ts';
 import { SimProcess } from './sim-process.ts';
 
-const limits = { startMs: 5, downAfterDiskErrorMs: 500 } as const;
+const limits = {
+  startMs: 5,
+  downAfterDiskErrorMs: 500,
+  /** Other crashes end only the process, and the kernel keeps what it was given. */
+  powerFailureChance: 0.6,
+} as const;
 
 export interface MachinePlace {
   readonly id: string;
   readonly address: string;
   /** The content of a new disk. */
-  readonly image?: DiskImage;
+  readonly root?: Directory;
 }
 
 /**
@@ -29,12 +38,12 @@ export class Machine implements SimMachine {
     slowUntil: 0,
     stalledUntil: 0,
     failure: undefined,
-    snapshotFailure: undefined,
-    losesWrites: false,
   };
-  image: DiskImage;
+  root: Directory;
   #address: string;
   #process: SimProcess | undefined;
+  /** Of the process, or of one that is starting. */
+  #system: ProcessSystem | undefined;
   #condition: Condition = 'down';
   isRotten = false;
   #armed: { readonly point: CrashPoint; readonly downMs: number } | undefined;
@@ -59,7 +68,7 @@ export class Machine implements SimMachine {
     this.#clusterVersion = world.profile.clusterVersion;
     this.#world = world;
     this.clock = new Clock(world.scheduler, Math.floor(world.dice.process.random() * 1e9));
-    this.image = place.image ?? new DiskImage(this.id);
+    this.root = place.root ?? new Directory();
   }
 
   get address(): string {
@@ -91,30 +100,44 @@ export class Machine implements SimMachine {
     return this.#condition === 'up';
   }
 
+  /** The node is up before the next event, unless it refuses its disk. */
   start(): void {
     if (this.#condition === 'up') return;
-    this.#startToken += 1;
-    if (this.image.format > this.#clusterVersion) {
+    this.#cancelStart();
+    if (formatOf(this.root) > this.#clusterVersion) {
       this.#world.marks.hit('outdatedProgramRefused');
       return;
     }
-    const opened = this.#open();
-    if (opened === undefined) return;
-    this.faults.losesWrites = false;
-    this.#condition = 'up';
-    this.#world.watch.started(this, opened);
-    this.#process = new SimProcess(this, opened, this.#world);
+    this.#open(async ({ storage, durable }, system) => {
+      const store = await loadStore(storage, durable.snapshot);
+      this.#condition = 'up';
+      this.#world.watch.started(this, { durable, store });
+      this.#process = new SimProcess(this, { system, storage, durable, store }, this.#world);
+    });
   }
 
-  /** Writes the first entry of a new cluster to an empty disk. */
+  /** Opens and closes the data of the stopped node, as `mokv data` does. */
+  openStopped(work: (opened: OpenedStorage) => Promise<void>, afterwards: () => void): void {
+    this.#cancelStart();
+    this.#armed = undefined;
+    this.#open(async (opened) => {
+      await work(opened);
+      await opened.storage.close();
+      afterwards();
+    });
+  }
+
+  /** Starts with the first entry of a new cluster on its empty disk. */
   bootstrap(write: Write): void {
-    const { writer } = this.image.open();
-    this.image.apply(writer.batchOf(write));
     this.#world.watch.writeDurable(this, write);
+    this.openStopped(
+      ({ storage }) => storage.write(write),
+      () => this.start(),
+    );
   }
 
   startAfter(delayMs: number): void {
-    this.#startToken += 1;
+    this.#cancelStart();
     const token = this.#startToken;
     this.#world.scheduler.after(delayMs, () => {
       if (this.#startToken === token) this.start();
@@ -141,26 +164,25 @@ export class Machine implements SimMachine {
   /** The operator switches the machine off for good. */
   retire(): void {
     this.#stopProcess();
-    this.#startToken += 1;
+    this.#cancelStart();
     this.#condition = 'retired';
   }
 
   /** The node has stopped itself. Only a fault of the disk may cause this. */
   failed(process: RunningProcess, error: unknown): void {
     if (process !== this.#process) return;
-    const isDisk = error instanceof MokvError && ['DISK', 'CORRUPT'].includes(error.code);
-    if (!isDisk) throw error;
+    const isDisk = error instanceof MokvError && error.code === 'DISK';
+    if (!isDisk || !this.#system?.hasFailed) throw error;
     this.#world.marks.hit('diskErrorStoppedNode');
     this.crash(limits.downAfterDiskErrorMs);
   }
 
   /** This machine never runs again under this name while it is a member. */
-  loseDisk(how: 'loseDisk' | 'staleDisk'): void {
+  loseDisk(): void {
     this.#stopProcess();
-    this.#startToken += 1;
+    this.#cancelStart();
     this.#condition = 'damaged';
-    if (how === 'loseDisk') this.image = new DiskImage(this.id);
-    else this.image.loseTail(4);
+    this.root = new Directory();
   }
 
   /** Starts again as the same server, with an empty disk. */
@@ -175,8 +197,8 @@ export class Machine implements SimMachine {
   makeRoom(): boolean {
     if (!this.#stopProcess()) return false;
     this.#condition = 'displaced';
-    this.#startToken += 1;
-    this.image = new DiskImage(this.id);
+    this.#cancelStart();
+    this.root = new Directory();
     this.isRotten = false;
     this.#world.watch.wiped(this);
     return true;
@@ -201,7 +223,7 @@ export class Machine implements SimMachine {
 
   reached(point: CrashPoint): boolean {
     const armed = this.#armed;
-    if (armed?.point !== point || !this.isUp) return false;
+    if (armed?.point !== point || this.#system === undefined) return false;
     this.#armed = undefined;
     this.#world.watch.crashedAt(this, point);
     this.crash(armed.downMs);
@@ -222,34 +244,64 @@ export class Machine implements SimMachine {
     this.#armed = undefined;
     this.#late = { untilMs: 0, byMs: 0 };
     this.clock.setRate(1);
-    Object.assign(this.faults, { slowUntil: 0, stalledUntil: 0 });
-    Object.assign(this.faults, { failure: undefined, snapshotFailure: undefined });
+    Object.assign(this.faults, { slowUntil: 0, stalledUntil: 0, failure: undefined });
     this.#process?.resume();
-    this.#process?.disk.hurry();
+    this.#system?.hurry();
     this.#clusterVersion = clusterVersions.current;
     if (this.#condition === 'down') this.start();
     else if (this.isUp && this.#process?.clusterVersion !== this.#clusterVersion) this.crash(0);
   }
 
-  #open(): OpenedImage | undefined {
-    try {
-      return this.image.open();
-    } catch (error) {
-      if (!(error instanceof MokvError && error.code === 'CORRUPT')) throw error;
-      this.#condition = 'damaged';
-      this.#world.watch.refusedToStart(this);
-      return undefined;
-    }
+  #open(work: (opened: OpenedStorage, system: ProcessSystem) => Promise<void>): void {
+    const { scheduler, profile } = this.#world;
+    const system = new ProcessSystem(this, this.#world);
+    this.#system = system;
+    const options = {
+      dir: dataDir,
+      nodeId: this.id,
+      segmentBytes: profile.segmentBytes,
+      // The replica hears of a failed write, and must stop by itself.
+      onFailure: (error: Error) => {
+        if (!system.hasFailed) scheduler.follow(Promise.reject(error));
+      },
+    };
+    const open = () =>
+      openStorage(options).then(
+        (opened) => work(opened, system),
+        (error: unknown) => this.#refuse(error),
+      );
+    scheduler.follow(system.enter(open));
   }
 
+  #refuse(error: unknown): void {
+    if (!(error instanceof MokvError && error.code === 'CORRUPT')) throw error;
+    this.#cancelStart();
+    this.#condition = 'damaged';
+    this.#world.watch.refusedToStart(this, error);
+  }
+
+  #cancelStart(): void {
+    this.#startToken += 1;
+    this.#system?.die();
+    this.#system = undefined;
+  }
+
+  /** Returns whether one was running or starting. */
   #stopProcess(): boolean {
+    const { dice, marks, network, watch } = this.#world;
     const process = this.#process;
-    if (process === undefined || !this.isUp) return false;
+    if (this.#system === undefined) return false;
+    this.#cancelStart();
+    if (dice.disk.chance(limits.powerFailureChance)) {
+      this.root.losePower(dice.disk, (path, fate) => {
+        if (partOf(path) === 'log' && fate !== 'whole') marks.hit(`${fate}Write`);
+      });
+    }
+    if (process === undefined) return true;
     this.#process = undefined;
     process.die();
-    process.disk.crash();
-    this.#world.network.processDied(process);
-    this.#world.watch.died(process);
+    network.processDied(process);
+    watch.died(process);
     return true;
   }
 }

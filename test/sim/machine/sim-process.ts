@@ -1,3 +1,4 @@
+import { Readiness } from '../../../src/node/observability/readiness.ts';
 import {
   isRequest,
   type RaftMessage,
@@ -6,26 +7,34 @@ import {
 } from '../../../src/node/raft/messages.ts';
 import type { Output } from '../../../src/node/raft/output.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
-import type { ReplicaPorts } from '../../../src/node/replica/ports.ts';
+import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
-import { ChangeFeed } from '../../../src/node/start/local-node.ts';
+import { StoreReads } from '../../../src/node/server/keys/store-reads.ts';
+import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
+import type { Storage } from '../../../src/node/storage/storage.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { check } from '../checkers/violation.ts';
-import type { RunningProcess, SimMachine, World } from '../world.ts';
-import type { BatchWriter, OpenedImage } from './disk-image.ts';
+import type { Found, RunningProcess, SimMachine, World } from '../world.ts';
 import { ProcessDisk } from './process-disk.ts';
+import type { ProcessSystem } from './process-system.ts';
+
+export interface Opened extends Found {
+  readonly system: ProcessSystem;
+  readonly storage: Storage;
+}
 
 /**
- * One process of a node, from its start to its crash: the production loop, core and store with
+ * One process of a node, from its start to its crash: the production loop, core, store, storage and read path, with
  * simulated ports. Callbacks that arrive after the crash do nothing.
  */
 export class SimProcess implements RunningProcess {
   readonly machine: SimMachine;
   readonly clusterVersion: number;
-  readonly writer: BatchWriter;
   readonly raft: ObservedRaft;
   readonly replica: Replica;
   readonly disk: ProcessDisk;
+  readonly reads: StoreReads;
   readonly changes = new ChangeFeed();
   /** Responses to the received requests, by the ids that these got when they arrived. */
   readonly inbound = new Map<number, (response: RaftResponse) => void>();
@@ -34,14 +43,18 @@ export class SimProcess implements RunningProcess {
   #held: (() => void)[] = [];
   #tickDue = false;
   readonly #world: World;
+  readonly #system: ProcessSystem;
+  readonly #readiness: Readiness;
 
-  constructor(machine: SimMachine, opened: OpenedImage, world: World) {
+  /** To be called within the system of the process. */
+  constructor(machine: SimMachine, opened: Opened, world: World) {
     this.machine = machine;
     this.clusterVersion = machine.clusterVersion;
-    this.writer = opened.writer;
+    this.#system = opened.system;
+    this.#system.process = this;
     this.#world = world;
     const { profile, dice } = world;
-    this.disk = new ProcessDisk(this, world);
+    this.disk = new ProcessDisk(this, opened.storage, world);
     this.raft = new ObservedRaft(this, world, {
       id: machine.id,
       address: machine.address,
@@ -62,8 +75,16 @@ export class SimProcess implements RunningProcess {
         logEntriesMax: profile.snapshotEntriesMax,
       },
     });
+    const node = localNodeOf(machine.id, this.replica, this.changes, ({ address }) => address);
+    node.readBarrier = () => this.#readBarrier();
+    this.#readiness = new Readiness(node);
+    this.reads = new StoreReads(node, () => this.hasCaughtUp);
     this.#scheduleTick();
     this.#askForPlace();
+  }
+
+  get hasCaughtUp(): boolean {
+    return this.#readiness.hasCaughtUp;
   }
 
   get isAlive(): boolean {
@@ -81,6 +102,17 @@ export class SimProcess implements RunningProcess {
       work();
       this.#world.watch.processRan(this);
     }
+  }
+
+  call<Result>(work: () => Promise<Result | undefined>, done: Done<Result>): void {
+    const answered = this.#system.enter(work).then(
+      (result) => this.run(() => done(undefined, result)),
+      (error: unknown) => {
+        if (!(error instanceof MokvError)) throw error;
+        this.run(() => done(error, undefined));
+      },
+    );
+    this.#world.scheduler.follow(answered);
   }
 
   pause(): void {
@@ -117,6 +149,15 @@ export class SimProcess implements RunningProcess {
   nextInboundId(): number {
     this.#lastInboundId += 1;
     return this.#lastInboundId;
+  }
+
+  /** The scheduler must know that the replica settles a promise. */
+  #readBarrier(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.replica.readBarrier((error) => {
+        this.#system.enter(() => (error === undefined ? resolve() : reject(error)));
+      });
+    });
   }
 
   #ports(): ReplicaPorts {

@@ -16,6 +16,7 @@ export interface Mutant {
 const raft = 'src/node/raft';
 const replica = 'src/node/replica';
 const kv = 'src/node/kv';
+const storage = 'src/node/storage';
 
 export const mutants: readonly Mutant[] = [
   one('pre-votes count as votes', `${raft}/election.ts`, {
@@ -220,9 +221,32 @@ export const mutants: readonly Mutant[] = [
     'if (error !== undefined) throw error;\n        const now = this.#ports.now();':
       'const now = this.#ports.now();',
   }),
-  one('a damaged log is replaced by an empty one', 'test/sim/machine/machine.ts', {
-    "      this.#condition = 'damaged';\n      this.#world.watch.refusedToStart(this);\n      return undefined;":
-      '      this.image = new DiskImage(this.id);\n      return this.image.open();',
+  one('a log that ends before the high-water mark is accepted', `${storage}/open-storage.ts`, {
+    '  checkMark(paths, found.head, mark);\n': '',
+  }),
+  one('a frame is not synced', `${storage}/segments.ts`, {
+    'constants.O_CREAT | syncFlag;': 'constants.O_CREAT;',
+  }),
+  one('the name of a new segment is not synced', `${storage}/segments.ts`, {
+    '      await syncDirectory(directory);\n': '',
+  }),
+  one('a start does not write the last frame again', `${storage}/segments.ts`, {
+    'await writeFully(handle, await readFully(handle, lastStart, end - lastStart), lastStart);': '',
+  }),
+  one('a segment is removed with one entry too many', `${storage}/segments.ts`, {
+    'highestIndex > index)': 'highestIndex > index + 1)',
+  }),
+  one('a torn frame is taken for damage', `${storage}/read-segments.ts`, {
+    'hasRest && (!isNewest || hasFrameBehind(segment, end))': 'hasRest',
+  }),
+  one('a frame counts without its head', `${storage}/read-segments.ts`, {
+    'return lacksHead ? frames.slice(0, -1) : frames;': 'return frames;',
+    ' && !frame.awaitsHead) return;': ') return;',
+  }),
+  one('a read joins a barrier that is under way', 'src/node/server/keys/store-reads.ts', {
+    '      this.#next = undefined;\n': '',
+    '      this.#waits.end(wait);\n':
+      '      this.#waits.end(wait);\n      this.#next = undefined;\n',
   }),
   one('a hole in the log is accepted', `${raft}/append.ts`, {
     'if (prevLogIndex > log.lastIndex) return false;':

@@ -33,16 +33,16 @@ export class SnapshotTransfer {
     this.#request = request;
     this.#world = world;
     this.#onEnd = onEnd;
-    const payload = this.#readFile();
-    // This must not happen at once, because the caller is still sending.
-    if (payload === undefined || target === undefined) {
-      world.scheduler.soon(() => this.#fail());
-      return;
-    }
-    const ends = { dialer: process.machine, acceptor: target };
-    this.#stream = new Stream(ends, world, () => this.#fail());
-    world.scheduler.after(limits.timeoutMs, () => this.#fail());
-    this.#send(this.#stream, payload);
+    process.disk.readSnapshot(request.snapshot, (_, payload) => {
+      if (payload === undefined || target === undefined) {
+        this.#fail();
+        return;
+      }
+      const ends = { dialer: process.machine, acceptor: target };
+      this.#stream = new Stream(ends, world, () => this.#fail());
+      world.scheduler.after(limits.timeoutMs, () => this.#fail());
+      this.#send(this.#stream, payload);
+    });
   }
 
   /** The receiving process. Undefined until something has arrived. */
@@ -56,15 +56,6 @@ export class SnapshotTransfer {
 
   interrupt(): void {
     this.#stream?.reset();
-  }
-
-  #readFile(): Buffer | undefined {
-    try {
-      return this.#process.machine.image.readSnapshot(this.#request.snapshot);
-    } catch (error) {
-      if (!(error instanceof MokvError)) throw error;
-      return undefined;
-    }
   }
 
   #send(stream: Stream, payload: Buffer): void {
@@ -107,7 +98,12 @@ export class SnapshotTransfer {
     };
     receiver.run(() => {
       if (receiver.replica.willRefuse(decoded.message)) hasArrived();
-      else receiver.disk.receiveSnapshot(decoded.message.snapshot, payload, hasArrived);
+      else {
+        receiver.disk.receiveSnapshot(decoded.message.snapshot, payload, (error) => {
+          if (error === undefined) hasArrived();
+          else stream.reset();
+        });
+      }
     });
   }
 

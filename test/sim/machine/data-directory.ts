@@ -1,0 +1,57 @@
+import { nodeFileIn } from '../../../src/node/storage/node-file.ts';
+import { segmentNumberOf } from '../../../src/node/storage/segments.ts';
+import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import type { Damage } from '../faults/fault.ts';
+import { Directory, File } from '../system/files.ts';
+import { isDatabaseFile } from '../system/level.ts';
+
+export const dataDir = '/data';
+
+const logDir = `${dataDir}/log`;
+const snapshotsDir = `${dataDir}/snapshots`;
+
+/** Which part of the storage a file or directory belongs to. */
+export function partOf(path: string): 'log' | 'snapshot' | 'other' {
+  if (path.startsWith(logDir)) return 'log';
+  return path.startsWith(snapshotsDir) ? 'snapshot' : 'other';
+}
+
+/** The cluster version that a program must know to start on this disk. */
+export function formatOf(root: Directory): number {
+  const file = root.find(nodeFileIn(dataDir));
+  return file instanceof File ? JSON.parse(file.bytes.toString()).format : clusterVersions.first;
+}
+
+export function segmentNumbersOf(root: Directory): readonly number[] {
+  const log = root.find(logDir);
+  const names = log instanceof Directory ? [...log.entries.keys()] : [];
+  return names.flatMap((name) => segmentNumberOf(name) ?? []);
+}
+
+/** Damages a file of this kind, if there is one. */
+export function damageFile(root: Directory, { what, how, place }: Damage): void {
+  const [path, isOfKind] = kinds[what];
+  const directory = root.find(path);
+  if (!(directory instanceof Directory)) return;
+  const names = [...directory.entries.keys()].filter(isOfKind);
+  const position = place * names.length;
+  const name = names[Math.floor(position)];
+  const file = name === undefined ? undefined : directory.entries.get(name);
+  if (name === undefined || !(file instanceof File)) return;
+  directory.replace(name, how === 'remove' ? undefined : damaged(file, how, position % 1));
+}
+
+const kinds: Readonly<Record<Damage['what'], readonly [string, (name: string) => boolean]>> = {
+  segment: [logDir, (name) => segmentNumberOf(name) !== undefined],
+  database: [logDir, isDatabaseFile],
+  snapshot: [snapshotsDir, () => true],
+  highWaterMark: [dataDir, (name) => name === 'high-water'],
+};
+
+function damaged({ bytes }: File, how: 'flip' | 'cut', place: number): File {
+  const bit = Math.floor(place * bytes.length * 8);
+  if (how === 'cut') return File.of(bytes.subarray(0, bit >> 3));
+  return File.of(
+    Buffer.from(bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte))),
+  );
+}

@@ -1,0 +1,134 @@
+import type { DiskFailure } from '../faults/fault.ts';
+import { systemError } from '../system/file-calls.ts';
+import type { Directory } from '../system/files.ts';
+import { currentSystem, type Sync, type System } from '../system/system.ts';
+import type { RunningProcess, SimMachine, World } from '../world.ts';
+import type { Clock } from './clock.ts';
+import { partOf } from './data-directory.ts';
+
+const limits = {
+  /** A slow disk takes between this share of its time for a sync, and all of it. */
+  slowShareMin: 0.8,
+  /** The chance of each sync of a start to be the one at which an armed crash strikes. */
+  crashChance: 0.15,
+} as const;
+
+/** The system under one process, from before it opens its storage until it dies. */
+export class ProcessSystem implements System {
+  readonly root: Directory;
+  readonly clock: Clock;
+  /** Undefined during the start, which takes no time and meets no errors of the disk. */
+  process: RunningProcess | undefined;
+  /** Whether a call has failed, which entitles the node to stop. */
+  hasFailed = false;
+  #isAlive = true;
+  readonly #machine: SimMachine;
+  readonly #world: World;
+  /** The syncs under way. */
+  readonly #waiting = new Set<() => void>();
+
+  constructor(machine: SimMachine, world: World) {
+    this.root = machine.root;
+    this.clock = machine.clock;
+    this.#machine = machine;
+    this.#world = world;
+  }
+
+  get isAlive(): boolean {
+    return this.#isAlive;
+  }
+
+  /** Runs code with promises, files or timers. */
+  enter<Result>(work: () => Result): Result {
+    this.#world.scheduler.expectReactions();
+    return currentSystem.run(this, work);
+  }
+
+  die(): void {
+    this.#isAlive = false;
+  }
+
+  setTimer(delayMs: number, work: () => void): () => void {
+    const { scheduler } = this.#world;
+    let isCancelled = false;
+    scheduler.after(delayMs / this.clock.rate, () => {
+      this.process?.run(() => isCancelled || this.enter(work));
+    });
+    return () => {
+      isCancelled = true;
+    };
+  }
+
+  isFull(path: string): boolean {
+    const { process } = this;
+    if (process === undefined || !this.#strikes(path, 'noSpace')) return false;
+    if (this.#world.watch.leads(process)) this.#world.marks.hit('leaderHasNoSpace');
+    return true;
+  }
+
+  sync(sync: Sync): Promise<void> {
+    const { process } = this;
+    const durationMs = process === undefined ? 0 : this.#durationMs(sync);
+    return new Promise((resolve, reject) => {
+      if (process === undefined && this.#crashesInStart()) return;
+      if (process === undefined || durationMs === 0) {
+        sync.end('written');
+        resolve();
+        return;
+      }
+      this.#wait(durationMs, () => {
+        const part = partOf(sync.path);
+        if (part !== 'other' && this.#machine.reached(crashPoints[part])) return;
+        const isDropped = this.#strikes(sync.path, 'readWriteError');
+        const hasFailed = isDropped || this.#strikes(sync.path, 'syncError');
+        sync.end(isDropped ? 'dropped' : 'written');
+        const answer = hasFailed ? () => reject(systemError('EIO', sync.path)) : resolve;
+        process.run(() => this.enter(answer));
+      });
+    });
+  }
+
+  /** The disk works again. Slow syncs finish soon. */
+  hurry(): void {
+    for (const finish of this.#waiting) this.#world.scheduler.after(1, finish);
+  }
+
+  #crashesInStart(): boolean {
+    const isChosen = this.#world.dice.disk.chance(limits.crashChance);
+    return isChosen && this.#machine.reached('whileStarting');
+  }
+
+  #durationMs({ isDirty }: Sync): number {
+    const { scheduler, dice, profile } = this.#world;
+    const { slowMs, slowUntil, stalledUntil } = this.#machine.faults;
+    if (scheduler.now < slowUntil) return slowMs * dice.disk.between(limits.slowShareMin, 1);
+    const takesTime = isDirty || scheduler.now < stalledUntil;
+    return takesTime ? dice.disk.exponential(profile.syncMeanMs) : 0;
+  }
+
+  #wait(durationMs: number, work: () => void): void {
+    const { scheduler } = this.#world;
+    const finish = (): void => {
+      const stalledMs = this.#machine.faults.stalledUntil - scheduler.now;
+      if (!this.#isAlive || !this.#waiting.has(finish)) return;
+      if (stalledMs > 0) scheduler.after(stalledMs, finish);
+      else {
+        this.#waiting.delete(finish);
+        work();
+      }
+    };
+    this.#waiting.add(finish);
+    scheduler.after(durationMs, finish);
+  }
+
+  /** Whether this error waits for a call on this file. It strikes once. */
+  #strikes(path: string, error: DiskFailure['error']): boolean {
+    const { faults } = this.#machine;
+    if (faults.failure?.error !== error || faults.failure.of !== partOf(path)) return false;
+    faults.failure = undefined;
+    this.hasFailed = true;
+    return true;
+  }
+}
+
+const crashPoints = { log: 'whileSyncingLog', snapshot: 'whileSyncingSnapshot' } as const;

@@ -1,0 +1,109 @@
+import fs from 'node:fs';
+import { registerHooks, syncBuiltinESMExports } from 'node:module';
+import timers from 'node:timers';
+import { loadLevelDb } from '../../../src/node/storage/log-database.ts';
+import { call, fileCalls, type Handle } from './file-calls.ts';
+import { currentSystem, type System } from './system.ts';
+
+let diverted: Promise<unknown> | undefined;
+
+/**
+ * From now on Node's files, timers and clocks are those of the simulated system, for the code that runs in one. So the
+ * storage and the read path run as they are shipped. All other code gets the real ones, except for LevelDB.
+ */
+export async function divertNode(): Promise<void> {
+  diverted ??= divertAll();
+  await diverted;
+}
+
+function divertAll(): Promise<unknown> {
+  divertFiles();
+  divertTime();
+  syncBuiltinESMExports();
+  const level = import.meta.resolve('./level.ts');
+  registerHooks({
+    resolve: (specifier, context, next) =>
+      specifier === 'level' ? { url: level, shortCircuit: true } : next(specifier, context),
+  });
+  // Only the first import takes real time.
+  return loadLevelDb();
+}
+
+function divertFiles(): void {
+  const calls = new Map<string, Simulated>(Object.entries(fileCalls));
+  for (const [name, real] of Object.entries(fs.promises)) {
+    if (typeof real !== 'function') continue;
+    const simulated = calls.get(name);
+    divert(fs.promises, name, (system, ...rest) => {
+      if (simulated === undefined) throw new Error(`file-calls.ts lacks ${name}`);
+      return call(system, () => simulated(system, ...rest));
+    });
+  }
+  type Written = (error: unknown, bytes?: number) => void;
+  divert(fs, 'writev', (_, ...[handle, parts, at, done]: [Handle, Buffer[], number, Written]) => {
+    handle.writev(parts, at).then((bytes) => done(null, bytes), done);
+  });
+}
+
+function divertTime(): void {
+  for (const owner of [globalThis, timers]) {
+    divert(owner, 'setTimeout', (system, work: () => void, ms: number) =>
+      Timer.once(system, ms, work),
+    );
+    divert(owner, 'setInterval', (system, work: () => void, ms: number) =>
+      Timer.every(system, ms, work),
+    );
+    divert(owner, 'setImmediate', (system, work: () => void) => Timer.once(system, 0, work));
+    for (const name of ['clearTimeout', 'clearInterval']) {
+      divert(owner, name, (_, timer: Timer | undefined) => timer?.cancel());
+    }
+  }
+  for (const name of ['setTimeout', 'setImmediate']) {
+    divert(timers.promises, name, (system, ms: number = 0) => {
+      return new Promise<void>((resolve) => system.setTimer(ms, resolve));
+    });
+  }
+  divert(Date, 'now', ({ clock }) => clock.wall());
+  divert(performance, 'now', ({ clock }) => clock.now());
+  // Code takes no virtual time.
+  divert(performance, 'eventLoopUtilization', () => ({ active: 0 }));
+}
+
+type Simulated = (system: System, ...rest: never[]) => unknown;
+
+function divert(owner: object, name: string, simulated: Simulated): void {
+  const real = Reflect.get(owner, name);
+  const either = (...rest: never[]): unknown => {
+    const system = currentSystem.getStore();
+    return system === undefined ? real.apply(owner, rest) : simulated(system, ...rest);
+  };
+  // `promisify` looks for properties of the function.
+  Reflect.set(owner, name, Object.setPrototypeOf(either, real));
+}
+
+/** Stands for `NodeJS.Timeout`. */
+class Timer {
+  cancel = (): void => {};
+
+  static once(system: System, delayMs: number, work: () => void): Timer {
+    const timer = new Timer();
+    timer.cancel = system.setTimer(delayMs, work);
+    return timer;
+  }
+
+  static every(system: System, intervalMs: number, work: () => void): Timer {
+    const timer = new Timer();
+    const again = (): void => {
+      timer.cancel = system.setTimer(intervalMs, () => {
+        again();
+        work();
+      });
+    };
+    again();
+    return timer;
+  }
+
+  unref(): this {
+    return this;
+  }
+}

@@ -1,0 +1,171 @@
+import type { Dice } from '../dice.ts';
+
+const limits = {
+  /** The pieces of a write that reach the disk on their own. Real sectors are larger, and would seldom tear a frame. */
+  sectorBytes: 32,
+} as const;
+
+/** A write of these bytes. Without them, the file is cut there. */
+interface FileChange {
+  readonly position: number;
+  readonly bytes?: Buffer;
+}
+
+/** The names that one system call changes together. Undefined removes a name. */
+type NameChange = readonly (readonly [name: string, inode: Inode | undefined])[];
+
+export type Inode = File | Directory;
+
+/** What a power failure did to a write that was not synced. */
+type Fate = 'lost' | 'torn' | 'whole';
+type Report = (path: string, fate: Fate) => void;
+
+/** A file twice: as the kernel's cache shows it, and as the disk holds it. */
+export class File {
+  /** Whether it has a name. */
+  isLinked = true;
+  #cached = new Content();
+  readonly #durable = new Content();
+  readonly #unsynced = new Set<FileChange>();
+
+  static of(bytes: Buffer): File {
+    const file = new File();
+    file.sync([file.change({ position: 0, bytes })]);
+    return file;
+  }
+
+  /** Not a copy. */
+  get bytes(): Buffer {
+    return this.#cached.bytes;
+  }
+
+  get unsynced(): readonly FileChange[] {
+    return [...this.#unsynced];
+  }
+
+  change(change: FileChange): FileChange {
+    this.#cached.apply(change);
+    this.#unsynced.add(change);
+    return change;
+  }
+
+  sync(changes: readonly FileChange[]): void {
+    for (const change of changes) if (this.#unsynced.delete(change)) this.#durable.apply(change);
+  }
+
+  /** After a failed sync Linux takes the pages for written: reads find them, and no later sync writes them. */
+  failSync(changes: readonly FileChange[]): void {
+    for (const change of changes) this.#unsynced.delete(change);
+  }
+
+  copy(): File {
+    return File.of(this.bytes);
+  }
+
+  losePower(dice: Dice, report: Report, path: string): void {
+    for (const change of this.#unsynced) {
+      const fate = dice.pick<Fate>(['lost', 'torn', 'whole']);
+      if (fate === 'whole') this.#durable.apply(change);
+      if (fate === 'torn') for (const part of partsOf(change, dice)) this.#durable.apply(part);
+      report(path, fate);
+    }
+    this.#unsynced.clear();
+    this.#cached = new Content();
+    this.#cached.apply({ position: 0, bytes: this.#durable.bytes });
+  }
+}
+
+/** The start of a write, or any of its sectors. */
+function partsOf({ position, bytes }: FileChange, dice: Dice): readonly FileChange[] {
+  if (bytes === undefined) return [];
+  const part = (from: number, to: number) => ({
+    position: position + from,
+    bytes: bytes.subarray(from, to),
+  });
+  // What matters is at the start: zeros may follow a frame.
+  if (dice.chance(0.5)) return [part(0, Math.floor(dice.magnitude(1, bytes.length)))];
+  const sectors = Math.ceil(bytes.length / limits.sectorBytes);
+  return Array.from({ length: sectors }, (_, sector) => sector * limits.sectorBytes)
+    .filter(() => dice.chance(0.7))
+    .map((from) => part(from, from + limits.sectorBytes));
+}
+
+/** A name is durable only when its directory was synced. */
+export class Directory {
+  #cached = new Map<string, Inode>();
+  readonly #durable = new Map<string, Inode>();
+  readonly #unsynced = new Set<NameChange>();
+
+  get entries(): ReadonlyMap<string, Inode> {
+    return this.#cached;
+  }
+
+  get unsynced(): readonly NameChange[] {
+    return [...this.#unsynced];
+  }
+
+  find(path: string): Inode | undefined {
+    let inode: Inode | undefined = this;
+    for (const name of path.split('/')) {
+      if (name !== '') inode = inode instanceof Directory ? inode.#cached.get(name) : undefined;
+    }
+    return inode;
+  }
+
+  change(...change: NameChange): NameChange {
+    rename(this.#cached, change);
+    this.#unsynced.add(change);
+    return change;
+  }
+
+  sync(changes: readonly NameChange[]): void {
+    for (const change of changes) if (this.#unsynced.delete(change)) rename(this.#durable, change);
+  }
+
+  /** Puts a file there, or removes one, without the knowledge of any process. */
+  replace(name: string, inode: Inode | undefined): void {
+    this.sync([this.change([name, inode])]);
+  }
+
+  copy(): Directory {
+    const copy = new Directory();
+    for (const [name, inode] of this.#cached) copy.replace(name, inode.copy());
+    return copy;
+  }
+
+  losePower(dice: Dice, report: Report, path = ''): void {
+    this.sync(this.unsynced.filter(() => dice.chance(0.5)));
+    this.#unsynced.clear();
+    this.#cached = new Map(this.#durable);
+    for (const [name, inode] of this.#cached) inode.losePower(dice, report, `${path}/${name}`);
+  }
+}
+
+function rename(entries: Map<string, Inode>, change: NameChange): void {
+  for (const [name, inode] of change) {
+    if (inode === undefined) entries.delete(name);
+    else entries.set(name, inode);
+  }
+}
+
+/** Bytes that grow. Those that were never written are zeros. */
+class Content {
+  #memory = Buffer.alloc(0);
+  #length = 0;
+
+  get bytes(): Buffer {
+    return this.#memory.subarray(0, this.#length);
+  }
+
+  apply({ position, bytes }: FileChange): void {
+    const end = position + (bytes?.length ?? 0);
+    if (end > this.#memory.length) {
+      const memory = Buffer.allocUnsafe(Math.max(end, 2 * this.#memory.length));
+      memory.set(this.bytes);
+      this.#memory = memory;
+    }
+    if (position > this.#length) this.#memory.fill(0, this.#length, position);
+    if (bytes !== undefined) this.#memory.set(bytes, position);
+    this.#length = bytes === undefined ? position : Math.max(this.#length, end);
+  }
+}
