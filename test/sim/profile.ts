@@ -53,6 +53,8 @@ interface SessionProfile {
   readonly expiring: boolean;
   readonly staleReaders: number;
   readonly watchers: number;
+  /** Clients that write thousands of keys. */
+  readonly bulk: number;
 }
 
 export function profileOf(seed: number, minutes: number): Profile {
@@ -60,6 +62,7 @@ export function profileOf(seed: number, minutes: number): Profile {
   const tickMs = dice.magnitude(15, 50);
   const latencyMeanMs = dice.chance(0.3) ? dice.magnitude(1, 30) : 0.5;
   const singleCommands = dice.chance(0.15);
+  const sessions = sessionsOf(diceOf(seed, 'sessions'), singleCommands);
   return {
     seed,
     voters: dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
@@ -69,7 +72,8 @@ export function profileOf(seed: number, minutes: number): Profile {
       ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }),
       preVote: diceOf(seed, 'preVote').chance(0.9),
     },
-    snapshotEntriesMax: Math.round(dice.magnitude(5, 500)),
+    // Each snapshot of a large store takes as long as hundreds of entries.
+    snapshotEntriesMax: Math.round(dice.magnitude(sessions.bulk > 0 ? 150 : 5, 500)),
     tickMs,
     latencyMeanMs,
     syncMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
@@ -77,7 +81,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     singleCommands,
     clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
     workload: workloadOf(diceOf(seed, 'workload profile')),
-    sessions: sessionsOf(diceOf(seed, 'sessions'), singleCommands),
+    sessions,
     intensity: swarmOf(diceOf(seed, 'swarm')),
     safetyMs: minutes * 60_000,
   };
@@ -150,7 +154,9 @@ function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
   const expiring = dice.chance(0.4);
   const staleReaders = dice.chance(0.3) ? dice.integer(1, 2) : 0;
   const watchers = dice.chance(0.35) ? dice.integer(1, 2) : 0;
-  return { retrying: singleCommands ? 0 : retrying, expiring, staleReaders, watchers };
+  const bulk = dice.chance(0.12) ? 1 : 0;
+  const sessions = { retrying, expiring, staleReaders, watchers, bulk };
+  return singleCommands ? { ...sessions, retrying: 0, bulk: 0 } : sessions;
 }
 
 /**

@@ -5,6 +5,7 @@ import { checkKeys } from './checkers/keys.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
 import { Watch } from './checkers/watch.ts';
+import { BulkClient } from './clients/bulk-client.ts';
 import { ChangeWatcher } from './clients/change-watcher.ts';
 import { Client, type ClientOptions } from './clients/client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
@@ -145,10 +146,11 @@ class Simulation {
     this.#clients = this.#clientsOf('client', profile.workload.clients).map(
       (options) => new Client(options),
     );
-    const { retrying, staleReaders, watchers } = profile.sessions;
+    const { retrying, staleReaders, watchers, bulk } = profile.sessions;
     this.#sessions = [
       ...this.#clientsOf('retrying client', retrying).map((options) => new RetryingClient(options)),
       ...this.#clientsOf('stale reader', staleReaders).map((options) => new StaleReader(options)),
+      ...this.#clientsOf('bulk client', bulk).map((options) => new BulkClient(options)),
     ];
     this.#watchers = this.#clientsOf('watcher', watchers).map(
       (options) => new ChangeWatcher(options),

@@ -63,6 +63,11 @@ export class Items implements ItemsView {
     this.#hidden = hidden;
   }
 
+  /** For the simulator, which reports the splits, joins and sweeps that a run has reached. */
+  get root(): Readonly<TreeNode> {
+    return this.#root;
+  }
+
   get size(): number {
     return this.#root.size - this.#hidden.size;
   }

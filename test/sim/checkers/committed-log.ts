@@ -11,6 +11,7 @@ import {
 } from '../../../src/node/raft/membership/configuration.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { unrecordedPrefix } from '../history.ts';
+import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
 import { RequestsOnce } from './requests-once.ts';
 import { StateHistory } from './state-history.ts';
@@ -35,6 +36,7 @@ export class CommittedLog {
   readonly #entries: Entry[] = [];
   readonly #digests: Digest[] = [{ appliedHash: emptyHash, content: 0 }];
   readonly #store = new Store();
+  readonly #keys = new KeyMap();
   readonly #versions: { readonly index: number; readonly version: number }[] = [];
   readonly #configurations: { readonly index: number; readonly configuration: Configuration }[] =
     [];
@@ -153,6 +155,7 @@ export class CommittedLog {
     }
     this.history.applied(entry.index, changes);
     const { commands } = decodeCommands(entry.data);
+    this.#keys.applied(commands, { outcomes, changes }, this.#store);
     if (commands.some((command) => command.type !== 'rejected' && command.request !== undefined)) {
       this.requests.applied(entry, { commands, outcomes, changes });
     }

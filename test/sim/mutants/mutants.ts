@@ -329,6 +329,22 @@ export const mutants: readonly Mutant[] = [
     'return leaderContactAt === undefined ? undefined : now - leaderContactAt;':
       'return leaderContactAt === undefined ? undefined : Math.min(5, now - leaderContactAt);',
   }),
+  one('a split leaf is parted by its second key', `${kv}/tree-node.ts`, {
+    'return [keyOf(itemAt(right, 0)), right];': 'return [keyOf(itemAt(right, 1)), right];',
+  }),
+  one('a split branch is parted by the wrong key', `${kv}/tree-node.ts`, {
+    'return [separators[at - 1], branchOf': 'return [separators[at], branchOf',
+  }),
+  one('joined branches are parted by the wrong key', `${kv}/tree-node.ts`, {
+    '[...left.separators, separator, ...right.separators]':
+      '[...left.separators, left.separators.at(-1) ?? separator, ...right.separators]',
+  }),
+  one('a key of a large lease stays hidden when it is written again', `${kv}/hidden-items.ts`, {
+    'items?.write(keyOf(packed), undefined);': '',
+  }),
+  one('a view shares the hidden keys with the store', `${kv}/items.ts`, {
+    'revision, this.#hidden.clone());': 'revision, this.#hidden);',
+  }),
   one('keys end half a second early', `${kv}/apply-command.ts`, {
     'if (Math.min(keyMs, leaseMs) > 0) return undefined;':
       'if (Math.min(keyMs, leaseMs) > 500) return undefined;',

@@ -1,0 +1,55 @@
+import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command.ts';
+import type { RevisionChange } from '../../../src/node/kv/history.ts';
+import type { Item } from '../../../src/node/kv/items.ts';
+import type { AppliedEntry, Store } from '../../../src/node/kv/store.ts';
+import { check } from './violation.ts';
+
+/**
+ * I25: the store behaves like a plain map. All nodes would share a bug of the tree, and so would the store of the
+ * committed log. This map is made of the events alone.
+ */
+export class KeyMap {
+  readonly #items = new Map<string, Item>();
+
+  applied(
+    commands: readonly LoggedCommand[],
+    { outcomes, changes }: Pick<AppliedEntry, 'outcomes' | 'changes'>,
+    store: Pick<Store, 'keys' | 'lease'>,
+  ): void {
+    const changeAt = new Map(changes.map((change) => [change.revision, change]));
+    outcomes.forEach((outcome, position) => {
+      const change = 'revision' in outcome ? changeAt.get(outcome.revision) : undefined;
+      if (change !== undefined && changeAt.delete(change.revision)) this.#change(change);
+      this.#checkRange(commands[position], outcome);
+    });
+    const { size } = this.#items;
+    check(store.keys === size, 'I25', () => `the store counts ${store.keys} keys of ${size}`);
+    if (!outcomes.some(({ type }) => type === 'revoked' || type === 'expired')) return;
+    const leases = new Set(Array.from(this.#items.values(), ({ leaseId }) => leaseId));
+    const ended = [...leases].find((id) => id !== 0 && store.lease(id) === undefined);
+    check(ended === undefined, 'I25', () => `a key outlives its lease ${ended}`);
+  }
+
+  #change({ revision, events }: RevisionChange): void {
+    for (const { key, item, previous } of events) {
+      const known = this.#items.get(key)?.modRevision;
+      check(
+        previous?.modRevision === known,
+        'I25',
+        () => `revision ${revision} finds ${key} at ${previous?.modRevision}, it was at ${known}`,
+      );
+      if (item === undefined) this.#items.delete(key);
+      else this.#items.set(key, item);
+    }
+  }
+
+  #checkRange(command: LoggedCommand | undefined, { type }: CommandOutcome): void {
+    // A repeated request gets its first answer, and deletes nothing.
+    if (command?.type !== 'deleteRange' || type !== 'deleteRange' || command.request) return;
+    const { start, end } = command;
+    for (const key of this.#items.keys()) {
+      const isOutside = key < start || (end !== undefined && key >= end);
+      check(isOutside, 'I25', () => `${key} outlives the delete of its range`);
+    }
+  }
+}

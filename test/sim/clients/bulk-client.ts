@@ -1,0 +1,203 @@
+import type { Command, CommandOutcome, Write } from '../../../src/node/kv/command.ts';
+import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import type { ByteString } from '../../../src/shared/byte-string.ts';
+import { limits as sizeLimits } from '../../../src/shared/size-limits.ts';
+import { check } from '../checkers/violation.ts';
+import { unrecordedPrefix } from '../history.ts';
+import { keyOf } from './answers.ts';
+import type { ClientOptions } from './client.ts';
+import { TreeMarks } from './tree-marks.ts';
+
+const limits = {
+  /** A branch splits at 65 leaves, which is at 3,600 keys at the latest. A lease is large from 1,025 keys on. */
+  keys: 4096,
+  /** The lease ends soon after the last write, so that the end of a run is quiet. */
+  ttlMs: 1500,
+  thinkMeanMs: 60,
+  restMs: 20_000,
+  timeoutMs: 5000,
+  leaderlessMs: 200,
+  attemptsMax: 20,
+  listedMax: 200,
+} as const;
+
+/** Commands that are sent together. The story gets the outcome of the last one, if there was one. */
+type Story = Generator<readonly Command[], void, CommandOutcome | undefined>;
+
+/**
+ * Fills the store until its tree has three levels, lets a large lease end, and thins the keys out again. Between the
+ * steps it lists a range on some node, at the present revision or an earlier one.
+ */
+export class BulkClient {
+  readonly #options: ClientOptions;
+  readonly #treeMarks: TreeMarks;
+  #acknowledgedRevision = 0;
+  #values = 0;
+  #isStopped = false;
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+    this.#treeMarks = new TreeMarks(options.world.marks);
+    this.#after(options.dice.between(0, 2000), () => this.#goOn(this.#story(), undefined));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  *#story(): Story {
+    const { dice } = this.#options;
+    // An odd stride meets every key. Keys that come in order split a node at its end.
+    const stride = dice.chance(0.3) ? 1 : 2 * dice.integer(1, limits.keys / 2) + 1;
+    const numbers = Array.from({ length: limits.keys }, (_, at) => (at * stride) % limits.keys);
+    const lasting = numbers.filter((number) => number % 3 !== 0);
+    for (const part of partsOf(lasting, 1024)) yield this.#sets(part);
+    const granted = yield [{ type: 'grantLease', ttlMs: limits.ttlMs, owner: keyOf('bulk') }];
+    if (granted?.type === 'lease') {
+      // Its keys lie between the others, so they are hidden when it ends, and swept later.
+      const { leaseId } = granted;
+      const leased = numbers.filter((number) => number % 3 === 0);
+      yield this.#sets(leased, { leaseId });
+      yield this.#sets(leased.slice(0, 50));
+      if (dice.chance(0.7)) yield [{ type: 'revokeLease', leaseId }];
+      yield this.#sets(leased.slice(25, 150));
+    }
+    yield transactionsOf(
+      numbers.slice(0, 256).map((number) => ({ type: 'delete', key: keyAt(number) })),
+    );
+    const borders = numbers.filter((number) => number % 64 === 0);
+    for (const starts of partsOf(borders, 32)) {
+      yield starts.map((start) => {
+        const end = keyAt(start + dice.integer(50, 63));
+        return { type: 'deleteRange', start: keyAt(start), end };
+      });
+    }
+  }
+
+  #sets(numbers: readonly number[], lease?: { readonly leaseId: number }): readonly Command[] {
+    return transactionsOf(
+      numbers.map((number) => {
+        this.#values += 1;
+        return { type: 'set', key: keyAt(number), value: Buffer.from(`${this.#values}`), ...lease };
+      }),
+    );
+  }
+
+  #goOn(story: Story, outcome: CommandOutcome | undefined): void {
+    const step = story.next(outcome);
+    if (step.done) this.#after(limits.restMs, () => this.#goOn(this.#story(), undefined));
+    else this.#send(step.value, limits.attemptsMax, (next) => this.#goOn(story, next));
+  }
+
+  /** It does no harm when commands are applied twice. */
+  #send(
+    commands: readonly Command[],
+    attempts: number,
+    then: (outcome: CommandOutcome | undefined) => void,
+  ): void {
+    const { watch, dice } = this.#options;
+    const process = watch.leaderOf();
+    let isOpen = true;
+    const settle = (outcome: CommandOutcome | undefined): void => {
+      if (!isOpen) return;
+      isOpen = false;
+      this.#list();
+      this.#after(dice.exponential(limits.thinkMeanMs), () => {
+        if (process?.isAlive) this.#treeMarks.look(process.replica.store);
+        if (outcome !== undefined || attempts === 1) then(outcome);
+        else this.#send(commands, attempts - 1, then);
+      });
+    };
+    this.#after(process === undefined ? limits.leaderlessMs : limits.timeoutMs, () =>
+      settle(undefined),
+    );
+    process?.run(() => {
+      if (this.#isStopped) return;
+      for (const command of commands) {
+        process.replica.propose(command, (_, outcome) => {
+          if (outcome !== undefined && 'revision' in outcome) {
+            this.#acknowledgedRevision = Math.max(this.#acknowledgedRevision, outcome.revision);
+          }
+          if (command !== commands.at(-1)) return;
+          this.#treeMarks.look(process.replica.store);
+          settle(outcome);
+        });
+      }
+    });
+  }
+
+  #list(): void {
+    const { dice, servers, world } = this.#options;
+    const { process, id } = dice.pick(servers());
+    const floor = this.#acknowledgedRevision;
+    const revision = dice.chance(0.3) ? Math.max(floor - dice.integer(1, 12), 0) : 0;
+    world.scheduler.soon(() =>
+      process?.run(() => {
+        process.call(
+          () => process.reads.view({ revision }),
+          (_, found) => {
+            if (found === undefined) return;
+            const { view } = found;
+            const isRight = revision === 0 ? view.revision >= floor : view.revision === revision;
+            check(
+              isRight,
+              'I14',
+              () => `${id} lists at ${view.revision}, not ${revision || floor}`,
+            );
+            world.marks.hit(revision === 0 ? 'rangeListed' : 'pastRangeListed');
+            this.#checkRange(id, view);
+          },
+        );
+      }),
+    );
+  }
+
+  /** I25: a range has the keys that the events have made, in order. */
+  #checkRange(node: string, view: StoreView): void {
+    const { dice, watch } = this.#options;
+    const first = dice.integer(0, limits.keys - 1);
+    const keys = Array.from({ length: limits.listedMax }, (_, at) => keyAt(first + at));
+    const [start, end] = [keyAt(first), keyAt(first + limits.listedMax)];
+    const present = (revisionOf: (key: ByteString) => number | undefined): string[] =>
+      keys.flatMap((key) => (revisionOf(key) ? `${key}@${revisionOf(key)}` : []));
+    const { history } = watch.committedLog;
+    const expected = present((key) => history.itemAt(key, view.revision)?.modRevision);
+    const listed = Array.from(
+      view.entries(start, end),
+      ([key, item]) => `${key}@${item.modRevision}`,
+    );
+    const got = present((key) => view.get(key)?.modRevision);
+    check(
+      `${listed}` === `${expected}` &&
+        `${got}` === `${expected}` &&
+        view.count(start, end) === expected.length,
+      'I25',
+      () => `${node} has other keys from ${start} on at revision ${view.revision} than the log`,
+    );
+  }
+
+  #after(delayMs: number, work: () => void): void {
+    this.#options.world.scheduler.after(delayMs, () => {
+      if (!this.#isStopped) work();
+    });
+  }
+}
+
+function keyAt(number: number): ByteString {
+  return keyOf(`${unrecordedPrefix}/${String(number).padStart(4, '0')}`);
+}
+
+function transactionsOf(writes: readonly Write[]): readonly Command[] {
+  return partsOf(writes, sizeLimits.txnListMax).map((success) => ({
+    type: 'txn',
+    compares: [],
+    success,
+    failure: [],
+  }));
+}
+
+function partsOf<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, part) =>
+    items.slice(part * size, (part + 1) * size),
+  );
+}
