@@ -28,6 +28,14 @@ export function notLeader(
   });
 }
 
+/** Why a node refuses a call whose contents differ from those of the majority. */
+export function outvotedNode(id: string, metadata: Record<string, string> = {}): MokvError {
+  return new MokvError('UNAVAILABLE', `the contents of ${id} differ from those of the majority`, {
+    hint: "ask another server; 'mokv doctor' tells what mends it",
+    metadata,
+  });
+}
+
 /** Whether a call failed only because the node does not lead. Then nothing was done, and the leader can do it. */
 export function isForLeader(error: unknown): boolean {
   return error instanceof MokvError && isLeaderRefusal(error);

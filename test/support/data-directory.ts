@@ -1,4 +1,4 @@
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Entry, noBytes, type SnapshotMeta } from '../../src/node/raft/entry.ts';
@@ -48,6 +48,13 @@ export async function durableIn(dir: string): Promise<OpenedStorage['durable']> 
   const { storage, durable } = await openNode(dir);
   await storage.close();
   return durable;
+}
+
+/** Changes the file in place, as a disk would. */
+export async function flipBit(path: string, place: number): Promise<void> {
+  await using file = await open(path, 'r+');
+  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, place);
+  await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, place);
 }
 
 export function entry(index: number, term: number, text = `entry ${index} of term ${term}`): Entry {

@@ -35,16 +35,23 @@ export function isHealthy(found: readonly Finding[]): boolean {
   return found.every(({ severity }) => severity === 'notice');
 }
 
-/** What the nodes have found themselves. An alarm names a cause, so it comes before the findings of its effects. */
+/**
+ * What the nodes have found themselves. An alarm names a cause, so it comes before the findings of its effects. Nodes
+ * that say the same share a finding.
+ */
 export function alarmFindings({ nodes }: ClusterView): Finding[] {
-  return [...nodes].flatMap(([id, { alarms }]) =>
-    alarms.map(({ kind, severity, message, remedy, sinceMs }) => ({
+  const all = [...nodes].flatMap(([id, { alarms }]) => alarms.map((alarm) => ({ id, ...alarm })));
+  const groups = Map.groupBy(all, ({ message, remedy }) => `${message}\n${remedy}`);
+  return [...groups.values()].flatMap((group) => {
+    const ids = group.map(({ id }) => id).toSorted();
+    const since = new Date(Math.min(...group.map(({ sinceMs }) => sinceMs ?? 0)));
+    return group.slice(0, 1).map(({ kind, severity, message, remedy }) => ({
       severity: severity === 'critical' ? severity : 'warning',
-      what: `${id}: ${message}`,
-      evidence: `${id} has the alarm ${kind} since ${new Date(sinceMs ?? 0).toISOString()}`,
+      what: `${ids.join(', ')}: ${message}`,
+      evidence: `the alarm ${kind}, since ${since.toISOString()}`,
       remedy: remedy ?? '',
-    })),
-  );
+    }));
+  });
 }
 
 /** For a node without data that no cluster has added. */

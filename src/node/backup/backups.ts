@@ -40,7 +40,10 @@ export interface BackupsOptions {
   readonly dataDir: string;
   /** What the last run of the node has left. */
   readonly record: BackupRecord | undefined;
-  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'status' | 'readBarrier' | 'view'>;
+  readonly node: Pick<
+    LocalNode,
+    'id' | 'isOutvoted' | 'clusterId' | 'status' | 'readBarrier' | 'view'
+  >;
   readonly readiness: { readonly hasCaughtUp: boolean };
   readonly journal: Journal;
   readonly log: Logger;
@@ -199,12 +202,12 @@ export class Backups {
   }
 
   /**
-   * Waits for every acknowledged write, and tells whether it is still the turn of this node then. One that lags or is
-   * cut off has not failed: it lets its turn pass.
+   * Waits for every acknowledged write, and tells whether it is still the turn of this node then. One that lags, is
+   * cut off or outvoted has not failed: it lets its turn pass.
    */
   #hasEverything(): Promise<boolean> {
     return this.#options.node.readBarrier().then(
-      () => isOwnTurn(this.#schedule, this.#clock()),
+      () => !this.#options.node.isOutvoted && isOwnTurn(this.#schedule, this.#clock()),
       () => false,
     );
   }

@@ -24,6 +24,7 @@ import {
   switchRule,
   tlsVersionRule,
   type ValueRule,
+  verifyIntervalRule,
 } from './value-rules.ts';
 
 /** Facts that the default of a key may depend on. */
@@ -65,7 +66,7 @@ export interface ConfigKey<T = unknown> {
  * All keys of the configuration, in the order in which they are shown. The key `rpc-port` is also the flag
  * `--rpc-port` and the environment variable `MOKV_RPC_PORT`. mökv does not have these keys: the advertised addresses,
  * founders, statefulset, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
- * cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
+ * verify-every, cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {
@@ -249,6 +250,12 @@ export const configKeys = {
     rule: switchRule,
     default: 'false',
     help: 'leave the cluster when a signal stops the node',
+  },
+  'verify-every': {
+    topic: 'cluster',
+    rule: verifyIntervalRule,
+    default: '10m',
+    help: 'time between two searches for damage, in which a node compares its contents with the others and reads its files again; set the same on all nodes',
   },
   'remove-dead-after': {
     topic: 'cluster',

@@ -41,6 +41,7 @@ it('shows every key with its value and its source', async () => {
     'gossip-key-file           /h/.mokv/gossip.key      default',
     'insecure-gossip           false                    default',
     'leave-on-terminate        false                    default',
+    'verify-every              10m                      default',
     'remove-dead-after         never                    default',
     'metrics-addr              127.0.0.1                default',
     'metrics-port              4000                     default',

@@ -22,6 +22,7 @@ describe('loadConfig without a file', () => {
     expect(config).toEqual({
       dataDir: '/home/anna/.mokv/data',
       nodeName: 'web-1',
+      verifyEveryMs: 600_000,
       bindAddress: { host: '127.0.0.1', port: 8401 },
       rpcAddress: { host: '127.0.0.1', port: 8400 },
       advertised: {

@@ -70,6 +70,8 @@ export interface NodeConfig {
     readonly writes: readonly string[];
     readonly reads: readonly string[];
   };
+  /** Undefined if the node does not search for damage. */
+  readonly verifyEveryMs: number | undefined;
   /** Undefined without backup-dir. */
   readonly backup: BackupSettings | undefined;
   readonly reflection: boolean;
@@ -125,6 +127,8 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
       writes: values['audit-writes'],
       reads: values['audit-reads'],
     },
+    verifyEveryMs:
+      values['verify-every'] === 'never' ? undefined : durationMsOf(values['verify-every']),
     backup: values['backup-dir'] === '' ? undefined : backupOf(values),
     reflection: values.reflection,
     gossipKeyFile: values['insecure-gossip'] ? undefined : values['gossip-key-file'],

@@ -164,6 +164,14 @@ export const backupIntervalRule: ValueRule<string> = {
   placeholder: 'TIME',
 };
 
+export const verifyIntervalRule: ValueRule<string> = {
+  ...backupIntervalRule,
+  schema: z
+    .string()
+    .refine((text) => text === 'never' || backupIntervalRule.schema.safeParse(text).success),
+  expected: 'never, or a time such as 10m, from 1s to 24d',
+};
+
 /** A command for the shell, or an empty text for none. It may have several lines. */
 export const commandRule: ValueRule<string> = {
   form: 'text',

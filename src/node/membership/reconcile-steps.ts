@@ -29,6 +29,8 @@ export const gossipTags = {
   joined: 'joined',
   /** Set by a node with backup-dir: when it last saved and failed, and whether it saves now (backup/schedule.ts). */
   backup: 'backup',
+  /** The hashes of the node's store at one index (verification/contents-report.ts). */
+  contents: 'contents',
 } as const;
 
 /** A difference between gossip and the Raft configuration that the leader corrects. */

@@ -28,7 +28,7 @@ const limits = {
   /** Within this time a new leader has learned from gossip which nodes its predecessor has made voters. */
   emptyVoterMs: 3000,
   /** A tag with this many tokens fits into the 512 bytes that a member has for all of its tags. */
-  joinedTokensMax: 16,
+  joinedTokensMax: 12,
   /** This many members can be checked or changed, or wait for that, at the same time. */
   stepsMax: 16,
 } as const;

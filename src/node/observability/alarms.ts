@@ -12,6 +12,7 @@ const severities = {
   behind: 'warning',
   'contents-differ': 'critical',
   'damaged-file': 'critical',
+  'mended-file': 'warning',
 } as const satisfies Record<string, Severity>;
 
 export type AlarmKind = keyof typeof severities;

@@ -35,6 +35,9 @@ export class Readiness {
   state(): ReadinessState {
     const { raft, appliedIndex } = this.#node.status();
     if (this.#retired) return { type: 'notReady', reason: 'the node is stopping' };
+    if (this.#node.isOutvoted) {
+      return { type: 'notReady', reason: 'its contents differ from those of the majority' };
+    }
     if (this.#drained) return { type: 'notReady', reason: 'drained by an operator' };
     if (raft.leader === undefined) {
       return { type: 'notReady', reason: `no leader is known in term ${raft.term}` };

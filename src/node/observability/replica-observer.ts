@@ -1,4 +1,5 @@
 import type { Logger } from '../../shared/logger.ts';
+import type { Store } from '../kv/store.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 import type { RaftEvent, RoleName } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
@@ -18,6 +19,7 @@ export interface ReplicaObserverOptions {
   readonly metrics: Metrics;
   readonly journal: Journal;
   readonly changes: ChangeFeed;
+  onApplied(store: Store): void;
   onLeaderKnown(): void;
   /** Called when the leader of another cluster has this node as a member, while this node is alone in its own. */
   onClaimed(event: ForeignCluster): void;
@@ -57,6 +59,7 @@ export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserve
       log.info({ index, term }, 'snapshot restored');
       journal.record({ type: 'restore', text: `snapshot at ${index} received and restored` });
     },
+    applied: options.onApplied,
     changed: (applied) => changes.changed(applied),
     storeReplaced: () => changes.storeReplaced(),
   };

@@ -302,6 +302,11 @@ export class Raft {
     return this.#state.log.some(test);
   }
 
+  /** Undefined for an index that the log does not reach. */
+  termAt(index: number): number | undefined {
+    return this.#state.log.termAt(index);
+  }
+
   /** Returns the committed configuration that belongs in a snapshot of the state at `index`. */
   configurationAt(
     index: number,

@@ -92,6 +92,7 @@ export class Applier {
     else if (entry.type === entryTypes.cluster) store.applyCluster(entry);
     else store.advanceTo(entry.index);
     this.#hashes.applied(entry.index, store.appliedHash);
+    this.#ports.observer.applied?.(store);
     this.#listener.applied(entry, outcomes, store.timeMs > beforeMs ? store.timeMs : undefined);
     return outcomes.length;
   }

@@ -45,6 +45,8 @@ export interface ReplicaObserver {
   writeDurable(durationMs: number, entries: number): void;
   snapshotSaved(meta: SnapshotMeta, durationMs: number): void;
   snapshotRestored(meta: SnapshotMeta): void;
+  /** After each entry, which is the last one in this store. */
+  applied?(store: Store): void;
   /** The changes of the state machine, in order. Its history has them already. */
   changed(changes: readonly RevisionChange[]): void;
   /** Another store replaced the present one. The changes between the two are not known. */

@@ -213,8 +213,8 @@ export class Replica {
   }
 
   /** Takes a snapshot, and answers with its index when it is durable. */
-  takeSnapshot(done: Done<number>): void {
-    this.#snapshots.take(this.#raft, this.store, done);
+  takeSnapshot(done: Done<number>, { isRenewal } = { isRenewal: false }): void {
+    this.#snapshots.take(this.#raft, this.store, done, isRenewal);
   }
 
   /** Answers when this entry, which this node proposed and which has no commands, is applied here. */

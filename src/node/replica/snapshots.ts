@@ -84,16 +84,21 @@ export class Snapshots {
     if (!this.#saving && isDue) this.#save(raft, store, () => undefined);
   }
 
-  /** Takes a snapshot at once, and answers with its index; UNAVAILABLE while another one is being written. */
-  take(raft: Raft, store: Store, done: Done<number>): void {
-    if (this.#saving) {
+  /**
+   * Takes a snapshot at once, and answers with its index; UNAVAILABLE while another one is being written or loaded.
+   * With `isRenewal` it replaces one of the same index.
+   */
+  take(raft: Raft, store: Store, done: Done<number>, isRenewal: boolean): void {
+    const term = raft.termAt(store.appliedIndex);
+    if (this.#saving || term === undefined) {
       done(
         new MokvError('UNAVAILABLE', 'a snapshot is being written', { hint: 'retry' }),
         undefined,
       );
-    } else if (this.#entriesSince === 0) {
+    } else if (this.#entriesSince === 0 && !(isRenewal && store.appliedIndex > 0)) {
       done(undefined, store.appliedIndex);
     } else {
+      this.#appliedTerm = term;
       this.#save(raft, store, done);
     }
   }

@@ -22,8 +22,10 @@ export interface LocalNode extends StoreClock {
   /** May be this node. Undefined while none is known. */
   readonly leader: Leader | undefined;
   readonly term: number;
-  /** It follows, and is behind or has a much slower disk than the others. The leader would answer a read sooner. */
+  /** It follows, and is behind, outvoted, or has a much slower disk than the others. The leader answers its reads. */
   readonly isHeldUp: boolean;
+  /** Its contents differ from those of the majority, so nothing may be answered from them. */
+  readonly isOutvoted: boolean;
   /** Where clients reach a server of the Raft configuration. */
   clientAddressOf(server: { readonly id: string; readonly address: string }): string;
   /**

@@ -1,4 +1,5 @@
 import { formatHostPort } from '../../shared/host-port.ts';
+import { leaderChange, outvotedNode } from '../../shared/leader-errors.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipAccess } from '../gossip-node/gossip-access.ts';
 import type { RevisionChange } from '../kv/history.ts';
@@ -7,16 +8,30 @@ import type { Replica } from '../replica/replica.ts';
 import type { ChangeListener, LocalNode } from '../server/local-node.ts';
 import { inSlices } from '../server/time-slices.ts';
 
+interface Surroundings {
+  readonly clientAddressOf: LocalNode['clientAddressOf'];
+  isOutvoted(): boolean;
+}
+
 /** The replica as the services use it, with promises instead of callbacks. */
 export function localNodeOf(
   id: string,
   replica: Replica,
   changes: ChangeFeed,
-  clientAddressOf: LocalNode['clientAddressOf'],
+  { clientAddressOf, isOutvoted }: Surroundings,
 ): LocalNode {
+  const leads = (): boolean => replica.leader?.id === id;
+  // The outcome of a command comes from the store of the leader. An outvoted one is handing over.
+  const submit: LocalNode['submit'] = (command, done, sequence) => {
+    if (isOutvoted() && leads()) done(outvotedNode(id, { reason: leaderChange }), undefined);
+    else replica.propose(command, done, sequence);
+  };
   return {
     id,
     clientAddressOf,
+    get isOutvoted() {
+      return isOutvoted();
+    },
     get clusterId() {
       return replica.clusterId;
     },
@@ -33,7 +48,7 @@ export function localNodeOf(
       return replica.timeMs;
     },
     get isHeldUp() {
-      return replica.isHeldUp;
+      return replica.isHeldUp || (isOutvoted() && !leads());
     },
     get lastBatchMs() {
       return replica.store.timeMs;
@@ -53,8 +68,8 @@ export function localNodeOf(
     get history() {
       return replica.store.history;
     },
-    propose: (command) => promised((done) => replica.propose(command, done)),
-    submit: (command, done, sequence) => replica.propose(command, done, sequence),
+    propose: (command) => promised((done) => submit(command, done)),
+    submit,
     readBarrier: () => promised((done) => replica.readBarrier(done)),
     get: (key) => replica.store.get(key),
     view: () => replica.store.view(),
@@ -75,7 +90,7 @@ export function localNodeOf(
   };
 }
 
-function promised<Result>(start: (done: Done<Result>) => void): Promise<Result> {
+export function promised<Result>(start: (done: Done<Result>) => void): Promise<Result> {
   return new Promise((resolve, reject) => {
     start((error, result) => {
       if (error === undefined) resolve(result as Result);

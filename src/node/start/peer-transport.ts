@@ -1,5 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
+import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
@@ -33,6 +34,8 @@ export interface PeerTransportOptions {
   lastSeen(id: string): string | undefined;
   /** Only called when messages arrive, because the replica is created after the transport. */
   replica(): Replica;
+  /** A snapshot of this node may have its wrong contents. */
+  isOutvoted(): boolean;
   /** The same as in RaftTransportOptions. */
   acceptCalls(connection: AdmittedConnection): void;
   /** The cluster is one of mökv whose data this node cannot take. May be called again. */
@@ -57,10 +60,10 @@ export function startPeerTransport(
     security: certificates && peerSecurity(certificates, authorization, revocations),
     random: Math.random,
     lastSeen,
-    openSnapshot: async (meta) => ({
-      sizeBytes: await storage.snapshotSize(meta),
-      chunks: storage.readSnapshot(meta),
-    }),
+    openSnapshot: async (meta) => {
+      if (options.isOutvoted()) throw outvotedNode(config.nodeName);
+      return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
+    },
     receiveSnapshot: async (meta, _sizeBytes, chunks) => {
       const store = await receiveSnapshot(storage, meta, chunks, (reason) => {
         // A member that lags can still get a snapshot from a later mokv leader.

@@ -24,6 +24,7 @@ import { type ForeignCluster, replicaObserver } from '../observability/replica-o
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings as settings } from '../raft/settings.ts';
+import type { ReplicaPorts } from '../replica/ports.ts';
 import { Replica } from '../replica/replica.ts';
 import { defaultSnapshotLimits } from '../replica/snapshots.ts';
 import { startTicking } from '../replica/ticker.ts';
@@ -32,6 +33,7 @@ import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
 import { policyCopyIn } from '../server/access/rule-files.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import type { Storage } from '../storage/storage.ts';
 import { type CertificatesOptions, followCertificates } from '../tls/certificates.ts';
 import { followRevocations, type RevocationsOptions } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
@@ -49,6 +51,7 @@ import {
 import { Shutdown } from './shutdown.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
+import { openComparison, startVerification } from './start-verification.ts';
 
 export interface StartNodeOptions {
   readonly config: NodeConfig;
@@ -114,40 +117,39 @@ async function startParts(
   const access = new GossipAccess(config.nodeName, options.onLeft);
   const tls = await followTlsFiles(shutdown, { config, log, journal, audit, reloads });
   const received: ReceivedStores = new WeakMap();
+  const isOutvoted = (): boolean => comparison?.isOutvoted ?? false;
   const transport = startPeerTransport(shutdown, {
     onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
     lastSeen: (id: string) => access.rpcAddressOf(id),
-    ...{ config, log, settings, authorization, storage, received, ...tls },
+    ...{ config, log, settings, authorization, storage, received, isOutvoted, ...tls },
     ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
   });
   const changes = new ChangeFeed();
-  const replica = new Replica({
-    id: config.nodeName,
-    store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
-    // The clock of the core starts after the load, or its first write would seem to have hung for that long.
-    raft: raftOf(config, durable),
-    snapshotLimits: defaultSnapshotLimits,
-    ports: {
-      now: monotonicMs,
-      wallClock: Date.now,
-      defer: setImmediate,
-      later: (delayMs, work) => setTimeout(work, delayMs),
-      disk: replicaDisk(storage, loadingLog(log, monotonicMs), received),
-      send: (message) => transport.send(message),
-      readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
-      observer: replicaObserver({
-        ...{ nodeId: config.nodeName, log, metrics, journal, changes },
-        onLeaderKnown: () => setImmediate(() => readiness.look()),
-        onClaimed: (event) =>
-          hasBootstrapConfiguration(replica) && fail(bootstrappedTwice(options, event)),
-      }),
-      fail,
-    },
+  const observer = replicaObserver({
+    ...{ nodeId: config.nodeName, log, metrics, journal, changes },
+    onApplied: (store) => comparison?.applied(store),
+    onLeaderKnown: () => setImmediate(() => readiness.look()),
+    onClaimed: (event) =>
+      hasBootstrapConfiguration(replica) && fail(bootstrappedTwice(options, event)),
+  });
+  const replica = await openReplica({
+    config,
+    log,
+    storage,
+    durable,
+    received,
+    transport,
+    observer,
+    fail,
   });
   shutdown.add(() => replica.stop());
+  const comparison = await openComparison({ config, log, alarms, replica });
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new Membership(replica, (peer, term) => transport.probe(peer, term));
-  const node = localNodeOf(config.nodeName, replica, changes, clientAddresses(config, access));
+  const node = localNodeOf(config.nodeName, replica, changes, {
+    clientAddressOf: clientAddresses(config, access),
+    isOutvoted,
+  });
   audit.clusterId = () => node.clusterId;
   const forwarding = startForwarding(shutdown, { config, node, replica, transport });
   const { readiness, statistics } = startObserving(shutdown, node, log, alarms);
@@ -168,10 +170,43 @@ async function startParts(
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
   const pod = await startGossip(shutdown, { ...options, ...joining });
   await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
+  startVerification(shutdown, comparison, { config, log, alarms, replica, storage, pool: access });
   // These are added last, so that they run first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
   shutdown.add(() => pod?.awaitTurnToStop(() => failure !== undefined));
   return controlsOf(readiness, administration, metrics);
+}
+
+interface ReplicaParts extends Pick<ReplicaPorts, 'observer' | 'fail'> {
+  readonly config: NodeConfig;
+  readonly log: Logger;
+  readonly storage: Storage;
+  readonly durable: DurableState;
+  readonly received: ReceivedStores;
+  readonly transport: RaftTransport;
+}
+
+async function openReplica(parts: ReplicaParts): Promise<Replica> {
+  const { config, log, storage, durable, received, transport, observer, fail } = parts;
+  const replica: Replica = new Replica({
+    id: config.nodeName,
+    store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
+    // The clock of the core starts after the load, or its first write would seem to have hung for that long.
+    raft: raftOf(config, durable),
+    snapshotLimits: defaultSnapshotLimits,
+    ports: {
+      now: monotonicMs,
+      wallClock: Date.now,
+      defer: setImmediate,
+      later: (delayMs, work) => setTimeout(work, delayMs),
+      disk: replicaDisk(storage, loadingLog(log, monotonicMs), received),
+      send: (message) => transport.send(message),
+      readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
+      observer,
+      fail,
+    },
+  });
+  return replica;
 }
 
 function controlsOf(

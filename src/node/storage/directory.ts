@@ -113,9 +113,25 @@ export async function writeFully(
   }
 }
 
+/** What it takes to read a file. */
+export interface ReadHandle {
+  read(
+    bytes: Buffer,
+    offset: number,
+    length: number,
+    position: number,
+  ): Promise<{ readonly bytesRead: number }>;
+  stat(): Promise<Stats>;
+  close(): Promise<void>;
+}
+
+export type OpenToRead = (path: string) => Promise<ReadHandle>;
+
+export type ReadFile = (path: string) => Promise<Buffer>;
+
 /** Reads up to `length` bytes; fewer if the file ends before. */
 export async function readFully(
-  handle: FileHandle,
+  handle: ReadHandle,
   position: number,
   length: number,
 ): Promise<Buffer> {

@@ -22,7 +22,7 @@ function segmentOf(all: readonly Frame[]): Buffer {
   );
 }
 
-const framesIn = (bytes: Buffer, number = 1) => decodeFrames({ number, bytes });
+const framesIn = (bytes: Buffer, number = 1) => [...decodeFrames({ number, bytes })];
 const hasLater = (bytes: Buffer) => hasFrameBehind({ number: 1, bytes }, 0);
 
 const frame = { generation: 7, commitIndex: 2, awaitsHead: false, firstIndex: 3 };

@@ -47,13 +47,14 @@ export function encodeFrameHeader(frame: Frame, segment: number, start: number):
   return header;
 }
 
-/** Returns the frames of a segment up to the first place where none begins. Their records are views of the segment. */
-export function decodeFrames(segment: SegmentBytes): FoundFrame[] {
-  const frames: FoundFrame[] = [];
-  for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) {
-    frames.push(frame);
-  }
-  return frames;
+/** Yields the frames of a segment up to the first place where none begins. Their records are views of the segment. */
+export function* decodeFrames(segment: SegmentBytes): Generator<FoundFrame, void, undefined> {
+  for (let frame = frameAt(segment, 0); frame; frame = frameAt(segment, frame.end)) yield frame;
+}
+
+/** Whether there is anything but zeros from this place on. */
+export function hasRest({ bytes }: SegmentBytes, place: number): boolean {
+  return !bytes.subarray(place).equals(Buffer.alloc(bytes.length - place));
 }
 
 /** Whether a frame begins anywhere behind this place. Then what is at the place was not the last write. */

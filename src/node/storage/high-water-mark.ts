@@ -72,14 +72,19 @@ export class HighWaterMark {
     }, limits.markIntervalMs).unref();
   }
 
-  async close(): Promise<void> {
+  /** Writes and syncs the newest mark at once. */
+  async flush(): Promise<void> {
     clearTimeout(this.#markTimer);
     this.#markTimer = undefined;
-    clearTimeout(this.#syncTimer);
-    this.#isClosing = true;
     this.#syncDue = true;
     this.#run();
     while (this.#running !== undefined) await this.#running;
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#syncTimer);
+    this.#isClosing = true;
+    await this.flush();
     await this.#handle.close();
   }
 
@@ -141,21 +146,26 @@ async function findMark(path: string): Promise<FoundMark> {
     throw isMissing(error) ? corrupt(path, 'the high-water mark is missing', error) : error;
   });
   try {
-    const bytes = await readFully(handle, 0, fileBytes);
-    const first = decodeMark(bytes.subarray(0, slotBytes));
-    const second = decodeMark(bytes.subarray(slotBytes));
+    const found = newestMark(path, await readFully(handle, 0, fileBytes));
     // The mark of a killed process may not be on disk yet, and the next write goes to the other
     // slot.
     await handle.datasync();
-    if (second !== undefined && (first === undefined || second.generation > first.generation)) {
-      return { handle, mark: second, slot: 1 };
-    }
-    if (first !== undefined) return { handle, mark: first, slot: 0 };
-    throw corrupt(path, 'the high-water mark is damaged');
+    return { handle, ...found };
   } catch (error) {
     await handle.close();
     throw error;
   }
+}
+
+/** Throws CORRUPT when neither slot of the file is intact. */
+export function newestMark(path: string, file: Buffer): Omit<FoundMark, 'handle'> {
+  const first = decodeMark(file.subarray(0, slotBytes));
+  const second = decodeMark(file.subarray(slotBytes));
+  if (second !== undefined && (first === undefined || second.generation > first.generation)) {
+    return { mark: second, slot: 1 };
+  }
+  if (first !== undefined) return { mark: first, slot: 0 };
+  throw corrupt(path, 'the high-water mark is damaged');
 }
 
 /**

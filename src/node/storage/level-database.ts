@@ -22,6 +22,9 @@ export class LevelDatabase extends Level<Buffer, Buffer> {
     options: WriteOptions,
   ) => Promise<void>;
 
+  /** Of classic-level. It first moves the write-ahead log into a table, and begins a new one. */
+  declare compactRange: (start: Buffer, end: Buffer) => Promise<void>;
+
   constructor(path: string, createIfMissing: boolean) {
     super(path, {
       keyEncoding: 'buffer',

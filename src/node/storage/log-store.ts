@@ -9,7 +9,7 @@ import type { LogDatabase } from './log-database.ts';
 import { encodeHead, encodeRecord, entryKey, type Head, headKey } from './log-records.ts';
 import type { DirectoryFormat } from './node-file.ts';
 import type { LogOnDisk } from './read-log.ts';
-import type { Segments } from './segments.ts';
+import type { Segment, Segments } from './segments.ts';
 import type { IndexRange, StoredLog } from './stored-log.ts';
 
 const limits = {
@@ -38,11 +38,11 @@ export interface LogStoreParts {
  * from then on.
  */
 export class LogStore {
+  readonly nodeId: string;
   readonly #database: LogDatabase;
   readonly #segments: Segments;
   readonly #format: DirectoryFormat;
   readonly #highWaterMark: HighWaterMark;
-  readonly #nodeId: string;
   readonly #log: StoredLog;
   /** Serves one frame after the other: new memory costs more than the copy, and stays until a collection. */
   readonly #frameMemory = Buffer.allocUnsafeSlow(limits.frameMemoryBytes);
@@ -57,7 +57,7 @@ export class LogStore {
     this.#segments = segments;
     this.#format = format;
     this.#highWaterMark = highWaterMark;
-    this.#nodeId = found.head.nodeId;
+    this.nodeId = found.head.nodeId;
     this.#log = found.log;
     this.#generation = found.head.generation;
     this.#hardState = found.head.hardState;
@@ -77,6 +77,15 @@ export class LogStore {
     return this.#commitIndex;
   }
 
+  /** The last index that only a snapshot has. */
+  get baseIndex(): number {
+    return this.#log.base.index;
+  }
+
+  get segments(): readonly Segment[] {
+    return this.#segments.all;
+  }
+
   /** The change is durable when this resolves. A crash leaves all of it or nothing. */
   async apply(change: LogChange): Promise<void> {
     const { hardState, resetTo, truncateFrom, entries } = change;
@@ -91,6 +100,14 @@ export class LogStore {
     if (isAppend && this.#hasSegments) await this.#appendFrame(entries, { awaitsHead: false });
     else await this.#applyWithHead(change);
     this.#highWaterMark.advance(markOf({ generation: this.#generation, last: this.#log.last }));
+  }
+
+  /** Goes on in new files, and removes the old segments that have no entry after this index. */
+  async renew(compactTo: number): Promise<void> {
+    await this.#segments.seal();
+    await this.#database.compactRange(headKey, headKey);
+    await this.apply({ compactTo, entries: [] });
+    await this.#highWaterMark.flush();
   }
 
   async close(): Promise<void> {
@@ -177,7 +194,7 @@ export class LogStore {
     this.#checkTerm(last.term);
     return {
       generation: this.#generation,
-      nodeId: this.#nodeId,
+      nodeId: this.nodeId,
       hardState: this.#hardState,
       base,
       last,

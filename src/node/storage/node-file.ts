@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { exists, writeFileAtomically } from './directory.ts';
+import { exists, type ReadFile, writeFileAtomically } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 
 export function nodeFileIn(dataDir: string): string {
@@ -60,8 +60,12 @@ export async function writeNodeFile(path: string, nodeId: string): Promise<void>
  * Returns false when there is no such file. Throws CONFIG when it belongs to another node or to a
  * newer mokv, and CORRUPT when it is damaged.
  */
-export async function checkNodeFile(path: string, nodeId: string): Promise<boolean> {
-  const fields = await readFields(path);
+export async function checkNodeFile(
+  path: string,
+  nodeId: string,
+  read?: ReadFile,
+): Promise<boolean> {
+  const fields = await readFields(path, read);
   if (fields === undefined) return false;
   if (fields.format > clusterVersions.current) {
     throw new MokvError('CONFIG', `${path}: written by a newer mokv (format ${fields.format})`, {
@@ -118,13 +122,16 @@ async function writeFields(path: string, fields: NodeFields): Promise<void> {
   await writeFileAtomically(path, Buffer.from(`${JSON.stringify(fields, undefined, 2)}\n`));
 }
 
-async function readFields(path: string): Promise<NodeFields | undefined> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+async function readFields(
+  path: string,
+  read: ReadFile = readFile,
+): Promise<NodeFields | undefined> {
+  const bytes = await read(path).catch((error: unknown) => {
     if (isMissing(error)) return undefined;
     throw error;
   });
-  if (text === undefined) return undefined;
-  const fields = parseJson(path, text);
+  if (bytes === undefined) return undefined;
+  const fields = parseJson(path, bytes.toString());
   if (typeof fields === 'object' && fields !== null && 'format' in fields && 'nodeId' in fields) {
     const { format, nodeId } = fields;
     const created = 'created' in fields ? String(fields.created) : '';

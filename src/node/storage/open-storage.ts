@@ -113,7 +113,7 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   await snapshots.removeTemporaryFiles();
   await removeUnfinishedLogs(paths.dir);
   return {
-    storage: new Storage({ log, snapshots, format, failure }),
+    storage: new Storage({ paths, log, snapshots, format, failure }),
     durable: { hardState: log.hardState, snapshot, entries, commitIndex: log.commitIndex },
     firstStart: found.head.generation === firstGeneration,
     repairs: damaged.map(({ error }) => error),

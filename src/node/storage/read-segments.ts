@@ -1,6 +1,12 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { corrupt } from './disk-error.ts';
-import { decodeFrames, type FoundFrame, hasFrameBehind, type SegmentBytes } from './frames.ts';
+import {
+  decodeFrames,
+  type FoundFrame,
+  hasFrameBehind,
+  hasRest,
+  type SegmentBytes,
+} from './frames.ts';
 import type { Head } from './log-records.ts';
 import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segments.ts';
 
@@ -52,15 +58,14 @@ function finishedFrames(
   head: Head,
   isNewest: boolean,
 ): FoundFrame[] {
-  const { bytes } = segment;
-  const frames = decodeFrames(segment);
+  const frames = [...decodeFrames(segment)];
   const last = frames.at(-1);
   const end = last?.end ?? 0;
-  const hasRest = !bytes.subarray(end).equals(Buffer.alloc(bytes.length - end));
-  if (hasRest && (!isNewest || hasFrameBehind(segment, end))) {
+  const isTorn = hasRest(segment, end);
+  if (isTorn && (!isNewest || hasFrameBehind(segment, end))) {
     throw corrupt(path, `it is damaged at byte ${end}`);
   }
-  const lacksHead = isNewest && !hasRest && last?.awaitsHead && last.generation > head.generation;
+  const lacksHead = isNewest && !isTorn && last?.awaitsHead && last.generation > head.generation;
   return lacksHead ? frames.slice(0, -1) : frames;
 }
 

@@ -1,4 +1,4 @@
-import { cp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import {
@@ -7,6 +7,7 @@ import {
   durableIn,
   entriesBetween,
   entry,
+  flipBit,
   hardState,
   newDataDirectory,
   openNode,
@@ -51,12 +52,6 @@ async function segmentsIn(dir: string): Promise<string[]> {
 
 async function indicesIn(dir: string): Promise<number[]> {
   return (await durableIn(dir)).entries.map(({ index }) => index);
-}
-
-async function flipBit(path: string, place: number): Promise<void> {
-  await using file = await open(path, 'r+');
-  const { buffer } = await file.read(Buffer.alloc(1), 0, 1, place);
-  await file.write(Buffer.of(buffer.readUInt8() ^ 1), 0, 1, place);
 }
 
 describe('entries', () => {

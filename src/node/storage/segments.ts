@@ -76,6 +76,16 @@ export class Segments {
     return segments;
   }
 
+  /** Oldest first. */
+  get all(): readonly Segment[] {
+    return this.#newest === undefined ? this.#full : [...this.#full, this.#newest.segment];
+  }
+
+  /** Counts the newest segment as full, so that it can be removed. */
+  async seal(): Promise<void> {
+    if (this.#newest?.segment.end) await this.#startSegment();
+  }
+
   /** The frame is durable when this resolves. */
   async append(frame: Frame): Promise<void> {
     const newest = this.#newest;

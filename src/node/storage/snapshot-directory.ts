@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import { makePrivateDirectory, syncDirectory } from './directory.ts';
+import { makePrivateDirectory, type OpenToRead, syncDirectory } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 import { SnapshotFile, SnapshotSink } from './snapshot-file.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
@@ -86,9 +86,9 @@ export class SnapshotDirectory {
    * The caller must close the file. Throws NOT_FOUND when newer snapshots have replaced it,
    * CORRUPT, or DISK.
    */
-  async openFile(name: SnapshotName): Promise<SnapshotFile> {
+  async openFile(name: SnapshotName, openToRead?: OpenToRead): Promise<SnapshotFile> {
     const path = this.pathOf(name);
-    const file = await SnapshotFile.open(path).catch((error: unknown) => {
+    const file = await SnapshotFile.open(path, openToRead).catch((error: unknown) => {
       if (!isMissing(error)) throw diskError(path, error);
       throw new MokvError('NOT_FOUND', `${path} is gone: newer snapshots have replaced it`, {
         cause: error,
@@ -161,7 +161,7 @@ export async function chooseSnapshot(
   for (const name of snapshots.names) {
     if (name.index < baseIndex) break;
     try {
-      return { snapshot: await verify(snapshots, name), damaged };
+      return { snapshot: await verifySnapshot(snapshots, name), damaged };
     } catch (error) {
       const translated = diskError(snapshots.pathOf(name), error);
       if (translated.code !== 'CORRUPT') throw translated;
@@ -175,8 +175,13 @@ export async function chooseSnapshot(
   );
 }
 
-async function verify(snapshots: SnapshotDirectory, name: SnapshotName): Promise<SnapshotMeta> {
-  const file = await snapshots.openFile(name);
+/** Reads all of a snapshot. Throws the errors of `openFile`. */
+export async function verifySnapshot(
+  snapshots: SnapshotDirectory,
+  name: SnapshotName,
+  openToRead?: OpenToRead,
+): Promise<SnapshotMeta> {
+  const file = await snapshots.openFile(name, openToRead);
   try {
     let bytes = 0;
     for await (const chunk of file.payload()) bytes += chunk.length;

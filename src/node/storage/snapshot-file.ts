@@ -4,7 +4,14 @@ import { crc32 } from 'node:zlib';
 import { invariant } from '../../shared/invariant.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Configuration, ServerId } from '../raft/membership/configuration.ts';
-import { fileMode, readFully, syncDirectory, writeFully } from './directory.ts';
+import {
+  fileMode,
+  type OpenToRead,
+  type ReadHandle,
+  readFully,
+  syncDirectory,
+  writeFully,
+} from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
 
@@ -115,11 +122,11 @@ function configurationFields({ servers }: Configuration): Configuration {
 export class SnapshotFile {
   readonly meta: SnapshotMeta;
   readonly #path: string;
-  readonly #handle: FileHandle;
+  readonly #handle: ReadHandle;
   readonly #payloadStart: number;
   readonly #trailer: Trailer;
 
-  private constructor(path: string, handle: FileHandle, frame: SnapshotFrame) {
+  private constructor(path: string, handle: ReadHandle, frame: SnapshotFrame) {
     this.meta = frame.meta;
     this.#path = path;
     this.#handle = handle;
@@ -128,8 +135,8 @@ export class SnapshotFile {
   }
 
   /** Throws CORRUPT for a damaged header or trailer, and DISK for a file that cannot be read. */
-  static async open(path: string): Promise<SnapshotFile> {
-    const handle = await open(path, 'r');
+  static async open(path: string, openToRead: OpenToRead = open): Promise<SnapshotFile> {
+    const handle = await openToRead(path);
     try {
       return new SnapshotFile(path, handle, await readFrame(path, handle));
     } catch (error) {
@@ -181,7 +188,7 @@ interface SnapshotFrame {
   readonly trailer: Trailer;
 }
 
-async function readFrame(path: string, handle: FileHandle): Promise<SnapshotFrame> {
+async function readFrame(path: string, handle: ReadHandle): Promise<SnapshotFrame> {
   const payloadStart = headerLength(await readFully(handle, 0, headerPrefixBytes));
   const header = payloadStart === undefined ? undefined : await readFully(handle, 0, payloadStart);
   const meta = header === undefined ? undefined : decodeHeader(header);

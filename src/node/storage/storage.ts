@@ -2,15 +2,14 @@ import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster-ide
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
 import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Write } from '../raft/persistence.ts';
-import { diskError, type FailureLatch } from './disk-error.ts';
+import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
 import type { LogStore } from './log-store.ts';
+import { type NeededFile, neededFiles, type OpenFiles } from './needed-files.ts';
 import type { DirectoryFormat } from './node-file.ts';
 import type { SnapshotDirectory } from './snapshot-directory.ts';
 import type { SnapshotSink } from './snapshot-file.ts';
 
-interface StorageParts {
-  readonly log: LogStore;
-  readonly snapshots: SnapshotDirectory;
+interface StorageParts extends OpenFiles {
   readonly format: DirectoryFormat;
   readonly failure: FailureLatch;
 }
@@ -25,15 +24,18 @@ interface StorageParts {
  * them. Only a restart, which checks everything, can use the directory again.
  */
 export class Storage {
+  readonly #paths: OpenFiles['paths'];
   readonly #log: LogStore;
   readonly #snapshots: SnapshotDirectory;
   readonly #format: DirectoryFormat;
   readonly #failure: FailureLatch;
   #closed = false;
   #writing: Promise<void> | undefined;
+  #renewing: Promise<void> | undefined;
   #sequence = 0;
 
-  constructor({ log, snapshots, format, failure }: StorageParts) {
+  constructor({ paths, log, snapshots, format, failure }: StorageParts) {
+    this.#paths = paths;
     this.#log = log;
     this.#snapshots = snapshots;
     this.#format = format;
@@ -54,18 +56,42 @@ export class Storage {
     invariant(write.sequence === this.#sequence + 1, `write ${write.sequence} is out of sequence`);
     this.#requireSnapshotFor(write);
     this.#sequence = write.sequence;
-    const version = versionOf(write);
-    this.#writing = this.#format.allows(version)
-      ? this.#log.apply(write)
-      : this.#format.raise(version).then(() => this.#log.apply(write));
+    this.#writing = this.#renewing?.then(() => this.#apply(write)) ?? this.#apply(write);
     try {
       await this.#writing;
     } catch (error) {
-      const isBug = error instanceof InvariantViolation;
-      throw this.#failure.raise(isBug ? error : diskError(this.#log.path, error));
+      throw this.#failed(error);
     } finally {
       this.#writing = undefined;
     }
+  }
+
+  /** Resolves when the write that is under way has ended. */
+  async whenWritten(): Promise<void> {
+    await Promise.allSettled([this.#writing, this.#renewing]);
+  }
+
+  /**
+   * Drops the log up to an applied index that a snapshot covers, and with it the files that held it. It runs between
+   * two writes, and fails as they do.
+   */
+  async renewLog(compactTo: number): Promise<void> {
+    this.#requireOpen();
+    invariant(this.#renewing === undefined, 'the log is renewed once at a time');
+    this.#requireSnapshotFor({ compactTo });
+    this.#renewing = Promise.resolve(this.#writing).then(() => this.#log.renew(compactTo));
+    try {
+      await this.#renewing;
+    } catch (error) {
+      throw this.#failed(error);
+    } finally {
+      this.#renewing = undefined;
+    }
+  }
+
+  async neededFiles(): Promise<NeededFile[]> {
+    this.#requireOpen();
+    return neededFiles({ paths: this.#paths, log: this.#log, snapshots: this.#snapshots });
   }
 
   /** Rejects with DISK when the file cannot be created. The storage itself can still be used. */
@@ -96,8 +122,20 @@ export class Storage {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await this.#writing?.catch(() => undefined);
+    await this.whenWritten();
     await this.#log.close();
+  }
+
+  #apply(write: Write): Promise<void> {
+    const version = versionOf(write);
+    return this.#format.allows(version)
+      ? this.#log.apply(write)
+      : this.#format.raise(version).then(() => this.#log.apply(write));
+  }
+
+  #failed(error: unknown): StorageFailure {
+    const isBug = error instanceof InvariantViolation;
+    return this.#failure.raise(isBug ? error : diskError(this.#log.path, error));
   }
 
   #requireOpen(): void {
@@ -106,7 +144,7 @@ export class Storage {
   }
 
   /** The log may only delete entries that a snapshot on this disk covers. */
-  #requireSnapshotFor({ resetTo, compactTo }: Write): void {
+  #requireSnapshotFor({ resetTo, compactTo }: Pick<Write, 'resetTo' | 'compactTo'>): void {
     if (resetTo !== undefined) {
       const { index } = resetTo;
       invariant(this.#snapshots.has(resetTo), `no snapshot ${index} to reset the log to`);

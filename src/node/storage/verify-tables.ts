@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ReadFile } from './directory.ts';
 import { corrupt, isMissing } from './disk-error.ts';
 
 /**
@@ -154,15 +155,44 @@ const table = Int32Array.from({ length: 8 * 256 }, (_, place) => {
  * damaged manifest makes LevelDB fail when it is opened.
  */
 export async function verifyTables(logPath: string): Promise<void> {
+  for (const name of await readdir(logPath)) await verifyTable(logPath, name, readFile);
+}
+
+/** The same for one file. One that is no table passes. */
+export async function verifyTable(logPath: string, name: string, read: ReadFile): Promise<void> {
+  const number = /^(\d+)\.ldb$/.exec(name)?.[1];
+  const bytes = number === undefined ? undefined : await readIfExists(join(logPath, name), read);
+  const problem = bytes && findTableDamage(bytes);
+  if (bytes === undefined || problem === undefined) return;
   const manifest = await readManifest(logPath);
-  for (const name of await readdir(logPath)) {
-    const number = /^(\d+)\.ldb$/.exec(name)?.[1];
-    const bytes = number === undefined ? undefined : await readIfExists(join(logPath, name));
-    if (bytes === undefined || !manifest.includes(fileRecord(Number(number), bytes.length)))
-      continue;
-    const problem = findTableDamage(bytes);
-    if (problem !== undefined) throw corrupt(join(logPath, name), problem);
+  if (manifest.includes(fileRecord(Number(number), bytes.length))) {
+    throw corrupt(join(logPath, name), problem);
   }
+}
+
+const journal = { blockBytes: 32 * 1024, headerBytes: 7 } as const;
+
+/**
+ * Returns what is wrong with a write-ahead log (.log) or a manifest of LevelDB. A record is a masked CRC-32C u32, a
+ * length u16, a type u8 and the data, and lies within one block (LevelDB's doc/log_format.md).
+ */
+export function findJournalDamage(file: Buffer): string | undefined {
+  const { blockBytes, headerBytes } = journal;
+  for (let at = 0; at < file.length; ) {
+    const room = blockBytes - (at % blockBytes);
+    if (room < headerBytes) {
+      at += room;
+      continue;
+    }
+    const dataStart = at + headerBytes;
+    const end = dataStart + (dataStart > file.length ? 0 : file.readUInt16LE(at + 4));
+    const isIntact =
+      end <= file.length &&
+      mask(crc32c(file.subarray(dataStart - 1, end))) === file.readUInt32LE(at);
+    if (!isIntact) return `its record at offset ${at} is damaged`;
+    at = end;
+  }
+  return undefined;
 }
 
 async function readManifest(logPath: string): Promise<Buffer> {
@@ -175,9 +205,9 @@ async function readManifest(logPath: string): Promise<Buffer> {
 /**
  * Returns undefined when the file is gone: another process that has the log open may remove files.
  */
-async function readIfExists(path: string): Promise<Buffer | undefined> {
+async function readIfExists(path: string, read: ReadFile = readFile): Promise<Buffer | undefined> {
   try {
-    return await readFile(path);
+    return await read(path);
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;

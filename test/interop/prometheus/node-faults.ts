@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { issueCertificate } from '../../../src/pki/authority.ts';
 import { parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
+import { flipBit } from '../../support/data-directory.ts';
 import { hasProgram } from '../../support/prerequisites.ts';
 import { type Fault, noLoad } from './fault.ts';
 import { dayMs, type WatchedCluster } from './watched-cluster.ts';
@@ -79,6 +80,14 @@ export const nodeFaults: readonly Fault[] = [
         firing: ['MokvDiskNearlyFull n1'],
       },
       { act: (cluster) => rm(ballastIn(cluster, 'n1')), minutes: 1, firing: [] },
+    ],
+  },
+  {
+    name: 'one node, one of whose files is damaged',
+    cluster: { size: 1, flags: () => ['--verify-every', '1s'] },
+    stages: [
+      { act: (cluster) => flipNodeFile(cluster, 1), minutes: 1, firing: ['MokvDamageFound n1'] },
+      { act: (cluster) => flipNodeFile(cluster, 0), minutes: 1, firing: [] },
     ],
   },
   manyConnections(),
@@ -186,6 +195,11 @@ const serverFilesRefused = 'mokv_tls_files_refused{certificate="server"}';
 const listDue = 'mokv_crl_expiry_timestamp_seconds';
 const backupFailed = 'mokv_backup_last_attempt_failed';
 export const lastBackup = 'mokv_backup_last_success_timestamp_seconds';
+
+async function flipNodeFile(cluster: WatchedCluster, alarms: number): Promise<void> {
+  await flipBit(join(cluster.home, 'n1', 'node.json'), 0);
+  await cluster.until('n1', 'mokv_alarms{kind="damaged-file",severity="critical"}', alarms);
+}
 
 function isPast(seconds: number): boolean {
   return seconds * 1000 < Date.now();

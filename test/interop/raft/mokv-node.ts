@@ -144,7 +144,10 @@ async function startNode(options: Options) {
   await listen(options.address, transport);
   return {
     replica,
-    port: localNodeOf(id, replica, new ChangeFeed(), (server) => server.address),
+    port: localNodeOf(id, replica, new ChangeFeed(), {
+      clientAddressOf: (server) => server.address,
+      isOutvoted: () => false,
+    }),
     membership: new Membership(replica, (peer, term) => transport.probe(peer, term)),
   };
 }

@@ -28,6 +28,7 @@ export class FakeNode implements LocalNode {
   barriers = 0;
   isHeldUp = false;
   hasLeader = true;
+  isOutvoted = false;
   leaderContactMs: number | undefined = 0;
   /** The leader's clock, Unix milliseconds. */
   timeMs = 1_800_000_000_000;

@@ -150,6 +150,7 @@ export class TestServer {
     this.probes = probeRpcs({
       ...keys,
       readiness,
+      alarms: this.alarms,
       metrics: { registry: new Registry() },
       limits: allLimits,
       failure: () => undefined,

@@ -96,6 +96,13 @@ groups:
           summary: "{{ $labels.instance }} has not applied what {{ $labels.job }} committed a minute ago."
           runbook: docs/running/alerts.md#mokvmemberlagging
 
+      # The severity is that of the alarm.
+      - alert: MokvDamageFound
+        expr: mokv_alarms{kind=~"contents-differ|damaged-file|mended-file"} > 0
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          runbook: docs/running/alerts.md#mokvdamagefound
+
   - name: mokv-service
     rules:
       - alert: MokvOperationsFailing

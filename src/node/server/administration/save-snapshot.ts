@@ -5,6 +5,7 @@ import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
+import { checkContents } from '../keys/store-reads.ts';
 import type { LocalNode } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
 
@@ -14,6 +15,7 @@ export async function saveSnapshot(
   stream: ResponseStream<mokv.v1.ISnapshotPart>,
 ): Promise<void> {
   await node.readBarrier();
+  checkContents(node);
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = new TimeSlices();

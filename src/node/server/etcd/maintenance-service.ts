@@ -2,6 +2,7 @@ import { crc32 } from 'node:zlib';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { permissionDenied } from '../access/authorization.ts';
 import { clusterObject } from '../access/policy-file.ts';
@@ -33,6 +34,7 @@ export const maintenanceMethods = {
 
 export interface MaintenanceContext extends ClusterContext {
   readonly journal: Journal;
+  readonly alarms: Pick<Alarms, 'raised'>;
   readonly limits: ServiceLimits;
 }
 
@@ -93,12 +95,31 @@ export function isFull({ node, limits }: Pick<MaintenanceContext, 'node' | 'limi
   return limits.storeBytesMax > 0 && node.storeBytes >= limits.storeBytesMax;
 }
 
+/**
+ * The members of etcd's alarm CORRUPT: those whose contents differ from the majority's. As in etcd, 0 stands for a
+ * difference without a majority.
+ */
+export function corruptMembers({ alarms }: Pick<MaintenanceContext, 'alarms'>): bigint[] {
+  return alarms.raised
+    .filter(({ kind }) => kind === 'contents-differ')
+    .map(({ subject }) => (subject === undefined ? 0n : memberIdOf(subject)));
+}
+
+function raisedAlarms(context: MaintenanceContext): { memberID: bigint; alarm: pb.AlarmType }[] {
+  return [
+    ...(isFull(context) ? [{ memberID: context.member.id, alarm: pb.AlarmType.NOSPACE }] : []),
+    ...corruptMembers(context).map((memberID) => ({ memberID, alarm: pb.AlarmType.CORRUPT })),
+  ];
+}
+
 async function status(context: MaintenanceContext, call: ServedCall): Promise<pb.IStatusResponse> {
   const { node, member, limits } = context;
   const errors: string[] = [];
   if (node.leader === undefined) errors.push('etcdserver: no leader');
   else await member.ready(call).catch((error: unknown) => errors.push(messageOf(error)));
-  if (isFull(context)) errors.push(`memberID:${member.id} alarm:NOSPACE`);
+  for (const { memberID, alarm } of raisedAlarms(context)) {
+    errors.push(`memberID:${memberID} alarm:${pb.AlarmType[alarm]}`);
+  }
   const { raft, appliedIndex, storeBytes } = node.status();
   // etcdctl divides by the size, which is never 0 in etcd.
   const dbSize = Math.max(storeBytes, 1);
@@ -125,16 +146,11 @@ async function alarm(
   { action, alarm: type }: pb.AlarmRequest,
   user: string,
 ): Promise<pb.IAlarmResponse> {
-  const { member, reads, authorization } = context;
-  await reads.barrier();
-  const isRaised = isFull(context) && type !== pb.AlarmType.CORRUPT;
+  const { node, member, reads, authorization } = context;
+  if (!node.isOutvoted) await reads.barrier();
+  const alarms = raisedAlarms(context).filter((one) => !type || one.alarm === type);
   const header = member.header();
-  if (action === AlarmAction.GET) {
-    return {
-      header,
-      alarms: isRaised ? [{ memberID: member.id, alarm: pb.AlarmType.NOSPACE }] : [],
-    };
-  }
+  if (action === AlarmAction.GET) return { header, alarms };
   if (!authorization.policy.mayCluster(user, 'admin')) {
     throw permissionDenied(user, 'admin', clusterObject);
   }
@@ -143,7 +159,12 @@ async function alarm(
       hint: "to stop writes, take the right to them away with 'mokv acl'",
     });
   }
-  if (!isRaised) return { header };
+  if (alarms.length === 0) return { header };
+  if (alarms.some((one) => one.alarm === pb.AlarmType.CORRUPT)) {
+    throw new MokvError('CONDITION_FAILED', 'the contents of the nodes still differ', {
+      hint: "'mokv doctor' tells what mends it; then the alarm ends by itself",
+    });
+  }
   throw new MokvError('CONDITION_FAILED', 'the store is still full', {
     hint: 'delete keys, or raise store-bytes-max on every node; then the alarm ends by itself',
   });

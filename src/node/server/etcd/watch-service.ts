@@ -7,7 +7,7 @@ import { isEmpty } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
-import { removedNode } from '../keys/store-reads.ts';
+import { checkContents, endOfWatches } from '../keys/store-reads.ts';
 import { noRevision } from './errors.ts';
 import { beginUse, checkUse, readOf, usesKeys } from './key-access.ts';
 import { ResponseRoom } from './large-responses.ts';
@@ -108,6 +108,7 @@ class WatchStream {
         );
     }
     for await (const { createRequest, cancelRequest, progressRequest } of requests) {
+      checkContents(this.#context.node);
       // To the caller, the present has every write that it has seen acknowledged.
       if (progressRequest || createRequest?.startRevision === 0) await member.catchUp();
       await this.#step(() => {
@@ -252,7 +253,8 @@ class WatchStream {
 
   #tick(): void {
     const { node } = this.#context;
-    if (node.status().raft.isRemoved) throw removedNode(node.id);
+    const end = endOfWatches(node);
+    if (end !== undefined) throw end;
     this.#call.checkLeader();
     for (const [watchId, open] of this.#open) {
       open.quietTicks += 1;

@@ -125,6 +125,18 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await health('?serializable=true&exclude=NOSPACE')).toMatchObject({ health: 'true' });
   });
 
+  it('is not healthy while its own contents may be the wrong ones', async () => {
+    using client = await clientOf('nobody');
+    const reasonFor = async (subject: string | undefined, query = '') => {
+      server.alarms.set('contents-differ', [{ subject, message: '', remedy: '' }]);
+      return JSON.parse((await client.ask(`/health${query}`)).body).reason;
+    };
+    expect(await reasonFor('n2')).toBe('');
+    expect(await reasonFor('n1')).toBe('ALARM CORRUPT');
+    expect(await reasonFor(undefined)).toBe('ALARM CORRUPT');
+    expect(await reasonFor(undefined, '?exclude=CORRUPT')).toBe('');
+  });
+
   it('sends all keys of a large range, transaction and deletion', async () => {
     using root = await clientOf('root');
     const values = [...'abcdefgh'].map((letter) => letter.repeat(1_000_000));

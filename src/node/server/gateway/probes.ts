@@ -3,13 +3,14 @@ import { messageOf } from '../../../shared/errors.ts';
 import { type Metrics, processMetrics } from '../../observability/metrics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import { serverOfMember } from '../etcd/cluster-service.ts';
-import { isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
+import { corruptMembers, isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import { type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
 
-export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'reads' | 'limits'> {
+export interface ProbeOptions
+  extends Pick<MaintenanceContext, 'node' | 'reads' | 'limits' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
   readonly metrics: Pick<Metrics, 'registry'>;
   /** Why the node has failed, in one line; undefined while it works. */
@@ -24,7 +25,8 @@ const liveChecks: Checks = { serializable_read: ({ failure }) => failure() };
 
 const readyChecks: Checks = {
   ...liveChecks,
-  data_corruption: ({ failure }) => failure(),
+  data_corruption: ({ node, failure }) =>
+    node.isOutvoted ? 'alarm activated: CORRUPT' : failure(),
   linearizable_read: (options) => {
     const state = options.readiness.state();
     return state.type === 'ready' ? failureToRead(options) : state.reason;
@@ -97,10 +99,16 @@ async function illnessOf(
   query: URLSearchParams,
 ): Promise<string | undefined> {
   if (isFull(options) && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
+  if (mayBeCorrupt(options) && !query.has('exclude', 'CORRUPT')) return 'ALARM CORRUPT';
   const isLocal = query.get('serializable') === 'true';
   if (!isLocal && options.node.leader === undefined) return 'RAFT NO LEADER';
   const failure = isLocal ? options.failure() : await failureToRead(options);
   return failure && `RANGE ERROR:${failure}`;
+}
+
+/** The nodes of the majority stay healthy, or a load balancer would take them out together with the damaged one. */
+function mayBeCorrupt(options: ProbeOptions): boolean {
+  return corruptMembers(options).some((id) => id === 0n || id === memberIdOf(options.node.id));
 }
 
 function failureToRead({ reads }: ProbeOptions): Promise<string | undefined> {

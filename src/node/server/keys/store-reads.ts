@@ -1,7 +1,7 @@
 import { api } from '../../../api/gen/messages.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { overloaded } from '../../../shared/leader-errors.ts';
+import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
@@ -105,6 +105,7 @@ export class StoreReads {
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
   barrier(): Promise<void> {
+    if (this.#node.isOutvoted) return Promise.reject(outvotedNode(this.#node.id));
     if (this.#waiting >= limits.waitingMax) {
       const message = `${limits.waitingMax} reads already wait on this node`;
       return Promise.reject(overloaded(message, 'retry later'));
@@ -126,6 +127,7 @@ export class StoreReads {
       const age = await this.readable(request);
       return { view: this.#node.view(), age };
     }
+    checkContents(this.#node);
     // The past is the same on every node, so a known revision needs no read index. This saves one for each page of a
     // list.
     const isStale = request.consistency === api.Consistency.CONSISTENCY_STALE;
@@ -156,6 +158,7 @@ export class StoreReads {
    * batch.
    */
   #ageMs(): number {
+    checkContents(this.#node);
     const { leaderContactMs, lagMs = 0, leader, isRemoved } = this.#node.status().raft;
     if (isRemoved) throw removedNode(this.#node.id);
     if (this.#hasCaughtUp() && leaderContactMs !== undefined) {
@@ -203,8 +206,21 @@ export function isPlainRead({ revision, consistency }: ReadRequest): boolean {
   return !revision && consistency !== api.Consistency.CONSISTENCY_STALE;
 }
 
+/** @throws UNAVAILABLE if nothing may be answered from the store of this node. */
+export function checkContents(node: Pick<LocalNode, 'id' | 'isOutvoted'>): void {
+  if (node.isOutvoted) throw outvotedNode(node.id);
+}
+
+/** Why the watches of this node must go on elsewhere; undefined while they can stay. */
+export function endOfWatches(
+  node: Pick<LocalNode, 'id' | 'isOutvoted' | 'status'>,
+): MokvError | undefined {
+  if (node.isOutvoted) return outvotedNode(node.id);
+  return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
+}
+
 /** The data of a removed node is out of date. */
-export function removedNode(id: string): MokvError {
+function removedNode(id: string): MokvError {
   return new MokvError('UNAVAILABLE', `${id} was removed from the cluster`, {
     hint: 'ask another server',
   });

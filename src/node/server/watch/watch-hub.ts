@@ -3,7 +3,7 @@ import type { KeyEvent } from '../../kv/events.ts';
 import type { RevisionChange } from '../../kv/history.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
-import { removedNode } from '../keys/store-reads.ts';
+import { endOfWatches } from '../keys/store-reads.ts';
 import type { LocalNode, StoreClock } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { RangeIndex } from './range-index.ts';
@@ -89,7 +89,8 @@ export class WatchHub {
     });
     let { policy } = this.#authorization;
     const timer = setInterval(() => {
-      if (this.#node.status().raft.isRemoved) this.#endAll(removedNode(this.#node.id));
+      const end = endOfWatches(this.#node);
+      if (end !== undefined) this.#endAll(end);
       if (this.#authorization.policy === policy) return;
       policy = this.#authorization.policy;
       void this.#recheckAll();

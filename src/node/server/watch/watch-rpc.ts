@@ -5,6 +5,7 @@ import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import { checkSomeOfRange } from '../keys/check-rights.ts';
 import type { KeyContext } from '../keys/key-context.ts';
+import { checkContents } from '../keys/store-reads.ts';
 import { WatchHub } from './watch-hub.ts';
 import { Watcher } from './watcher.ts';
 
@@ -27,6 +28,7 @@ export function watchRpc(context: KeyContext): Rpc {
     audit: { type: 'range', operation: 'watch', rangeOf: ({ range }) => range },
     handle: async (request, stream, user) => {
       const bounds = checkedBounds(request);
+      checkContents(context.node);
       using _place = context.watches.take(user);
       if (request.fromRevision === 0) await context.reads.barrier();
       const watcher = new Watcher({

@@ -1,0 +1,108 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { corrupt } from './disk-error.ts';
+import type { DiskReader } from './disk-reader.ts';
+import { decodeFrames, hasRest } from './frames.ts';
+import { newestMark } from './high-water-mark.ts';
+import type { LogStore } from './log-store.ts';
+import { checkNodeFile } from './node-file.ts';
+import { type Segment, segmentPath } from './segments.ts';
+import { type SnapshotDirectory, verifySnapshot } from './snapshot-directory.ts';
+import { findJournalDamage, verifyTable } from './verify-tables.ts';
+
+const limits = {
+  /** These take about a millisecond to check. */
+  framesPerSlice: 512,
+  bytesPerSlice: 1024 * 1024,
+} as const;
+
+/** A file that the next start would read. */
+export interface NeededFile {
+  readonly path: string;
+  /** A new snapshot and `Storage.renewLog` make it needless, or write it anew. */
+  readonly isRenewable: boolean;
+  /** Rejects with CORRUPT, or with the error of a system call. A write under way may cause either. */
+  verify(reader: DiskReader): Promise<unknown>;
+}
+
+export interface OpenFiles {
+  readonly paths: { readonly node: string; readonly highWater: string };
+  readonly log: LogStore;
+  readonly snapshots: SnapshotDirectory;
+}
+
+/** The files of a storage that is in use, each with the check that a start makes of it. */
+export async function neededFiles({ paths, log, snapshots }: OpenFiles): Promise<NeededFile[]> {
+  const ofLevelDb = (await readdir(log.path)).flatMap((name) => levelDbFile(log.path, name) ?? []);
+  return [
+    {
+      path: paths.node,
+      isRenewable: false,
+      verify: async ({ readFile }) => {
+        if (await checkNodeFile(paths.node, log.nodeId, readFile)) return;
+        throw corrupt(paths.node, 'it is gone');
+      },
+    },
+    {
+      path: paths.highWater,
+      isRenewable: true,
+      verify: async ({ readFile }) => newestMark(paths.highWater, await readFile(paths.highWater)),
+    },
+    ...ofLevelDb,
+    ...log.segments.map((segment, place, all) =>
+      segmentFile(log.path, segment, place === all.length - 1),
+    ),
+    ...snapshots.names
+      .filter(({ index }) => index >= log.baseIndex)
+      .map((name) => ({
+        path: snapshots.pathOf(name),
+        isRenewable: true,
+        verify: ({ open }: DiskReader) => verifySnapshot(snapshots, name, open),
+      })),
+  ];
+}
+
+/** What lies after the last frame of the newest segment is being written, and is not read. */
+function segmentFile(directory: string, { number, end }: Segment, isNewest: boolean): NeededFile {
+  const path = segmentPath(directory, number);
+  const verify = async ({ readFile }: DiskReader): Promise<void> => {
+    const segment = { number, bytes: await readFile(path, isNewest ? end : undefined) };
+    let intactTo = 0;
+    let slice = { frames: 0, from: 0 };
+    for (const frame of decodeFrames(segment)) {
+      intactTo = frame.end;
+      slice.frames += 1;
+      if (slice.frames < limits.framesPerSlice && intactTo - slice.from < limits.bytesPerSlice)
+        continue;
+      await setImmediate();
+      slice = { frames: 0, from: intactTo };
+    }
+    if (intactTo < end || hasRest(segment, end)) {
+      throw corrupt(path, `it is damaged at byte ${intactTo}`);
+    }
+  };
+  return { path, isRenewable: true, verify };
+}
+
+/** Undefined for a file that LevelDB does not read. Its lock must not be opened: closing it would release it. */
+function levelDbFile(directory: string, name: string): NeededFile | undefined {
+  const path = join(directory, name);
+  if (/^\d+\.ldb$/.test(name)) {
+    const verify = ({ readFile }: DiskReader) => verifyTable(directory, name, readFile);
+    return { path, isRenewable: false, verify };
+  }
+  if (!/^(\d+\.log|MANIFEST-\d+|CURRENT)$/.test(name)) return undefined;
+  const verify = async ({ readFile }: DiskReader): Promise<void> => {
+    const bytes = await readFile(path);
+    const problem =
+      name === 'CURRENT' ? await findCurrentDamage(directory, bytes) : findJournalDamage(bytes);
+    if (problem !== undefined) throw corrupt(path, problem);
+  };
+  return { path, isRenewable: name.endsWith('.log'), verify };
+}
+
+async function findCurrentDamage(directory: string, file: Buffer): Promise<string | undefined> {
+  const name = /^(MANIFEST-\d+)\n$/.exec(file.toString('latin1'))?.[1] ?? '';
+  return (await readdir(directory)).includes(name) ? undefined : 'it names no manifest';
+}

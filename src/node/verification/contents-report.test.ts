@@ -1,0 +1,74 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
+import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { encodeBatch } from '../kv/command-codec.ts';
+import { type Item, pack } from '../kv/packed-item.ts';
+import { Store } from '../kv/store.ts';
+import type { StateView } from '../kv/store-state.ts';
+import { reportOf, reportOn, tagOf } from './contents-report.ts';
+
+const report = (state: StateView) => reportOn(state, new AbortController().signal);
+
+it('is the same on a node that sweeps and starts from snapshots, whatever was applied', async () => {
+  await fc.assert(
+    fc.asyncProperty(arbitraryTimedBatches, fc.boolean(), async (batches, isRaised) => {
+      const fresh = () => (isRaised ? raiseVersion(new Store()) : new Store());
+      const steady = fresh();
+      let restarted = fresh();
+      for (const { timeMs, commands } of batches) {
+        const entry = { index: steady.appliedIndex + 1, data: encodeBatch(timeMs, commands) };
+        steady.apply(entry);
+        restarted.apply(entry);
+        restarted.sweep(2);
+        restarted = restartOf(restarted);
+        expect(await report(restarted.state())).toEqual(await report(steady.state()));
+      }
+    }),
+  );
+});
+
+const key = byteStringOfText('key');
+
+function storeWithKey(): Store {
+  const store = raiseVersion(new Store());
+  applyBatches(store, [[{ type: 'set', key, value: Buffer.from('value') }]]);
+  return store;
+}
+
+it.each<[Partial<Item>, 'values' | 'metadata']>([
+  [{ value: byteStringOfText('valud') }, 'values'],
+  [{ createRevision: 7 }, 'metadata'],
+  [{ modRevision: 7 }, 'metadata'],
+  [{ version: 7 }, 'metadata'],
+  [{ expiresAtMs: 7 }, 'metadata'],
+  [{ leaseId: 7 }, 'metadata'],
+])('sees an item that became %o after it was applied', async (change, hash) => {
+  const state = storeWithKey().state();
+  const before = await report(state);
+  state.items.write(
+    key,
+    pack(key, { ...(state.items.get(key) ?? expect.unreachable()), ...change }),
+  );
+  const after = await report(state);
+  expect(after[hash]).not.toBe(before[hash]);
+  expect({ ...after, [hash]: before[hash] }).toEqual(before);
+});
+
+it('sees another lease and another revision', async () => {
+  const state = storeWithKey().state();
+  const hashes = [await report(state), await report({ ...state, revision: 9 })];
+  for (const expiresAtMs of [1, 2]) {
+    state.leases.set(1, { id: 1, owner: key, ttlMs: 1, expiresAtMs });
+    hashes.push(await report(state));
+  }
+  expect(new Set(hashes.map(({ metadata }) => metadata)).size).toBe(4);
+});
+
+it('has a tag that later releases must either keep or give another format', async () => {
+  const own = await report(storeWithKey().state());
+  expect(tagOf(own)).toMatchInlineSnapshot(`"1,2,rqtoo,hQ6kHH2t,MzvGYEuA"`);
+  expect(reportOf(tagOf(own))).toEqual(own);
+  expect(reportOf(tagOf(own).replace('1', '2'))).toBeUndefined();
+});

@@ -1,0 +1,92 @@
+import { createHash } from 'node:crypto';
+import { contentFieldsOf, unpack } from '../kv/packed-item.ts';
+import type { StateView } from '../kv/store-state.ts';
+import { TimeSlices } from '../server/time-slices.ts';
+
+const limits = {
+  /** Hashed at once: a call for each item would take twice as long. */
+  chunkBytes: 64 * 1024,
+  /** Of Base64, so 48 bits. The tags of a member have 512 bytes together. */
+  hashCharacters: 8,
+} as const;
+
+/** What a node had in memory at one index of the log. */
+export interface ContentsReport {
+  readonly index: number;
+  /** From the running hash of the log. A node that began with a snapshot of mökv has another one than the others. */
+  readonly lineage: string;
+  /** The hash of the keys and values. */
+  readonly values: string;
+  /** The hash of revisions, versions, times to live and leases. A snapshot of mökv has none of them. */
+  readonly metadata: string;
+}
+
+/** Reads every item, with pauses for other work. What it hashes, and how, belongs to the format of the tag. */
+export async function reportOn(state: StateView, signal: AbortSignal): Promise<ContentsReport> {
+  const values = new ChunkedHash();
+  const metadata = new ChunkedHash();
+  const slices = new TimeSlices();
+  const pause = async (): Promise<void> => {
+    // All nodes do this at the same time, and a follower does not see who waits for it.
+    await slices.giveWay(true);
+    signal.throwIfAborted();
+  };
+  for (const packed of state.items.allPacked()) {
+    values.add(contentFieldsOf(packed));
+    // Not their bytes: an item keeps those that it had in a snapshot, which may spell out a 0.
+    const {
+      createRevision,
+      modRevision,
+      version,
+      expiresAtMs,
+      leaseId,
+      leaseAlias = '',
+    } = unpack(packed);
+    metadata.add(
+      `${createRevision} ${modRevision} ${version} ${expiresAtMs} ${leaseId} ${leaseAlias}\n`,
+    );
+    if (slices.isOver(1 + (packed.length >> 10))) await pause();
+  }
+  for (const { id, alias = '', owner, ttlMs, expiresAtMs } of state.leases.values()) {
+    metadata.add(`${id} ${alias} ${ttlMs} ${expiresAtMs} ${owner}\n`);
+    if (slices.isOver()) await pause();
+  }
+  metadata.add(`${state.revision}`);
+  return {
+    index: state.appliedIndex,
+    lineage: (state.appliedHash % 36 ** 5).toString(36),
+    values: values.digest(),
+    metadata: metadata.digest(),
+  };
+}
+
+class ChunkedHash {
+  readonly #hash = createHash('sha256');
+  #chunk = '';
+
+  add(bytes: string): void {
+    this.#chunk += bytes;
+    if (this.#chunk.length < limits.chunkBytes) return;
+    this.#hash.update(this.#chunk, 'latin1');
+    this.#chunk = '';
+  }
+
+  digest(): string {
+    return this.#hash
+      .update(this.#chunk, 'latin1')
+      .digest('base64url')
+      .slice(0, limits.hashCharacters);
+  }
+}
+
+/** The value of the gossip tag. It begins with its format, and reports of another format are not compared. */
+export function tagOf({ index, lineage, values, metadata }: ContentsReport): string {
+  return [1, index, lineage, values, metadata].join();
+}
+
+export function reportOf(tag: string | undefined): ContentsReport | undefined {
+  const [, index, lineage, values, metadata] =
+    /^1,(\d{1,16}),(\w+),([\w-]+),([\w-]+)$/.exec(tag ?? '') ?? [];
+  if (!(index && lineage && values && metadata)) return undefined;
+  return { index: Number(index), lineage, values, metadata };
+}
