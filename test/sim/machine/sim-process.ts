@@ -75,7 +75,10 @@ export class SimProcess implements RunningProcess {
         logEntriesMax: profile.snapshotEntriesMax,
       },
     });
-    const node = localNodeOf(machine.id, this.replica, this.changes, ({ address }) => address);
+    const node = localNodeOf(machine.id, this.replica, this.changes, {
+      clientAddressOf: ({ address }) => address,
+      isOutvoted: () => false,
+    });
     node.readBarrier = () => this.#readBarrier();
     this.#readiness = new Readiness(node);
     this.reads = new StoreReads(node, () => this.hasCaughtUp);
