@@ -56,6 +56,24 @@ describe('keys with a time to live', () => {
     expect(sets).toHaveLength(100);
     expect(keys.filter((key) => counts.get(key) !== ' set expired')).toEqual([]);
   });
+
+  it('are not read on any node after an outage in which their time ran out', async () => {
+    const prefix = ownPrefix();
+    // So many that the new leader needs several writes to delete them.
+    const keys = Array.from({ length: 3000 }, (_, index) => `${prefix}${index}`);
+    await Promise.all(keys.map((key) => client.set(key, text('x'), { ttlMs: 2000 })));
+    const overAt = Date.now() + 2000;
+    await Promise.all(cluster.nodes.map((node) => node.end('SIGKILL')));
+    await until('their time to be over', () => Date.now() > overAt || undefined);
+    const firstListOf = async (node: NodeProcess): Promise<string[]> => {
+      await node.start();
+      const raw = new RawClient(node.endpoint, cluster.home);
+      const listed = await until('a list', () => raw.list().catch(() => undefined));
+      raw.close();
+      return [...listed.keys()].filter((key) => key.startsWith(prefix));
+    };
+    expect(await Promise.all(cluster.nodes.map(firstListOf))).toEqual([[], [], []]);
+  });
 });
 
 describe('leases', () => {

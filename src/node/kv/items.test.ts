@@ -232,6 +232,9 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
   const between = entries.filter(([key]) => start <= key && key < end);
   expect([items.get(start), items.count(start, end)]).toEqual([model[at], between.length]);
   expectSame(items.entries(start, end), between);
+  const dueMs = Math.min(2e12, ...between.map(([, item]) => item.expiresAtMs || 2e12));
+  const overdue = [dueMs - 1, dueMs].map((timeMs) => items.hasOverdue(start, end, timeMs));
+  expect(overdue).toEqual([false, dueMs < 2e12]);
   expectSame(items.entriesReversed(start), entries.filter(([key]) => key < start).reverse());
 }
 

@@ -15,7 +15,15 @@ import {
   write,
 } from './item-tree.ts';
 import { itemAt, type LeafItems, placeFrom, placeOfItem, replaceItem } from './leaf-items.ts';
-import { type Item, keyOf, leaseIdOf, type PackedItem, pack, unpack } from './packed-item.ts';
+import {
+  expiryOf,
+  type Item,
+  keyOf,
+  leaseIdOf,
+  type PackedItem,
+  pack,
+  unpack,
+} from './packed-item.ts';
 import type { Owner } from './page.ts';
 import { emptyLeaf, leafOf, owned, type Summary, type TreeNode } from './tree-node.ts';
 
@@ -181,6 +189,19 @@ export class Items implements ItemsView {
       const leaseId = leaseIdOf(packed);
       if (leaseId !== 0) yield [keyOf(packed), leaseId];
     }
+  }
+
+  /** Whether a key from `start` to before `end` has a time of its own that is over at `timeMs`. */
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
+    if (this.firstExpiryMs > timeMs) return false;
+    const skips: Walk['skips'] = ({ firstExpiryMs }) => firstExpiryMs > timeMs;
+    for (const packed of this.#packedIn({ start, end, skips })) {
+      const expiresAtMs = expiryOf(packed);
+      if (expiresAtMs === 0 || expiresAtMs > timeMs) continue;
+      const key = keyOf(packed);
+      if (key >= start && (end === undefined || key < end)) return true;
+    }
+    return false;
   }
 
   /** Sets the item of a key, or removes the key. */

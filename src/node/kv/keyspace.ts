@@ -78,6 +78,10 @@ export class Keyspace {
     return this.#items.get(key);
   }
 
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
+    return this.#items.hasOverdue(start, end, timeMs);
+  }
+
   /** The items as they are, unaffected by later changes. O(1). */
   items(): Items {
     return this.#items.clone();

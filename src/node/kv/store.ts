@@ -142,6 +142,11 @@ export class Store {
     return this.#keys.get(key);
   }
 
+  /** Whether a key from `start` to before `end` still exists although its time to live is over at `timeMs`. */
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
+    return this.#keys.hasOverdue(start, end, timeMs);
+  }
+
   /** By id or alias. */
   lease(name: number | string): Lease | undefined {
     return this.#keys.leases.get(name);

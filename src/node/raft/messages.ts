@@ -143,6 +143,8 @@ export interface ReadIndexResponse extends Response {
   readonly type: 'readIndexResponse';
   /** 0 when the receiver does not lead, or could not confirm that it does. */
   readonly index: number;
+  /** The leader's clock, by which keys expire. The replica adds it, and the core ignores it. */
+  readonly timeMs?: number | undefined;
 }
 
 export type RaftRequest =

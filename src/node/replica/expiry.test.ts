@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { BatchClock, ElapsedTime } from './expiry.ts';
+import { encodeBatch } from '../kv/command-codec.ts';
+import { Store } from '../kv/store.ts';
+import { noBytes } from '../raft/entry.ts';
+import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
 
 describe('the time of batches', () => {
   it('is that of the wall clock while the state machine is not ahead of it', () => {
@@ -50,6 +53,56 @@ describe('many expired keys', () => {
     expect(expiredAtTick()).toBe(200);
     write('longer', 200, 60_000);
     expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([400, 200, 100]);
+  });
+});
+
+describe('a command that deletes expired keys', () => {
+  it('is proposed once in a term, and anew in a later one while the fate of the first is open', () => {
+    const store = new Store();
+    const set = { type: 'set', key: byteStringOfText('a'), value: noBytes, ttlMs: 1 } as const;
+    store.apply({ index: 1, data: encodeBatch(1000, [set]) });
+    const expiry = new Expiry();
+    const isDueIn = (term: number) => expiry.due(store, { term, timeMs: 2000, elapsedMs: 0 })?.type;
+    expect([isDueIn(1), isDueIn(1), isDueIn(3)]).toEqual(['expire', undefined, 'expire']);
+    expiry.settled(1);
+    expect(isDueIn(3)).toBeUndefined();
+  });
+});
+
+describe('the time of a read barrier', () => {
+  const leader = { from: 'n2', fromAddress: 'host:2', to: 'n1', toAddress: 'host:1' };
+  const three = ['n1', 'n2', 'n3'];
+
+  it('is the clock of the leader, which tells it to a follower', () => {
+    const harness = new ReplicaHarness(three);
+    harness.lead();
+    const { replica } = harness;
+    replica.readBarrier(() => {});
+    replica.receive({ ...leader, type: 'readIndex', rpcId: 1, term: replica.term });
+    harness.settle();
+    expect(replica.barrierTimeMs).toBe(harness.wallOriginMs + harness.now);
+    replica.stepDown('it is to answer');
+    harness.settle();
+    expect(harness.sent.find(({ type }) => type === 'readIndexResponse')).toMatchObject({
+      timeMs: replica.barrierTimeMs,
+    });
+  });
+
+  it.each([
+    ['what its leader tells', 5000, 5000],
+    ['that of the log under a leader that does not tell', undefined, 0],
+  ])('is on a follower %s, whatever its own clock says', (_, timeMs, expected) => {
+    const harness = new ReplicaHarness(three);
+    const { replica } = harness;
+    const log = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, heartbeat: true };
+    replica.receive({ ...leader, ...log, type: 'appendEntries', rpcId: 1, term: 2 });
+    replica.readBarrier(() => {});
+    harness.settle();
+    const rpcId = harness.sent.find(({ type }) => type === 'readIndex')?.rpcId ?? 0;
+    replica.receive({ ...leader, type: 'readIndexResponse', rpcId, term: 2, index: 1, timeMs });
+    harness.settle();
+    expect(replica.barrierTimeMs).toBe(expected);
+    expect(replica.timeMs).toBe(timeMs ?? harness.wallOriginMs);
   });
 });
 

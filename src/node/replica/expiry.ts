@@ -10,9 +10,17 @@ const limits = {
   checkpointMs: 2000,
 } as const;
 
+interface Leading {
+  readonly term: number;
+  /** The time of the next batch, and what has elapsed since the last. */
+  readonly timeMs: number;
+  readonly elapsedMs: number;
+}
+
 /** Decides when the leader proposes to delete expired keys and leases, one command at a time. */
 export class Expiry {
-  #isProposed = false;
+  /** The term of the command under way. One of an earlier term may stay open until the log is as long again. */
+  #proposedIn: number | undefined;
   /** The size of the last command, and the keys of the store before it; undefined when nothing was due since. */
   #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
@@ -21,21 +29,21 @@ export class Expiry {
    * the command is applied or lost. The state machine judges by the time in the batch, so a wrong clock deletes keys
    * too early or too late, but on all nodes alike.
    */
-  due(store: Store, timeMs: number, elapsedMs: number): Command | undefined {
+  due(store: Store, { term, timeMs, elapsedMs }: Leading): Command | undefined {
     const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
       (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
     if (!isDue) this.#last = undefined;
-    if (this.#isProposed || !isDue) return undefined;
+    if (this.#proposedIn === term || !isDue) return undefined;
     const keysMax = this.#nextSize(store.keys);
     this.#last = { keysMax, keys: store.keys };
-    this.#isProposed = true;
+    this.#proposedIn = term;
     return { type: 'expire', keysMax };
   }
 
-  settled(): void {
-    this.#isProposed = false;
+  settled(term: number): void {
+    if (this.#proposedIn === term) this.#proposedIn = undefined;
   }
 
   #nextSize(keys: number): number {

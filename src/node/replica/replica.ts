@@ -122,6 +122,11 @@ export class Replica {
     });
   }
 
+  /** The leader's clock when it confirmed the last read barrier, or at the last batch if that is later. */
+  get barrierTimeMs(): number {
+    return Math.max(this.#leaderClock.readTimeMs, this.store.timeMs);
+  }
+
   /** The time since the last batch that this node proposed; 0 unless it leads. */
   get elapsedMs(): number {
     return this.#raft.isLeader ? this.#elapsed.at(this.#ports.now(), this.term) : 0;
@@ -295,12 +300,13 @@ export class Replica {
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const message of inbox) {
-      if (message.type === 'appendEntries') this.#leaderClock.received(message, now);
+      this.#leaderClock.received(message, this.term, now);
       this.#raft.step(message, now);
     }
     this.#propose(now);
     const readId = this.#reads.submitWaiting();
     if (readId !== undefined) {
+      if (this.#raft.isLeader) this.#leaderClock.readTimeMs = this.timeMs;
       this.#largeWrites.noteCall(now);
       this.#raft.readIndex(readId, now);
     }
@@ -351,11 +357,12 @@ export class Replica {
 
   #expire(): void {
     if (!this.#raft.isLeader) return;
-    const command = this.#expiry.due(this.store, this.timeMs, this.elapsedMs);
+    const { term } = this;
+    const command = this.#expiry.due(this.store, this);
     if (command === undefined) return;
     const started = this.#ports.now();
     this.propose(command, (error) => {
-      this.#expiry.settled();
+      this.#expiry.settled(term);
       if (error !== undefined) return;
       // As much time is left to others, also on the peers, which apply the command only now.
       const pauseMs = Math.min(this.#ports.now() - started, limits.expiryPauseMsMax);
@@ -374,7 +381,10 @@ export class Replica {
   /** Sends, writes and applies in this order, so that the peers and the disk work while this node applies. */
   #pump(): void {
     const output = this.#raft.takeOutput();
-    for (const message of output.messages) this.#ports.send(message);
+    for (const message of output.messages) {
+      const tellsTime = message.type === 'readIndexResponse';
+      this.#ports.send(tellsTime ? { ...message, timeMs: this.timeMs } : message);
+    }
     if (!this.#isWriting) this.#write();
     this.#release(output);
     if (!this.#applier.isRestoring) this.#snapshots.saveIfDue(this.#raft, this.store);

@@ -46,6 +46,8 @@ export interface LocalNode extends StoreClock {
   ): void;
   /** Resolves when this node has applied everything acknowledged before the call; else NO_LEADER. */
   readBarrier(): Promise<void>;
+  /** The leader's clock when it confirmed the last barrier. Unlike `timeMs`, it is no estimate that could be ahead. */
+  readonly barrierTimeMs: number;
   /** Of the store as it stands. */
   readonly revision: number;
   /** When its last batch was proposed, by the clock of that leader, Unix milliseconds; 0: none was. */
@@ -59,6 +61,8 @@ export interface LocalNode extends StoreClock {
   /** Bytes of the keys and values in it. */
   readonly storeBytes: number;
   get(key: ByteString): Item | undefined;
+  /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;
   /** The store as it stands, unaffected by later writes. O(1). */
   view(): StoreView;
   /**

@@ -50,6 +50,9 @@ export function localNodeOf(
     get isHeldUp() {
       return replica.isHeldUp || (isOutvoted() && !leads());
     },
+    get barrierTimeMs() {
+      return replica.barrierTimeMs;
+    },
     get lastBatchMs() {
       return replica.store.timeMs;
     },
@@ -72,6 +75,7 @@ export function localNodeOf(
     submit,
     readBarrier: () => promised((done) => replica.readBarrier(done)),
     get: (key) => replica.store.get(key),
+    hasOverdue: (start, end, timeMs) => replica.store.hasOverdue(start, end, timeMs),
     view: () => replica.store.view(),
     viewAt: (revision) => inSlices(replica.store.stepsToViewAt(revision)),
     followChanges: (listener) => changes.follow(listener),

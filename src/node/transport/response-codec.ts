@@ -69,6 +69,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
         ...headerOf(response),
         Index: response.index,
         Term: response.term,
+        Time: response.timeMs ?? 0,
       });
   }
 }
@@ -154,6 +155,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         type: 'readIndexResponse',
         term: record.Term,
         index,
+        timeMs: record.Time || undefined,
       };
     }
   }

@@ -221,6 +221,7 @@ export const readIndexResponseRecord = struct({
   ProtocolVersion: int,
   Term: uint,
   ...ofAnswer,
+  Time: omitEmpty(uint),
 });
 
 /**

@@ -81,7 +81,11 @@ export class SimProcess implements RunningProcess {
     });
     node.readBarrier = () => this.#readBarrier();
     this.#readiness = new Readiness(node);
-    this.reads = new StoreReads(node, () => this.hasCaughtUp);
+    this.reads = new StoreReads(
+      node,
+      () => this.hasCaughtUp,
+      (ms) => this.#delay(ms),
+    );
     this.#scheduleTick();
     this.#askForPlace();
   }
@@ -161,6 +165,10 @@ export class SimProcess implements RunningProcess {
         this.#system.enter(() => (error === undefined ? resolve() : reject(error)));
       });
     });
+  }
+
+  #delay(ms: number): Promise<void> {
+    return new Promise((resolve) => this.#ports().later(ms, () => this.#system.enter(resolve)));
   }
 
   #ports(): ReplicaPorts {

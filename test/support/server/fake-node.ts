@@ -106,6 +106,10 @@ export class FakeNode implements LocalNode {
     return this.#store.revision;
   }
 
+  get barrierTimeMs(): number {
+    return this.timeMs;
+  }
+
   get lastBatchMs(): number {
     return this.#store.timeMs;
   }
@@ -128,6 +132,10 @@ export class FakeNode implements LocalNode {
 
   get(key: ByteString): Item | undefined {
     return this.#store.get(key);
+  }
+
+  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
+    return this.#store.hasOverdue(start, end, timeMs);
   }
 
   sessions(): Iterable<ClientSession> {

@@ -105,8 +105,12 @@ export function auditorOf(
     );
 }
 
-function useOfCompare({ key, end }: Compare): KeyUse {
-  return readOf('compare', end ? { lo: key, hi: byteStringOf(end) || undefined } : key);
+function useOfCompare(compare: Compare): KeyUse {
+  return readOf('compare', compare.end ? boundsOfCompare(compare) : compare.key);
+}
+
+export function boundsOfCompare({ key, end }: Compare): KeyBounds {
+  return end ? { lo: key, hi: byteStringOf(end) || undefined } : boundsOfKey(key);
 }
 
 function checkRight({ user, policy }: Rights, action: KeyAction, keys: KeyUse['keys']): void {

@@ -4,12 +4,13 @@ import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
+import type { KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { outcomeOf } from '../keys/key-audit.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { accepted } from './errors.ts';
-import { auditorOf, checkUse, usesKeys, usesOf } from './key-access.ts';
+import { auditorOf, boundsOfCompare, checkUse, usesKeys, usesOf } from './key-access.ts';
 import { keyValueOf } from './key-values.ts';
 import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
@@ -184,7 +185,8 @@ async function resultOf(
   }
   const ranges = operationsOf(query).filter((each) => each.type === 'range');
   // A transaction that only compares has not asked for less than a linearizable answer.
-  if (!readsOnly(request, isSerializable) || ranges.length === 0) await reads.barrier();
+  if (!readsOnly(request, isSerializable) || ranges.length === 0)
+    await reads.barrierFor(presentKeysOf(query));
   else await member.serializable(Math.max(...ranges.map(({ revision }) => revision)));
   // The query would go back to an old revision without a pause.
   const old = ranges.find(({ revision }) => revision > 0);
@@ -199,6 +201,15 @@ function queryOf(operation: Operation): Query | undefined {
   if (operation.type === 'range')
     return { type: 'txn', compares: [], success: [operation], failure: [] };
   return operation.type === 'txn' && isQuery(operation) ? operation : undefined;
+}
+
+/** The keys that a query may compare, or read at the present revision. */
+function presentKeysOf(query: Query): KeyBounds[] {
+  return [query, ...operationsOf(query)].flatMap((operation) => {
+    if (operation.type === 'txn') return operation.compares.map(boundsOfCompare);
+    const isPresent = operation.type === 'range' && operation.revision === 0;
+    return isPresent ? [{ lo: operation.start, hi: operation.end }] : [];
+  });
 }
 
 function isQuery(transaction: Transaction): transaction is Query {

@@ -71,7 +71,7 @@ export class Member {
     if (revision > node.revision) return reads.barrier();
     // A member of etcd has applied the writes that it has answered.
     if (this.#relayedRevision > node.revision) await this.catchUp();
-    await reads.readable({ consistency: api.Consistency.CONSISTENCY_STALE });
+    await reads.readable({ consistency: api.Consistency.CONSISTENCY_STALE }, []);
   }
 
   /** Waits for all acknowledged writes if a leader can be reached. Without one, the store stays as it is. */

@@ -4,6 +4,7 @@ import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { afterWrites } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
+import { boundsOfKey } from '../access/key-bounds.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
 import { checkWrite } from './check-rights.ts';
@@ -166,7 +167,7 @@ class KeyImport {
 
   async #look(batch: readonly SetWrite[]): Promise<void> {
     const { node, reads } = this.#context;
-    await reads.barrier();
+    await reads.barrierFor(batch.map(({ key }) => boundsOfKey(key)));
     for (const { key } of batch) {
       const exists = node.get(key) !== undefined || this.#wouldExist.has(key);
       if (this.#ifAbsent && exists) this.#skipped += 1;

@@ -89,7 +89,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
       audit: { type: 'range', operation: 'list', rangeOf: () => undefined },
       handle: async (request, stream, user) => {
         using _place = lists.take(user);
-        const age = await reads.readable(request);
+        const age = await reads.readable(request, [boundsOf({})]);
         const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
         await listKeys({ view: node.view(), age, allows, clock: node }, stream);
       },
@@ -148,9 +148,10 @@ function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
     audit: { type: 'range', operation: 'list', rangeOf: ({ range }) => range },
     handle: async (request, stream, user) => {
       using _place = lists.take(user);
-      const { view, age } = await reads.view(request);
+      const bounds = boundsOf(request.range);
+      const { view, age } = await reads.view(request, bounds);
       const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
-      const allowsAll = authorization.policy.mayRange(user, 'consume', boundsOf(request.range));
+      const allowsAll = authorization.policy.mayRange(user, 'consume', bounds);
       await rangeKeys({ request, view, age, allows, allowsAll, clock: node }, stream);
     },
   });
@@ -175,10 +176,10 @@ function deleteRangeRpc({ node, reads, writes, lists }: KeyContext): Rpc {
         return deleteRangeResponseOf(await writes.propose(user, command));
       }
       using _place = lists.take(user);
-      await reads.barrier();
+      const bounds = boundsOf(request.range);
+      await reads.barrierFor([bounds]);
       const view = node.view();
-      const { lo, hi } = boundsOf(request.range);
-      const deleted = view.count(lo, hi);
+      const deleted = view.count(bounds.lo, bounds.hi);
       return { revision: view.revision, deleted };
     },
   });

@@ -221,11 +221,12 @@ class SharedReads {
   }
 
   #read(key: string): Result | Promise<Result> {
+    const { context, peer, failed } = this.#options;
     try {
-      const get = this.#options.context.reads.getPresent(key, this.#options.peer);
-      return get instanceof Promise ? get.then((large) => ({ get: large })) : { get };
+      const get = context.reads.getPresent(key, peer);
+      return get instanceof Promise ? get.then((later) => ({ get: later }), failed) : { get };
     } catch (error) {
-      return this.#options.failed(error);
+      return failed(error);
     }
   }
 }

@@ -1,17 +1,22 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { api } from '../../../api/gen/messages.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { boundsOfKey, type KeyBounds } from '../access/key-bounds.ts';
 import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
 import { itemMessage, keyNotFound } from './response-of-outcome.ts';
-import { Waits } from './waits.ts';
+import { Waits, waitMs } from './waits.ts';
 
 const limits = {
   /** Reads that wait for a barrier; more are refused. */
   waitingMax: 65_536,
+  /** The pause between two looks at overdue keys doubles from the first to the second. */
+  overduePauseMsMin: 4,
+  overduePauseMsMax: 250,
 } as const;
 
 /** The consistency and the revision that a read requests. A field that the caller left out is undefined or 0. */
@@ -36,10 +41,13 @@ interface SharedBarrier {
   reads: number;
 }
 
+type Pause = (ms: number) => Promise<void>;
+
 /** Reads the store of this node when it satisfies the consistency of the request. */
 export class StoreReads {
   readonly #node: LocalNode;
   readonly #hasCaughtUp: () => boolean;
+  readonly #pause: Pause;
   readonly #startedAt = performance.now();
   readonly #waits = new Waits<(error: MokvError) => void>((reject) => reject(late()));
   /** The barrier that the node was not asked for yet. */
@@ -47,7 +55,8 @@ export class StoreReads {
   #waiting = 0;
 
   /** `hasCaughtUp`: whether the node has applied everything that was acknowledged before it started. */
-  constructor(node: LocalNode, hasCaughtUp: () => boolean) {
+  constructor(node: LocalNode, hasCaughtUp: () => boolean, pause: Pause = delay) {
+    this.#pause = pause;
     this.#node = node;
     this.#hasCaughtUp = hasCaughtUp;
   }
@@ -63,15 +72,24 @@ export class StoreReads {
   async #getEarlier(key: string, request: ReadRequest, peer: string): Promise<api.IGetResponse> {
     if (!request.revision) {
       const age = this.#staleAge(request.maxLagMs ?? 0);
-      return Object.assign(await this.getPresent(key, peer), age);
+      return Object.assign(await this.#read(this.#node, key, peer), age);
     }
-    const { view, age } = await this.view(request);
+    const { view, age } = await this.view(request, boundsOfKey(byteStringOfText(key)));
     return Object.assign(await this.#read(view, key, peer), age);
   }
 
-  /** Reads a key of the present store at once. Only a large value waits to be copied. @throws NOT_FOUND */
+  /**
+   * Reads a key after a barrier, mostly at once. An overdue key waits to be deleted, and a large value to be copied.
+   * @throws NOT_FOUND
+   */
   getPresent(key: string, peer: string): api.IGetResponse | Promise<api.IGetResponse> {
-    return this.#read(this.#node, key, peer);
+    const node = this.#node;
+    const bytes = byteStringOfText(key);
+    const item = node.get(bytes);
+    const isOverdue =
+      item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
+    if (!isOverdue) return this.#answer(key, item, node.revision, peer);
+    return this.#awaitExpiry([boundsOfKey(bytes)]).then(() => this.#read(node, key, peer));
   }
 
   #read(
@@ -79,9 +97,16 @@ export class StoreReads {
     key: string,
     peer: string,
   ): api.IGetResponse | Promise<api.IGetResponse> {
-    const item = store.get(byteStringOfText(key));
+    return this.#answer(key, store.get(byteStringOfText(key)), store.revision, peer);
+  }
+
+  #answer(
+    key: string,
+    item: Item | undefined,
+    revision: number,
+    peer: string,
+  ): api.IGetResponse | Promise<api.IGetResponse> {
     if (item === undefined) throw keyNotFound(key);
-    const { revision } = store;
     if (item.value.length < heavyBytesMin) return this.#responseOf(key, item, revision);
     return heavyStep(peer).then(() => this.#responseOf(key, item, revision));
   }
@@ -93,14 +118,41 @@ export class StoreReads {
   }
 
   /**
-   * Resolves when the present store satisfies the consistency of the request. Rejects with NO_LEADER or UNAVAILABLE.
+   * Resolves when these keys of the present store satisfy the consistency of the request. Rejects with NO_LEADER or
+   * UNAVAILABLE.
    */
-  async readable(request: ReadRequest): Promise<Age> {
+  async readable(request: ReadRequest, ranges: readonly KeyBounds[]): Promise<Age> {
     if (request.consistency === api.Consistency.CONSISTENCY_STALE) {
       return this.#staleAge(request.maxLagMs ?? 0);
     }
-    await this.barrier();
+    await this.barrierFor(ranges);
     return {};
+  }
+
+  /** The barrier for a read of keys. It also waits until those whose time to live was over at the call are deleted. */
+  async barrierFor(ranges: readonly KeyBounds[]): Promise<void> {
+    await this.barrier();
+    if (this.#hasOverdue(ranges, this.#node.barrierTimeMs)) await this.#awaitExpiry(ranges);
+  }
+
+  /**
+   * Only the log deletes keys (docs/internals/decisions.md, "A read waits for overdue keys"). Each further barrier
+   * notices a lost leader, or a new one whose clock is behind.
+   */
+  async #awaitExpiry(ranges: readonly KeyBounds[]): Promise<void> {
+    let timeMs = this.#node.barrierTimeMs;
+    let pauseMs: number = limits.overduePauseMsMin;
+    for (let pausedMs = 0; this.#hasOverdue(ranges, timeMs); pausedMs += pauseMs) {
+      if (pausedMs > waitMs) throw notExpired();
+      await this.#pause(pauseMs);
+      await this.barrier();
+      timeMs = Math.min(timeMs, this.#node.barrierTimeMs);
+      pauseMs = Math.min(2 * pauseMs, limits.overduePauseMsMax);
+    }
+  }
+
+  #hasOverdue(ranges: readonly KeyBounds[], timeMs: number): boolean {
+    return ranges.some(({ lo, hi }) => this.#node.hasOverdue(lo, hi, timeMs));
   }
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
@@ -122,9 +174,9 @@ export class StoreReads {
   }
 
   /** The store at the revision of the request, or the present one. Rejects like `readable`, and with COMPACTED. */
-  async view(request: ReadRequest): Promise<ReadView> {
+  async view(request: ReadRequest, bounds: KeyBounds): Promise<ReadView> {
     if (!request.revision) {
-      const age = await this.readable(request);
+      const age = await this.readable(request, [bounds]);
       return { view: this.#node.view(), age };
     }
     checkContents(this.#node);
@@ -133,7 +185,7 @@ export class StoreReads {
     const isStale = request.consistency === api.Consistency.CONSISTENCY_STALE;
     const known = isStale ? undefined : await this.#node.viewAt(request.revision);
     if (known !== undefined) return { view: known, age: {} };
-    const age = await this.readable(request);
+    const age = await this.readable(request, []);
     return { view: await this.#viewAt(request.revision, isStale), age };
   }
 
@@ -238,6 +290,12 @@ export function compacted(node: LocalNode, revision: number): MokvError {
       metadata: { compacted_revision: String(compactedRevision), revision: String(current) },
     },
   );
+}
+
+function notExpired(): MokvError {
+  return new MokvError('DEADLINE_EXCEEDED', 'keys whose time to live is over are not deleted yet', {
+    hint: 'retry; a stale read does not wait for that',
+  });
 }
 
 function late(): MokvError {

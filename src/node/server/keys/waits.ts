@@ -1,6 +1,7 @@
+/** How long a read or a write waits for the cluster when its deadline is later. */
+export const waitMs = 30_000;
+
 const limits = {
-  /** How long a read or a write waits for the cluster when its deadline is later. */
-  waitMs: 30_000,
   /** How many waits that have ended may stay in the queue before it is cleaned up. */
   endedMax: 1024,
 } as const;
@@ -26,10 +27,10 @@ export class Waits<Listener> {
 
   begin(listener: Listener): Wait<Listener> {
     if (this.#queue.length > 2 * this.#open + limits.endedMax) this.#dropEnded();
-    const wait = { dueMs: performance.now() + limits.waitMs, listener };
+    const wait = { dueMs: performance.now() + waitMs, listener };
     this.#queue.push(wait);
     this.#open += 1;
-    this.#timer ??= setTimeout(() => this.#endLate(), limits.waitMs).unref();
+    this.#timer ??= setTimeout(() => this.#endLate(), waitMs).unref();
     return wait;
   }
 

@@ -30,7 +30,8 @@ export function watchRpc(context: KeyContext): Rpc {
       const bounds = checkedBounds(request);
       checkContents(context.node);
       using _place = context.watches.take(user);
-      if (request.fromRevision === 0) await context.reads.barrier();
+      if (request.fromRevision === 0)
+        await context.reads.barrierFor(request.initial ? [bounds] : []);
       const watcher = new Watcher({
         context,
         hub,
