@@ -236,6 +236,8 @@ async function sendFeed<Item, Response>(
     for (;;) {
       await send(waiting, feed, stream);
       if (!feed.follow || stream.cancelled) return;
+      // An item that has arrived just now would otherwise wait for the next one.
+      if (waiting.length > 0) continue;
       const next = new Promise<void>((resolve) => {
         arrived = resolve;
       });
