@@ -11,6 +11,9 @@ import { startChunks } from './load-chunks.ts';
 const addon = 'classic-level.node';
 
 export function start(): Promise<never> {
+  // A node that could not wait for its threads has left only this to do (src/cli/nodes/serve/leave-threads.ts).
+  const [, exitCode] = /^mokv-exit-(\d+)$/.exec(process.argv0) ?? [];
+  if (exitCode !== undefined) process.exit(Number(exitCode));
   // classic-level.cjs calls this in place of searching node_modules.
   Object.assign(globalThis, { loadLevelDbAddon });
   return startChunks({

@@ -21,7 +21,8 @@ import { runShell, type ShellRun } from '../repl/run-shell.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
 import { run } from '../run.ts';
 import { checkConfig } from './serve/check-config.ts';
-import { type Foreground, runNode } from './serve/run-node.ts';
+import { leaveThreadsAtExit } from './serve/leave-threads.ts';
+import { type Foreground, runNode, unlessStopped } from './serve/run-node.ts';
 import { SighupHandler } from './sighup.ts';
 
 interface ServeOptions extends OutputOptions {
@@ -86,17 +87,18 @@ async function serve(
   const flags = flagsOf(command);
   if (options.checkConfig) return checkConfig(context, await load(context, flags), options);
   if (options.repl) {
-    return runNodeWithShell(context, await load(context, flags), (inside, home) =>
+    return runNodeWithShell(context, await loadForStart(context, flags), (inside, home) =>
       runShell(inside, { commands: undefined, continues: false, home }),
     );
   }
   // Listens before the first file is read, so that no change of a file goes unnoticed.
   const sighup = new SighupHandler();
-  const loaded = await load(context, flags);
+  const loaded = await loadForStart(context, flags);
   const reload = { loaded, load: () => load(context, flags) };
-  await runNode(context, loaded, {
+  const exit = await runNode(context, loaded, {
     onStarted: (node, logger) => sighup.follow(() => reloadNode({ ...reload, node, logger })),
   });
+  if (exit !== 0) throw new ReportedExit(exit);
 }
 
 /**
@@ -107,7 +109,7 @@ export async function serveWithShell(
   flags: ConfigInput['flags'],
   shell: ShellRun,
 ): Promise<void> {
-  await runNodeWithShell(context, await load(context, flags), async (inside, home) => {
+  await runNodeWithShell(context, await loadForStart(context, flags), async (inside, home) => {
     const exit = await run({ ...inside, argv: ['wait', '--ready', '--quiet'] });
     return exit === 0 ? runShell(inside, { ...shell, home }) : exit;
   });
@@ -127,6 +129,11 @@ async function runNodeWithShell(
   const foreground: Foreground = (signal) => shell({ ...context, environment, signal }, home);
   const exit = await runNode(context, loaded, { foreground });
   if (exit !== 0) throw new ReportedExit(exit);
+}
+
+function loadForStart(context: CommandContext, flags: ConfigInput['flags']): Promise<LoadedConfig> {
+  leaveThreadsAtExit();
+  return unlessStopped(context.signal, load(context, flags));
 }
 
 function load({ environment }: CommandContext, flags: ConfigInput['flags']): Promise<LoadedConfig> {

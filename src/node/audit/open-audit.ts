@@ -5,19 +5,23 @@ import { version } from '../../shared/version.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { Alarms } from '../observability/alarms.ts';
 import { Journal } from '../observability/journal.ts';
+import { LineFile } from '../observability/line-file.ts';
+import { LineWriter } from '../observability/line-writer.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Shutdown } from '../start/shutdown.ts';
+import type { Reserve } from '../storage/reserve.ts';
 import { AdminEvents } from './admin-events.ts';
-import { AuditFile } from './audit-file.ts';
 import { AuditLog } from './audit-log.ts';
 import { OfflineRecords } from './audit-record.ts';
-import { LineWriter } from './line-writer.ts';
 
 export interface OpenAuditOptions {
   readonly config: Pick<NodeConfig, 'audit' | 'dataDir' | 'nodeName'>;
   readonly log: Logger;
   readonly metrics: Metrics;
+  readonly reserve: Reserve;
 }
+
+const streams: Readonly<Record<string, number>> = { stdout: 1, stderr: 2 };
 
 /**
  * Opens the audit log, the journal with the events of earlier starts, and the alarms, which write to the journal. This
@@ -26,13 +30,13 @@ export interface OpenAuditOptions {
  */
 export async function openAudit(
   shutdown: Shutdown,
-  { config, log, metrics }: OpenAuditOptions,
+  { config, log, metrics, reserve }: OpenAuditOptions,
 ): Promise<{ readonly audit: AuditLog; readonly journal: Journal; readonly alarms: Alarms }> {
   const { audit: settings, dataDir, nodeName } = config;
-  const file = new AuditFile(settings.file);
+  const file = new LineFile(streams[settings.file] ?? settings.file, reserve);
   await file.follow().catch((error: unknown) => refuseWrongFile(settings.file, error));
   const kept = await AdminEvents.open(dataDir);
-  shutdown.add(() => kept.close());
+  shutdown.addWriter(() => kept.close());
   const journal = new Journal(Date.now, kept.past);
   journal.follow((event) => kept.keep(event));
   const alarms = new Alarms(log, journal);
@@ -51,7 +55,7 @@ export async function openAudit(
     },
   });
   const audit = new AuditLog({ nodeName, keys: settings, writer, journal });
-  shutdown.add(async () => {
+  shutdown.addWriter(async () => {
     audit.ran('Stop', {});
     const lost = await writer.close();
     if (lost > 0) log.error({ file: settings.file, lost }, 'audit records are lost');

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { Store } from '../kv/store.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
+import { Reserve } from '../storage/reserve.ts';
 import { BackupDirectory } from './backup-directory.ts';
 
 const origin = { node: 'db-1.lan', timeMs: Date.UTC(2026, 0, 2, 3, 4, 5, 6), index: 12 };
@@ -15,7 +16,7 @@ let directory: BackupDirectory;
 
 beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), 'mokv-backups-'));
-  directory = new BackupDirectory(dir, 'c1');
+  directory = new BackupDirectory(dir, 'c1', new Reserve());
 });
 
 afterEach(() => rm(dir, { recursive: true }));
@@ -33,6 +34,16 @@ it('saves a file whose name tells its origin', async () => {
 it('leaves nothing of a file that does not verify', async () => {
   const parts = snapshotParts({ ...new Store().view(), keys: 1 }, source);
   await expect(directory.save(origin, parts, never)).rejects.toThrow('has 0 keys, and announces 1');
+  expect(await readdir(dir)).toEqual([]);
+});
+
+it('leaves nothing of a file that would take the room of the data directory', async () => {
+  const reserve = new Reserve();
+  await reserve.keepFor(dir);
+  reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
+  const parts = snapshotParts(new Store().view(), source);
+  const saved = new BackupDirectory(dir, 'c1', reserve).save(origin, parts, never);
+  await expect(saved).rejects.toThrow('its disk is nearly full');
   expect(await readdir(dir)).toEqual([]);
 });
 

@@ -1,8 +1,10 @@
-import { readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { mokv } from '../../api/gen/messages.js';
 import { readSnapshotFile, snapshotBytes, writeSnapshotFile } from '../../api/snapshot-file.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
+import { onSpareThread } from '../../shared/spare-threads.ts';
+import type { Reserve } from '../storage/reserve.ts';
 
 /** mokv-SERIES-TIME-INDEX-NODE.snap, and .part after it until the file is verified. */
 const namePattern = /^mokv-([0-9a-z]+)-\d{8}T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
@@ -29,10 +31,16 @@ interface Found {
 export class BackupDirectory {
   readonly #path: string;
   readonly #series: string;
+  readonly #reserve: Pick<Reserve, 'check'>;
 
-  constructor(path: string, series: string) {
+  constructor(path: string, series: string, reserve: Pick<Reserve, 'check'>) {
     this.#path = path;
     this.#series = series;
+    this.#reserve = reserve;
+  }
+
+  async create(): Promise<void> {
+    await onSpareThread(() => mkdir(this.#path, { recursive: true, mode: 0o700 }));
   }
 
   /** The file gets its name when it is on disk and has been read back. After a failure nothing is left. */
@@ -45,7 +53,8 @@ export class BackupDirectory {
     const file = join(this.#path, `mokv-${this.#series}-${time}-${index}-${node}.snap`);
     const goOn = (): void => signal.throwIfAborted();
     const verify = (part: string) => readSnapshotFile(part, goOn);
-    return { file, bytes: await writeSnapshotFile(file, snapshotBytes(parts, goOn), verify) };
+    const pieces = this.#whileThereIsRoom(snapshotBytes(parts, goOn));
+    return { file, bytes: await onSpareThread(() => writeSnapshotFile(file, pieces, verify)) };
   }
 
   /** Keeps `file` and the newest others. The log index tells their order, because a clock may have been wrong. */
@@ -62,8 +71,15 @@ export class BackupDirectory {
     await this.#remove(found.filter(({ isPartial, node }) => isPartial && isOf(node)));
   }
 
+  async *#whileThereIsRoom(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const piece of pieces) {
+      await this.#reserve.check(this.#path, piece.length);
+      yield piece;
+    }
+  }
+
   async #list(): Promise<Found[]> {
-    const names = await readdir(this.#path).catch((error: unknown) => {
+    const names = await onSpareThread(() => readdir(this.#path)).catch((error: unknown) => {
       throw fileErrorOf(error, 'read', this.#path);
     });
     return names.flatMap((name) => {
@@ -77,7 +93,7 @@ export class BackupDirectory {
     for (const { name } of files) {
       const path = join(this.#path, name);
       // In a shared directory another node may have been faster.
-      await rm(path, { force: true }).catch((error: unknown) => {
+      await onSpareThread(() => rm(path, { force: true })).catch((error: unknown) => {
         throw fileErrorOf(error, 'remove', path);
       });
     }

@@ -7,6 +7,7 @@ import { until } from '../../../test/support/poll.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { readSnapshotFile } from '../../api/snapshot-file.ts';
 import { Journal } from '../observability/journal.ts';
+import { Reserve } from '../storage/reserve.ts';
 import { readRecord } from './backup-record.ts';
 import { Backups } from './backups.ts';
 
@@ -64,6 +65,7 @@ async function createPlace({ onTestFinished }: TestContext) {
     const journal = new Journal(Date.now);
     const backups = new Backups({
       ...{ node, dataDir, journal, log: new CapturedLog(), record: undefined },
+      reserve: new Reserve(),
       settings: { directory, everyMs: 1000, keep: 1, command },
       readiness: { hasCaughtUp: true },
     });

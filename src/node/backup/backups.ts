@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { mkdir } from 'node:fs/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
@@ -11,6 +10,7 @@ import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Journal } from '../observability/journal.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import type { Reserve } from '../storage/reserve.ts';
 import { runBackupCommand } from './backup-command.ts';
 import { BackupDirectory } from './backup-directory.ts';
 import { type BackupRecord, emptyRecord, writeRecord } from './backup-record.ts';
@@ -38,6 +38,7 @@ const limits = {
 export interface BackupsOptions {
   readonly settings: BackupSettings;
   readonly dataDir: string;
+  readonly reserve: Pick<Reserve, 'check'>;
   /** What the last run of the node has left. */
   readonly record: BackupRecord | undefined;
   readonly node: Pick<
@@ -60,6 +61,9 @@ type Saved = NonNullable<BackupRecord['saved']>;
 export class Backups {
   readonly #options: BackupsOptions;
   readonly #inTurn = serialQueue();
+  /** The record that is to be on disk, and the last one that was written. */
+  #wanted: BackupRecord | undefined;
+  #written: BackupRecord | undefined;
   #record: BackupRecord;
   #schedule: Schedule;
   #others: readonly Report[] = [];
@@ -68,7 +72,7 @@ export class Backups {
   #retryAtMs = 0;
   #isClosed = false;
   #isPrepared = false;
-  /** One thing at a time: each call to a directory that hangs keeps one of the threads that also write the log. */
+  /** One thing at a time: each call to a directory that hangs keeps one of the spare threads. */
   #isBusy = false;
   #isSaving = false;
 
@@ -166,10 +170,10 @@ export class Backups {
 
   /** The directory is made only at the start. If it is gone later, a volume may be, and that is a failure. */
   async #prepare(): Promise<void> {
-    const { settings, node, log } = this.#options;
+    const { node, log } = this.#options;
     this.#isPrepared = true;
     try {
-      await mkdir(settings.directory, { recursive: true, mode: 0o700 });
+      await this.#directory().create();
       await this.#directory().removePartial((name) => name === node.id);
     } catch (error) {
       log.warn({ reason: messageOf(error) }, 'backup-dir cannot be used');
@@ -281,7 +285,14 @@ export class Backups {
   async #keep(record: BackupRecord): Promise<void> {
     if (this.#isClosed) return;
     const { dataDir, log } = this.#options;
-    await this.#inTurn(() => writeRecord(dataDir, record)).catch((error: unknown) =>
+    this.#wanted = record;
+    // A slow disk gets only the newest of those that wait, and a stop writes nothing that is there already.
+    const write = async (): Promise<void> => {
+      const wanted = this.#wanted ?? record;
+      if (wanted !== this.#written) await writeRecord(dataDir, wanted);
+      this.#written = wanted;
+    };
+    await this.#inTurn(write).catch((error: unknown) =>
       log.warn({ reason: messageOf(error) }, 'the state of the backups was not written'),
     );
   }
@@ -304,8 +315,8 @@ export class Backups {
   }
 
   #directory(): BackupDirectory {
-    const { settings, node } = this.#options;
-    return new BackupDirectory(settings.directory, node.clusterId ?? this.#record.series);
+    const { settings, node, reserve } = this.#options;
+    return new BackupDirectory(settings.directory, node.clusterId ?? this.#record.series, reserve);
   }
 
   #clock(): Clock {

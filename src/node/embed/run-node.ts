@@ -11,6 +11,7 @@ import { createLogger } from '../observability/logger.ts';
 import { prepareStart } from '../start/prepare-start.ts';
 import type { Shutdown } from '../start/shutdown.ts';
 import { startNode } from '../start/start-node.ts';
+import { Reserve } from '../storage/reserve.ts';
 import { receiverFor } from './log-target.ts';
 import { type EmbeddedConfig, type EmbeddedNodeOptions, ignoredKeys } from './options.ts';
 
@@ -54,7 +55,8 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const loaded = await loadConfig({ flags, env: {}, home, cwd, hostname: hostname() });
   const { config } = loaded;
   const { logger: target, logFileDescriptor: fileDescriptor = 2 } = options;
-  const file = { fileDescriptor, isTerminal: false, isUnbuffered: true };
+  const reserve = new Reserve();
+  const file = { fileDescriptor, isTerminal: false, reserve };
   const logger = createLogger(config, target === undefined ? file : receiverFor(target));
   shutdown.add(() => logger.close());
   for (const key of ignoredKeys(flags)) {
@@ -66,13 +68,12 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const failures: unknown[] = [];
   let isStarting = isAlone;
   const node = await startNode({
-    ...{ config, logger, onLeft },
+    ...{ config, logger, reserve, onLeft },
     configuration: configurationTexts(loaded),
     isUnknown: isNew || made.length > 0,
     onFailure: (error) => {
       failures.push(error);
-      // Only the first failure is reported, because the later ones are its consequences.
-      if (!isStarting && failures.length === 1) onFailure(error);
+      if (!isStarting) onFailure(error);
     },
   });
   shutdown.add(() => node.stop());
@@ -83,6 +84,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
     if (!isInTime) throw needsOthers(config.dataDir);
     isStarting = false;
   }
+  await logger.flush();
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     stopped ??= shutdown.stop();

@@ -1,5 +1,6 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { withConfigurationFile } from '../../shared/spare-threads.ts';
 import { decodeText } from '../../shared/text.ts';
 import { Keyring } from '../transport/gossip/keyring.ts';
 import { replaceFile } from './replace-file.ts';
@@ -29,7 +30,8 @@ export async function readKeyFile(path: string): Promise<Keyring> {
 /** Writes all keys in Serf's form. Rejects with FILE_PERMISSION, CONFIG or DISK. */
 export async function writeKeyFile(path: string, keyring: Keyring): Promise<void> {
   const texts = keyring.keys.map((key) => Buffer.from(key).toString('base64'));
-  await replaceFile(path, `${JSON.stringify(texts, undefined, 2)}\n`);
+  const text = `${JSON.stringify(texts, undefined, 2)}\n`;
+  await withConfigurationFile(path, () => replaceFile(path, text));
 }
 
 /** The raw key, or undefined when the text is not canonical base64. */

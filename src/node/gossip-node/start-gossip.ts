@@ -92,7 +92,7 @@ export async function startGossip(
     },
     onFailure,
   });
-  shutdown.add(() => pool.stop());
+  shutdown.addWriter(() => pool.stop());
   const following = new MembershipReconciler({
     ...{ id, tags, pool, raft, membership, log, audit },
     removeDeadAfterMs: config.removeDeadAfterMs,

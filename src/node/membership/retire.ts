@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import type { Logger } from '../../shared/logger.ts';
 import { poll } from '../../shared/poll.ts';
 import type { Journal } from '../observability/journal.ts';
@@ -31,6 +32,8 @@ export async function retire(options: RetireOptions): Promise<void> {
   const { id, log, journal, readiness, replica, transport } = options;
   journal.record({ type: 'stop', text: `${id} stops` });
   readiness.retire();
+  // Those who follow the journal or the health are told in this turn, before their streams end.
+  await setImmediate();
   const { term } = replica.status();
   if (!replica.retire()) return;
   await poll(limits.handOverMs, () => isDecided(replica, term) || undefined);

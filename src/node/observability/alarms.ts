@@ -12,6 +12,8 @@ const severities = {
   behind: 'warning',
   'contents-differ': 'critical',
   'damaged-file': 'critical',
+  'file-hangs': 'warning',
+  'log-not-written': 'warning',
   'mended-file': 'warning',
 } as const satisfies Record<string, Severity>;
 

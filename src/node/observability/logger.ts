@@ -1,12 +1,14 @@
 import pino, { type DestinationStream } from 'pino';
-import pretty from 'pino-pretty';
+import { prettyFactory } from 'pino-pretty';
 import type { Logger } from '../../shared/logger.ts';
+import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { Reserve } from '../storage/reserve.ts';
+import { LineFile } from './line-file.ts';
+import { LineWriter } from './line-writer.ts';
 
 const limits = {
-  /** Lines are written when they reach this size together, so that not every line costs a system call. */
-  bufferBytes: 4096,
-  flushMs: 200,
+  flushMs: 1000,
   /** The number of newest lines that operators can read through the node. */
   linesMax: 500,
 } as const;
@@ -19,43 +21,53 @@ export interface NodeLogger {
   level: LogLevel;
   /** The newest lines that were written, oldest first. */
   lines(count: number): readonly string[];
-  /** Writes buffered lines. Nothing may be logged afterwards. */
-  close(): void;
+  /** Why lines are not written; undefined while they are. */
+  readonly failure: string | undefined;
+  readonly droppedLines: number;
+  /** Writes text as it is, between the lines. */
+  print(text: string): void;
+  /** Waits a moment for unwritten lines. */
+  flush(): Promise<void>;
+  /** Waits a limited time for unwritten lines, and ends with this text. Later lines are not written. */
+  close(lastText?: string): Promise<void>;
 }
+
+type LoggerConfig = Pick<NodeConfig, 'logLevel' | 'logFormat' | 'nodeName'>;
 
 /** The file descriptor that lines are written to. */
 export interface LogDestination {
   readonly fileDescriptor: number;
   readonly isTerminal: boolean;
-  /** Writes each line at once. A buffered log needs a listener that writes the rest when the process ends. */
-  readonly isUnbuffered?: boolean;
+  readonly reserve: Reserve;
 }
 
 /** Receives each line, which is JSON, instead of a file. */
 export type LineReceiver = (line: string) => void;
 
-/**
- * Logs JSON lines, or readable text on a terminal. JSON is buffered and written in the background unless the
- * destination is `isUnbuffered`. Text is written at once.
- */
+/** Logs JSON lines, or readable text on a terminal. Nobody who logs waits for the destination, or sees it fail. */
 export function createLogger(
-  { logLevel, logFormat, nodeName }: Pick<NodeConfig, 'logLevel' | 'logFormat' | 'nodeName'>,
+  config: LoggerConfig,
   place: LogDestination | LineReceiver,
 ): NodeLogger {
   const options = {
-    level: logLevel,
-    base: { node: nodeName },
+    level: config.logLevel,
+    base: { node: config.nodeName },
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label: string) => ({ level: label }) },
     serializers: { error: pino.stdSerializers.err },
   };
-  const { stream, close } = openStream(place, logFormat);
+  let droppedLines = 0;
+  const onLost = (): void => {
+    droppedLines += 1;
+  };
+  const { write, writer } =
+    typeof place === 'function' ? { write: place } : openWriter(config, place, onLost);
   const lines: string[] = [];
   const remembering: DestinationStream = {
     write: (line) => {
       lines.push(line);
       if (lines.length > limits.linesMax * 2) lines.splice(0, lines.length - limits.linesMax);
-      stream.write(line);
+      write(line);
     },
   };
   const log = pino(options, remembering);
@@ -68,36 +80,40 @@ export function createLogger(
       log.level = level;
     },
     lines: (count) => lines.slice(-Math.min(count, limits.linesMax)).map((line) => line.trimEnd()),
-    close,
+    get failure() {
+      return writer?.failure;
+    },
+    get droppedLines() {
+      return droppedLines;
+    },
+    print: (text) => writer?.write(text),
+    flush: async () => {
+      if (writer !== undefined) await within(limits.flushMs, writer.whenWritten());
+    },
+    close: async (lastText) => void (await writer?.close(lastText)),
   };
 }
 
-function openStream(
-  place: LogDestination | LineReceiver,
-  logFormat: NodeConfig['logFormat'],
-): { readonly stream: DestinationStream; close(): void } {
-  if (typeof place === 'function') return { stream: { write: place }, close: () => undefined };
-  const { fileDescriptor, isTerminal, isUnbuffered = false } = place;
-  if (logFormat === 'text' || (logFormat === 'auto' && isTerminal)) {
-    const stream = pretty({
-      destination: fileDescriptor,
-      sync: true,
-      colorize: isTerminal,
-      singleLine: true,
-      // The configuration would fill a screen. `mokv serve --check-config` shows it.
-      ignore: 'pid,hostname,node,config',
-    });
-    return { stream, close: () => undefined };
-  }
-  if (isUnbuffered) {
-    const stream = pino.destination({ fd: fileDescriptor, sync: true });
-    return { stream, close: () => undefined };
-  }
-  const destination = pino.destination({
-    fd: fileDescriptor,
-    sync: false,
-    minLength: limits.bufferBytes,
-    periodicFlush: limits.flushMs,
+function openWriter(
+  { logFormat, nodeName }: LoggerConfig,
+  { fileDescriptor, isTerminal, reserve }: LogDestination,
+  onLost: () => void,
+): { readonly write: LineReceiver; readonly writer?: LineWriter } {
+  const isText = logFormat === 'text' || (logFormat === 'auto' && isTerminal);
+  // The configuration would fill a screen. `mokv serve --check-config` shows it.
+  const ignore = 'pid,hostname,node,config';
+  const format: (line: string) => string = isText
+    ? prettyFactory({ colorize: isTerminal, singleLine: true, ignore })
+    : (line) => line;
+  const warning = (facts: object, msg: string): string => {
+    const line = { level: 'warn', time: new Date().toISOString(), node: nodeName, ...facts, msg };
+    return format(`${JSON.stringify(line)}\n`);
+  };
+  const writer = new LineWriter({
+    file: new LineFile(fileDescriptor, reserve),
+    onLost,
+    lostLine: (lines) => warning({ lines }, 'log lines were dropped'),
+    noRoomLine: (reason) => warning({ reason }, 'the log is held back'),
   });
-  return { stream: destination, close: () => destination.flushSync() };
+  return { write: (line) => writer.write(format(line)), writer };
 }

@@ -9,6 +9,7 @@ import type { ReadinessState } from './readiness.ts';
 const limits = {
   /** The time limit for the headers and for the whole request, which has no body. */
   requestMs: 5000,
+  /** Also ends a connection whose answer nobody reads, so that such readers do not keep the probes out. */
   idleMs: 5000,
   connectionsMax: 64,
   headerBytesMax: 8 * 1024,
@@ -54,6 +55,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
     },
     (request, response) => void respond(options, request, response),
   );
+  server.timeout = limits.idleMs;
   server.maxConnections = limits.connectionsMax;
   server.maxRequestsPerSocket = limits.requestsPerConnectionMax;
   const port = await listenOn(server, options);

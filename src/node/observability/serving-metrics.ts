@@ -1,13 +1,22 @@
+import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { getHeapStatistics } from 'node:v8';
+import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { RpcListener } from '../server/grpc/rpc-listener.ts';
 import type { Alarms } from './alarms.ts';
+import type { NodeLogger } from './logger.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 import type { OperationTotals } from './operation-statistics.ts';
 
+const limits = {
+  /** How long a scrape waits for the size of the disk. */
+  diskMs: 1000,
+} as const;
+
 export interface ServingNode {
+  readonly logger: Pick<NodeLogger, 'droppedLines'>;
   readonly config: Pick<NodeConfig, 'dataDir' | 'limits'>;
   readonly statistics: { totals(): readonly OperationTotals[] };
   readonly authorization: Pick<Authorization, 'inForce'>;
@@ -25,6 +34,12 @@ export function servingMetrics(node: ServingNode): MetricFamily[] {
       name: 'mokv_alarms',
       help: 'Alarms of this kind that are raised on this node.',
       read: () => node.alarms.counts().map(({ count, ...labels }) => ({ labels, value: count })),
+    },
+    {
+      name: 'mokv_log_lines_dropped_total',
+      help: 'Lines for stderr that were dropped, because it was full, closed or not read.',
+      type: 'counter',
+      read: () => node.logger.droppedLines,
     },
     {
       name: 'mokv_acl_files_refused',
@@ -81,12 +96,19 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
 }
 
 function spaceMetrics({ config }: ServingNode): MetricFamily[] {
-  // The other metrics are most wanted when the disk gives no answer.
-  const disk = (blocks: 'blocks' | 'bavail') =>
-    statfs(config.dataDir).then(
-      (counts) => counts[blocks] * counts.bsize,
-      () => undefined,
-    );
+  // The other metrics are most wanted when the disk gives no answer. It is not asked again before it has answered.
+  let asked: Promise<StatsFs | undefined> | undefined;
+  const ask = () =>
+    statfs(config.dataDir)
+      .catch(() => undefined)
+      .finally(() => {
+        asked = undefined;
+      });
+  const disk = async (blocks: 'blocks' | 'bavail') => {
+    asked ??= within(limits.diskMs, ask());
+    const counts = await asked;
+    return counts && counts[blocks] * counts.bsize;
+  };
   return [
     {
       name: 'mokv_store_max_bytes',

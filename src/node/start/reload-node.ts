@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../shared/errors.ts';
+import { withConfigurationFile } from '../../shared/spare-threads.ts';
 import { type ConfigKeyName, configKeyNames } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeLogger } from '../observability/logger.ts';
@@ -21,7 +22,7 @@ export interface ReloadNodeOptions {
 export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptions): Promise<void> {
   const { log } = logger;
   try {
-    const next = await load();
+    const next = await withConfigurationFile('the configuration file', load);
     logger.level = next.config.logLevel;
     const keys = changedKeys(loaded, next).filter((key) => key !== 'log-level');
     if (keys.length > 0) log.warn({ keys }, 'changed, and in force after a restart only');

@@ -35,7 +35,7 @@ export async function startBackups(
   { config, replica, pool, onFailure }: StartBackupsOptions,
 ): Promise<void> {
   backups?.start(pool);
-  shutdown.add(() => backups?.close());
+  shutdown.addWriter(() => backups?.close());
   const view = { raft: () => replica.status(), members: () => pool.members() };
   shutdown.add(await watchRestoredNode({ config, ...view, onFailure }));
 }

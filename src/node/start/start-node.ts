@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { sha256Of } from '../../shared/sha256.ts';
@@ -15,6 +15,7 @@ import { checkGossipKey, startGossip } from '../gossip-node/start-gossip.ts';
 import { Membership } from '../membership/membership.ts';
 import { retire } from '../membership/retire.ts';
 import type { Alarms } from '../observability/alarms.ts';
+import { watchFilesBeside } from '../observability/file-alarms.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import { createMetrics, type Metrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
@@ -33,11 +34,13 @@ import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
 import { policyCopyIn } from '../server/access/rule-files.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import type { Reserve } from '../storage/reserve.ts';
 import type { Storage } from '../storage/storage.ts';
 import { type CertificatesOptions, followCertificates } from '../tls/certificates.ts';
 import { followRevocations, type RevocationsOptions } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
+import { NodeFailure } from './failure.ts';
 import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import { startPeerTransport } from './peer-transport.ts';
@@ -53,11 +56,21 @@ import { openBackups, startBackups } from './start-backups.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
 import { openComparison, startVerification } from './start-verification.ts';
 
+const limits = {
+  /**
+   * With the 3 s for the last log lines, this is less than the 30 s after which Kubernetes kills a container. It has
+   * room for the calls under way and for four syncs of a slow disk.
+   */
+  stopMs: 25_000,
+} as const;
+
 export interface StartNodeOptions {
   readonly config: NodeConfig;
   /** The value of each configuration key, without secrets, for operators. */
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
+  /** The same that a log file heeds. */
+  readonly reserve: Reserve;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;
   /**
@@ -78,42 +91,61 @@ export interface RunningNode {
   reload(): Promise<void>;
   /** The metrics of the node in the text format of Prometheus, without those of the process. */
   metrics(): Promise<string>;
-  /** Waits for calls under way, then closes everything in reverse order. */
+  /** Makes the node fail for a reason that it cannot see itself. */
+  fail(error: unknown): void;
+  /** Waits for calls under way, then closes everything in reverse order. Rejects if that takes too long. */
   stop(): Promise<void>;
+}
+
+interface StartedParts extends Omit<RunningNode, 'fail' | 'stop'> {
+  /** A pod waits until the cluster can spare it. That has no deadline but the one of Kubernetes. */
+  awaitTurnToStop(): Promise<void> | undefined;
 }
 
 /** Starts the parts of a node in order. If one cannot start, stops the others in reverse order. */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
   const shutdown = new Shutdown();
+  const deadline = { ms: limits.stopMs, dataDir: options.config.dataDir };
+  const failure = new NodeFailure(options.onFailure);
   try {
-    return { ...(await startParts(shutdown, options)), stop: () => shutdown.stop() };
+    const { awaitTurnToStop, ...controls } = await startParts(shutdown, failure, {
+      ...options,
+      onFailure: failure.raise,
+    });
+    const stop = async (): Promise<void> => {
+      try {
+        await awaitTurnToStop();
+      } finally {
+        await shutdown.stop(deadline);
+      }
+    };
+    return { ...controls, fail: failure.raise, stop };
   } catch (error) {
-    await shutdown.stop();
+    await shutdown.stop(deadline);
     throw error;
   }
 }
 
 async function startParts(
   shutdown: Shutdown,
+  failure: NodeFailure,
   options: StartNodeOptions,
-): Promise<Omit<RunningNode, 'stop'>> {
-  const { config } = options;
+): Promise<StartedParts> {
+  const { config, onFailure: fail } = options;
   const { log } = options.logger;
   const metrics = createMetrics();
   const reloads: (() => Promise<void>)[] = [];
   warnOfShortHeap(config, log);
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
-  shutdown.add(() => storage.close());
+  shutdown.addWriter(() => storage.close());
+  await storage.watchFiles();
+  await options.reserve.keepFor(config.dataDir);
   const { audit, journal, alarms } = await openAudit(shutdown, { ...options, log, metrics });
+  shutdown.add(watchFilesBeside(alarms, options.logger));
   const authorization = await accessControlOf(config, { log, metrics, audit });
   shutdown.add(() => authorization.close());
 
-  let failure: string | undefined;
-  const fail = (error: unknown): void => {
-    failure = messageOf(error);
-    options.onFailure(error);
-  };
   const access = new GossipAccess(config.nodeName, options.onLeft);
   const tls = await followTlsFiles(shutdown, { config, log, journal, audit, reloads });
   const received: ReceivedStores = new WeakMap();
@@ -132,17 +164,8 @@ async function startParts(
     onClaimed: (event) =>
       hasBootstrapConfiguration(replica) && fail(bootstrappedTwice(options, event)),
   });
-  const replica = await openReplica({
-    config,
-    log,
-    storage,
-    durable,
-    received,
-    transport,
-    observer,
-    fail,
-  });
-  shutdown.add(() => replica.stop());
+  const parts = { ...options, log, storage, durable, received, transport, observer, failure };
+  const replica = await openReplica(shutdown, parts);
   const comparison = await openComparison({ config, log, alarms, replica });
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new Membership(replica, (peer, term) => transport.probe(peer, term));
@@ -164,20 +187,22 @@ async function startParts(
     ...options,
     ...{ log, metrics, authorization, ...tls, node, membership, readiness, reloads, audit },
     ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
-    ...{ gossip: access, backups, alarms, failure: () => failure },
+    ...{ gossip: access, backups, alarms, failure: failure.reason },
     acceptPeer: (socket) => transport.accept(socket),
   });
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
   const pod = await startGossip(shutdown, { ...options, ...joining });
   await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
   startVerification(shutdown, comparison, { config, log, alarms, replica, storage, pool: access });
-  // These are added last, so that they run first, while everything else still works.
+  // This is added last, so that it runs first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
-  shutdown.add(() => pod?.awaitTurnToStop(() => failure !== undefined));
-  return controlsOf(readiness, administration, metrics);
+  const awaitTurnToStop = () => pod?.awaitTurnToStop(() => failure.reason() !== undefined);
+  return { ...controlsOf(readiness, administration, metrics), awaitTurnToStop };
 }
 
-interface ReplicaParts extends Pick<ReplicaPorts, 'observer' | 'fail'> {
+interface ReplicaParts extends Pick<ReplicaPorts, 'observer'> {
+  readonly failure: NodeFailure;
+  readonly reserve: Reserve;
   readonly config: NodeConfig;
   readonly log: Logger;
   readonly storage: Storage;
@@ -186,8 +211,8 @@ interface ReplicaParts extends Pick<ReplicaPorts, 'observer' | 'fail'> {
   readonly transport: RaftTransport;
 }
 
-async function openReplica(parts: ReplicaParts): Promise<Replica> {
-  const { config, log, storage, durable, received, transport, observer, fail } = parts;
+async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Replica> {
+  const { config, log, storage, durable, received, transport, observer, failure, reserve } = parts;
   const replica: Replica = new Replica({
     id: config.nodeName,
     store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
@@ -203,9 +228,16 @@ async function openReplica(parts: ReplicaParts): Promise<Replica> {
       send: (message) => transport.send(message),
       readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer,
-      fail,
+      fail: failure.raise,
     },
   });
+  shutdown.add(() => replica.stop());
+  failure.haltWith(() => {
+    replica.stop();
+    // The peers then elect a leader at once.
+    void transport.close();
+  });
+  reserve.snapshotBytes = () => replica.store.bytes + replica.store.historyBytes;
   return replica;
 }
 
@@ -213,7 +245,7 @@ function controlsOf(
   readiness: Readiness,
   administration: Administration,
   metrics: Metrics,
-): Omit<RunningNode, 'stop'> {
+): Omit<RunningNode, 'fail' | 'stop'> {
   return {
     isReady: () => readiness.state().type === 'ready',
     readiness: () => readiness.state(),

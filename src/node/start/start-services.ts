@@ -9,6 +9,7 @@ import type { Forwarding } from '../forwarding/forwarding.ts';
 import { accessLog, denialJournal } from '../observability/access-log.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
+import type { NodeLogger } from '../observability/logger.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
@@ -55,6 +56,7 @@ const limits = {
 export interface StartServicesOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
+  readonly logger: NodeLogger;
   readonly metrics: Metrics;
   readonly authorization: Authorization;
   readonly certificates: Certificates | undefined;

@@ -27,7 +27,7 @@ export interface NeededFile {
 }
 
 export interface OpenFiles {
-  readonly paths: { readonly node: string; readonly highWater: string };
+  readonly paths: Readonly<Record<'dir' | 'node' | 'highWater', string>>;
   readonly log: LogStore;
   readonly snapshots: SnapshotDirectory;
 }

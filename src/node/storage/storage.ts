@@ -1,13 +1,19 @@
 import { clusterVersions, decodeClusterIdentity } from '../../shared/cluster-identity.ts';
 import { InvariantViolation, invariant } from '../../shared/invariant.ts';
+import { RepeatedTask } from '../../shared/repeated-task.ts';
 import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Write } from '../raft/persistence.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
+import { FileCheck } from './file-check.ts';
 import type { LogStore } from './log-store.ts';
 import { type NeededFile, neededFiles, type OpenFiles } from './needed-files.ts';
 import type { DirectoryFormat } from './node-file.ts';
 import type { SnapshotDirectory } from './snapshot-directory.ts';
 import type { SnapshotSink } from './snapshot-file.ts';
+
+const limits = {
+  fileCheckMs: 1000,
+} as const;
 
 interface StorageParts extends OpenFiles {
   readonly format: DirectoryFormat;
@@ -17,7 +23,7 @@ interface StorageParts extends OpenFiles {
 /**
  * What a node must not forget: its log, hard state and snapshots.
  *
- *     open --- a write or the high-water mark fails ---> failed --- close ---> closed
+ *     open --- a write fails, or its files are gone ---> failed --- close ---> closed
  *       \---------------------------- close --------------------------------->/
  *
  * A failed storage accepts nothing more, because LevelDB would acknowledge further writes and lose
@@ -29,6 +35,8 @@ export class Storage {
   readonly #snapshots: SnapshotDirectory;
   readonly #format: DirectoryFormat;
   readonly #failure: FailureLatch;
+  readonly #fileCheck: FileCheck;
+  readonly #watch = new RepeatedTask(() => this.#checkFiles(), 0);
   #closed = false;
   #writing: Promise<void> | undefined;
   #renewing: Promise<void> | undefined;
@@ -40,10 +48,16 @@ export class Storage {
     this.#snapshots = snapshots;
     this.#format = format;
     this.#failure = failure;
+    this.#fileCheck = new FileCheck({ paths, log, snapshots });
   }
 
   get isClosed(): boolean {
     return this.#closed;
+  }
+
+  /** From this call on, the storage fails when its files are not where the next start would look for them. */
+  async watchFiles(): Promise<void> {
+    this.#watch.after(await this.#checkFiles());
   }
 
   /**
@@ -122,6 +136,7 @@ export class Storage {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    this.#watch.close();
     await this.whenWritten();
     await this.#log.close();
   }
@@ -136,6 +151,13 @@ export class Storage {
   #failed(error: unknown): StorageFailure {
     const isBug = error instanceof InvariantViolation;
     return this.#failure.raise(isBug ? error : diskError(this.#log.path, error));
+  }
+
+  /** Resolves with the time until the next check. */
+  async #checkFiles(): Promise<number> {
+    const error = await this.#fileCheck.run();
+    if (error !== undefined && !this.#closed) this.#failure.raise(error);
+    return limits.fileCheckMs;
   }
 
   #requireOpen(): void {

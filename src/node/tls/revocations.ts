@@ -110,7 +110,8 @@ export class Revocations {
   /** Reads the file again. Rejects with CONFIG or FILE_PERMISSION; the earlier lists then stay in force. */
   async load(): Promise<void> {
     try {
-      const authorities = (await Promise.all(this.#caFiles.map(readAuthorities))).flat();
+      const authorities: X509Certificate[] = [];
+      for (const file of this.#caFiles) authorities.push(...(await readAuthorities(file)));
       const lists = await readRevocationFile(this.#crlFile, authorities);
       for (const list of lists) this.#refuseOlder(list);
       this.#refuseLoss(lists, authorities);

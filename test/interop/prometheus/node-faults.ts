@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
@@ -7,7 +6,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { issueCertificate } from '../../../src/pki/authority.ts';
 import { parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
 import { flipBit } from '../../support/data-directory.ts';
-import { hasProgram } from '../../support/prerequisites.ts';
+import { canMount, hasProgram } from '../../support/prerequisites.ts';
 import { type Fault, noLoad } from './fault.ts';
 import { dayMs, type WatchedCluster } from './watched-cluster.ts';
 
@@ -209,22 +208,13 @@ function withHeap(mebibytes: number): string[] {
   return ['env', `NODE_OPTIONS=--max-old-space-size=${mebibytes}`];
 }
 
-const [unshare, ownMounts] = ['unshare', '-rm'] as const;
-
-function canMount(): boolean {
-  if (spawnSync(unshare, [ownMounts, 'mount', '-t', 'tmpfs', 'none', '/mnt']).status === 0)
-    return true;
-  process.stderr.write('a test of a full disk is skipped: it needs a mount namespace\n');
-  return false;
-}
-
 /** 16 MiB that only the node sees, and that vanish with it. A file of ballast takes so many of them. */
 function withSmallDisk(directory: string, mebibytes: number): string[] {
   const script = [
     'mkdir "$0" && mount -t tmpfs -o size=16m,mode=700 none "$0"',
     `head -c ${mebibytes}M /dev/zero > "$0/ballast" && exec "$@"`,
   ];
-  return [unshare, ownMounts, 'sh', '-c', script.join(' && '), directory];
+  return ['unshare', '-rm', 'sh', '-c', script.join(' && '), directory];
 }
 
 function ballastIn(cluster: WatchedCluster, directory: string): string {

@@ -4,9 +4,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
-import type { Logger } from '../../../shared/logger.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
 import { shellWord } from '../../output/shell-word.ts';
@@ -20,20 +20,20 @@ const limits = {
 interface FirstStart {
   readonly loaded: LoadedConfig;
   readonly node: Pick<RunningNode, 'isReady'>;
-  readonly log: Logger;
+  readonly logger: Pick<NodeLogger, 'log' | 'print'>;
 }
 
 /** Says what to type next, as soon as a node on a new data directory is ready. It gives up when `signal` aborts. */
 export async function tellNextSteps(
   { stderr, environment }: CommandContext,
-  { loaded, node, log }: FirstStart,
+  { loaded, node, logger }: FirstStart,
   signal: AbortSignal,
 ): Promise<void> {
   const pause = (ms: number) => delay(ms, true, { signal }).catch(() => false);
   while (!node.isReady()) if (!(await pause(limits.pollMs))) return;
   if (!stderr.isTTY || loaded.config.logFormat === 'json') {
-    log.info({ next: statusCommand(loaded) }, 'ready for the first time');
-  } else if (await pause(limits.settleMs)) stderr.write(await stepsText(loaded, environment));
+    logger.log.info({ next: statusCommand(loaded) }, 'ready for the first time');
+  } else if (await pause(limits.settleMs)) logger.print(await stepsText(loaded, environment));
 }
 
 type Setting = readonly [name: 'endpoints' | 'insecure' | 'cacert' | 'cert' | 'key', value: string];

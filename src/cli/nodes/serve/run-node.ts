@@ -1,6 +1,7 @@
 import { openSync } from 'node:fs';
 import { close, url } from 'node:inspector';
 import { basename, dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
@@ -10,18 +11,32 @@ import {
   type NodeLogger,
 } from '../../../node/observability/logger.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
-import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
+import {
+  type RunningNode,
+  type StartNodeOptions,
+  startNode,
+} from '../../../node/start/start-node.ts';
 import { ownerOfData } from '../../../node/storage/node-file.ts';
+import { Reserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { commit, version } from '../../../shared/version.ts';
+import { wantsJson } from '../../arguments/argv.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
+import { errorReport } from '../../report-error.ts';
 import { keepHeapSteady } from '../steady-heap.ts';
+import { noteStorage } from './leave-threads.ts';
 import { tellNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
+
+const limits = {
+  /** After a signal, a step of the start may go on for this long. */
+  stepMs: 3000,
+} as const;
 
 /** LevelDB creates its files with the permissions that the umask leaves. */
 const privateFiles = 0o077;
@@ -36,50 +51,75 @@ interface NodeRunOptions {
   readonly onStarted?: (node: RunningNode, logger: NodeLogger) => void;
 }
 
+type NodeParts = Pick<StartNodeOptions, 'config' | 'logger' | 'reserve'>;
+
 /**
- * Resolves after a clean stop: after a signal, when the node has left the cluster, or when the
- * foreground has ended. Rejects with the reason why the node could not start or failed; then it is
- * not drained, because a failed node must not answer anybody.
+ * Resolves with the exit code: after a signal, when the node has left the cluster, when the foreground has ended, or
+ * when the node could not start or has failed. A failed node is not drained, because it must not answer anybody. With a
+ * foreground it rejects with the failure, because the log is not on the terminal then.
  */
 export async function runNode(
   context: CommandContext,
   loaded: LoadedConfig,
-  { foreground, onStarted }: NodeRunOptions,
+  options: NodeRunOptions,
+): Promise<number> {
+  const isAlone = options.foreground === undefined;
+  const config = isAlone ? loaded.config : withoutStreams(loaded.config);
+  const reserve = new Reserve();
+  const place = isAlone
+    ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
+    : await logFileOf(config);
+  const logger = createLogger(config, { ...place, reserve });
+  let lastText = '';
+  try {
+    return await runUntilEnd(context, loaded, { ...options, config, logger, reserve });
+  } catch (error) {
+    if (!isAlone) throw error;
+    // Like the log, the reason must not wait for a stderr that takes nothing.
+    const { argv, environment } = context;
+    const json = wantsJson(argv, environment);
+    const { text, exit } = errorReport(error, environment, { kind: 'daemon', json });
+    lastText = text;
+    return exit;
+  } finally {
+    await logger.close(lastText);
+  }
+}
+
+async function runUntilEnd(
+  context: CommandContext,
+  loaded: LoadedConfig,
+  { foreground, onStarted, config, logger, reserve }: NodeRunOptions & NodeParts,
 ): Promise<number> {
   const { signal } = context;
-  const isAlone = foreground === undefined;
-  const config = isAlone ? loaded.config : withoutStreams(loaded.config);
-  const logger = createLogger(
-    config,
-    isAlone
-      ? { fileDescriptor: stderr, isTerminal: context.stderr.isTTY === true }
-      : await logFileOf(config),
-  );
   const { log } = logger;
   const failure = Promise.withResolvers<never>();
   const departure = Promise.withResolvers<string>();
   const onLeft = () => departure.resolve('left the cluster');
-  process.once('uncaughtException', failure.reject);
+  let node: RunningNode | undefined;
+  process.on('uncaughtException', (error) => (node?.fail ?? failure.reject)(error));
   process.umask(privateFiles);
   keepHeapSteady();
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   let beside: Promise<number> | undefined;
   try {
-    const made = await prepareStart({ ...loaded, config }, log);
+    const made = await unlessStopped(signal, prepareStart({ ...loaded, config }, log));
     logMade(log, made);
     const isFirst = (await ownerOfData(config.dataDir)) === undefined;
     log.info(
       { version, commit, nodejs: process.version, config: effectiveConfig(loaded) },
       'starting',
     );
+    noteStorage('open');
     const start = startNode({
-      ...{ config, logger, onLeft, onFailure: failure.reject },
+      ...{ config, logger, reserve, onLeft, onFailure: failure.reject },
       isUnknown: made.length > 0,
       configuration: configurationTexts(loaded),
     });
+    start.catch(() => noteStorage('closed'));
     const interrupted = signalled(signal).then(() => undefined);
-    const node = await Promise.race([start, failure.promise, interrupted]);
+    node = await Promise.race([start, failure.promise, interrupted]);
     if (node === undefined) {
       // The node may still wait for a name, or load its data for minutes. Its disk tolerates an end
       // at any moment.
@@ -89,22 +129,21 @@ export async function runNode(
     closeStrayDebugger();
     onStarted?.(node, logger);
     systemd?.started(statusOf(node, config, isFirst));
-    if (isFirst && isAlone) void tellNextSteps(context, { loaded, node, log }, ending.signal);
+    if (isFirst && !foreground)
+      void tellNextSteps(context, { loaded, node, logger }, ending.signal);
     beside = foreground?.(AbortSignal.any([signal, ending.signal]));
     const ends = [signalled(signal), departure.promise, failure.promise];
     const over = beside?.then(() => 'the shell has ended');
     const reason = await Promise.race(over === undefined ? ends : [...ends, over]);
     log.info({ reason }, 'stopping');
     systemd?.stopping();
-    await node.stop();
+    await Promise.race([failure.promise, node.stop()]);
+    noteStorage('closed');
     log.info({}, 'stopped');
-    await systemd?.close();
   } finally {
     ending.abort('SIGTERM');
     await beside?.catch(() => undefined);
-    // A failed node must not go on answering while the last messages are sent.
-    void systemd?.close();
-    logger.close();
+    await systemd?.close();
   }
   return (await beside) ?? 0;
 }
@@ -141,7 +180,7 @@ function withoutStreams(config: NodeConfig): NodeConfig {
 }
 
 /** The shell owns the terminal, so the log goes to a file. */
-async function logFileOf({ dataDir }: NodeConfig): Promise<LogDestination> {
+async function logFileOf({ dataDir }: NodeConfig): Promise<Omit<LogDestination, 'reserve'>> {
   const path = join(dataDir, 'mokv.log');
   await makePrivateDirectory(dataDir);
   try {
@@ -149,6 +188,15 @@ async function logFileOf({ dataDir }: NodeConfig): Promise<LogDestination> {
   } catch (error) {
     throw fileErrorOf(error, 'write', path);
   }
+}
+
+/** Rejects with CANCELLED if a step of the start does not end soon after a signal, because one of its files hangs. */
+export function unlessStopped<Result>(signal: AbortSignal, step: Promise<Result>): Promise<Result> {
+  const givenUp = signalled(signal).then(async () => {
+    await delay(limits.stepMs);
+    throw new MokvError('CANCELLED', 'stopped before it had started: a file does not answer');
+  });
+  return Promise.race([step, givenUp]);
 }
 
 /** Resolves with the name of the signal that ends the process. */

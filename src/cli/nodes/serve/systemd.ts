@@ -92,6 +92,8 @@ export class SystemdNotifier {
   }
 
   #send(message: string): void {
+    // While systemd-notify hangs, messages would pile up.
+    if (this.#shell.stdin.writableNeedDrain) return;
     this.#shell.stdin.write(`${message.replaceAll('\n', ' ')}\n`);
   }
 }

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
+import { withConfigurationFile } from '../../../shared/spare-threads.ts';
 import { watchFiles } from './file-watcher.ts';
 import type { Policy, PolicyText } from './policy.ts';
 import { hasAdmin } from './policy-explanation.ts';
@@ -114,7 +114,8 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     if (!isDeepStrictEqual(rules.text, known)) options.onFilesChanged(rules.text, known);
     log.info(files, 'access control reloaded');
   };
-  const turn = serialQueue();
+  const turn = <Result>(work: () => Promise<Result>) =>
+    withConfigurationFile(files.policyFile, work);
   const reload = () => turn(() => readAgain());
   const followChange = () =>
     reload().catch((error: unknown) => {
@@ -141,11 +142,11 @@ export async function openAuthorization(options: AuthorizationOptions): Promise<
     },
     reload,
     files: () =>
-      readSuccessor().then(
+      turn(readSuccessor).then(
         ({ text }) => text,
         (error: unknown) => ({ ...rules.text, refusal: messageOf(error) }),
       ),
-    compile: async (wanted) => (await compile(wanted)).policy,
+    compile: async (wanted) => (await turn(() => compile(wanted))).policy,
     replace: (wanted, author) =>
       turn(async () => {
         const { text } = await compile(wanted);

@@ -1,7 +1,7 @@
 import { promises, statSync } from 'node:fs';
 import { messageOf } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/logger.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
+import { withConfigurationFile } from '../../../shared/spare-threads.ts';
 
 const limits = {
   pollMs: 1000,
@@ -24,11 +24,11 @@ export interface FollowedFiles {
 
 /** Loads the files again when they have changed. If they are invalid, the earlier ones stay in force. */
 export function followFiles({ files, what, log, load }: FollowFilesOptions): FollowedFiles {
-  const turn = serialQueue();
+  const [file = ''] = files;
   const reload = () =>
-    turn(async () => {
+    withConfigurationFile(file, async () => {
       await load();
-      log.info({ file: files[0] }, `${what} reloaded`);
+      log.info({ file }, `${what} reloaded`);
     });
   const followChange = async (): Promise<void> => {
     try {
@@ -60,9 +60,10 @@ export function watchFiles(
   let settling = current;
   let timer: NodeJS.Timeout;
   const poll = async () => {
-    const states = await Promise.all(files.map(stateOf));
+    const states: string[] = [];
+    for (const file of files) states.push(await withConfigurationFile(file, () => stateOf(file)));
     const seen = states.join();
-    if (seen !== current && seen === settling) {
+    if (!closed && seen !== current && seen === settling) {
       current = seen;
       changed();
     }

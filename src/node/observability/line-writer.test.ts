@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
-import { AuditFile } from './audit-file.ts';
+import { Reserve } from '../storage/reserve.ts';
+import { LineFile } from './line-file.ts';
 import { LineWriter } from './line-writer.ts';
 
 let directory: string;
@@ -13,7 +14,7 @@ let writer: LineWriter;
 
 const writerTo = (place: string): LineWriter =>
   new LineWriter({
-    file: new AuditFile(place),
+    file: new LineFile(place, new Reserve()),
     lostLine: (count) => `lost ${count}\n`,
     onLost: () => undefined,
     onFailed: (reason) => told.push(reason.replace(/:.*/, '')),

@@ -1,13 +1,8 @@
-import { close, constants, fstat, open, type Stats, type StatsFs, write } from 'node:fs';
-import { open as openHandle, stat, statfs } from 'node:fs/promises';
+import { close, constants, fstat, open, type Stats, write } from 'node:fs';
+import { open as openHandle, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { errnoCodeOf } from '../../shared/file-error.ts';
-
-const limits = {
-  /** The share of the disk that audit records leave free, but at most `keptBytesMax`. */
-  keptShare: 0.05,
-  keptBytesMax: 256 * 1024 * 1024,
-} as const;
+import type { Reserve } from '../storage/reserve.ts';
 
 const openFile = promisify(open);
 const writeBytes = promisify(write);
@@ -18,25 +13,27 @@ const stateOf = promisify(fstat);
 const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
 const fileMode = 0o600;
 
-/** Reading `process.stdout` or `process.stderr` also makes pipes and sockets non-blocking. */
-const streams: Readonly<Record<string, () => number>> = {
-  stdout: () => process.stdout.fd,
-  stderr: () => process.stderr.fd,
+/** Reading `process.stdout` or `process.stderr` makes a pipe or a socket non-blocking, so that it holds no thread. */
+const streams: Readonly<Record<number, () => number>> = {
+  1: () => process.stdout.fd,
+  2: () => process.stderr.fd,
 };
 
 interface OpenFile {
   readonly fd: number;
-  /** Undefined for stdout and stderr, which are never opened again. */
-  readonly state?: Stats;
+  readonly state: Stats;
 }
 
-/** The file or stream that records are appended to. */
-export class AuditFile {
-  readonly #place: string;
+/** The file or stream that lines are appended to. */
+export class LineFile {
+  readonly #place: string | number;
+  readonly #reserve: Pick<Reserve, 'check'>;
   #file: OpenFile | undefined;
 
-  constructor(place: string) {
+  /** `place` is a path, or a file descriptor that stays open. */
+  constructor(place: string | number, reserve: Pick<Reserve, 'check'>) {
     this.#place = place;
+    this.#reserve = reserve;
   }
 
   /**
@@ -44,28 +41,33 @@ export class AuditFile {
    * with whether it opened a file. Rejects with the error of the system.
    */
   async follow(): Promise<boolean> {
-    const stream = streams[this.#place];
-    if (stream !== undefined) {
-      this.#file ??= { fd: stream() };
+    const place = this.#place;
+    if (typeof place === 'number') {
+      this.#file ??= { fd: streams[place]?.() ?? place, state: await stateOf(place) };
       return false;
     }
     const before = this.#file;
-    if (before?.state !== undefined && (await isAt(this.#place, before.state))) return false;
-    const fd = await openFile(this.#place, flags, fileMode);
+    if (before !== undefined && (await isAt(place, before.state))) return false;
+    const fd = await openFile(place, flags, fileMode);
     const state = await stateOf(fd);
     this.#file = { fd, state };
     if (before !== undefined) await closeFile(before.fd);
-    if (await endsMidLine(this.#place, state)) await writeBytes(fd, '\n');
+    if (await endsMidLine(place, state)) await writeBytes(fd, '\n');
     return true;
   }
 
-  /** Resolves with the number of written bytes: 0 while a pipe is full. Rejects when the disk is nearly full. */
+  /** Rejects with RESOURCE_EXHAUSTED if so many bytes would take the room of the data directory. */
+  async checkRoom(bytes: number): Promise<void> {
+    const place = this.#place;
+    if (!this.#file?.state.isFile()) return;
+    await this.#reserve.check(typeof place === 'number' ? `/dev/fd/${place}` : place, bytes);
+  }
+
+  /** Resolves with the number of written bytes: 0 while a pipe is full. */
   async write(bytes: Uint8Array): Promise<number> {
     if (this.#file === undefined) return 0;
-    const { fd, state } = this.#file;
-    if (state?.isFile()) await checkRoom(this.#place);
     try {
-      const { bytesWritten } = await writeBytes(fd, bytes);
+      const { bytesWritten } = await writeBytes(this.#file.fd, bytes);
       return bytesWritten;
     } catch (error) {
       if (errnoCodeOf(error) === 'EAGAIN') return 0;
@@ -75,8 +77,9 @@ export class AuditFile {
 
   async close(): Promise<void> {
     const file = this.#file;
+    if (file === undefined || typeof this.#place === 'number') return;
     this.#file = undefined;
-    if (file?.state !== undefined) await closeFile(file.fd);
+    await closeFile(file.fd);
   }
 }
 
@@ -95,17 +98,4 @@ async function endsMidLine(path: string, { size }: Stats): Promise<boolean> {
   } catch {
     return false; // the file may be writable but not readable
   }
-}
-
-/** Rejects when the disk is nearly full, because a node stops when there is no room for its own log. */
-async function checkRoom(path: string): Promise<void> {
-  if (isNearlyFull(await statfs(path))) throw new Error('its disk is nearly full');
-}
-
-export function isNearlyFull({
-  bsize,
-  blocks,
-  bavail,
-}: Pick<StatsFs, 'bsize' | 'blocks' | 'bavail'>): boolean {
-  return bavail * bsize < Math.min(blocks * bsize * limits.keptShare, limits.keptBytesMax);
 }

@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
-import type { AuditFile } from './audit-file.ts';
+import { onSpareThread } from '../../shared/spare-threads.ts';
+import { within } from '../../shared/within.ts';
+import type { LineFile } from './line-file.ts';
 
 const limits = {
   /** This many bytes may wait to be written. Further lines are dropped and counted. */
@@ -21,13 +23,15 @@ const limits = {
 } as const;
 
 export interface LineWriterOptions {
-  readonly file: AuditFile;
+  readonly file: LineFile;
   /** Returns the line that reports how many were dropped. */
   readonly lostLine: (count: number) => string;
   readonly onLost: () => void;
   /** Called once for each series of failures. */
-  readonly onFailed: (reason: string) => void;
-  readonly onWorksAgain: () => void;
+  readonly onFailed?: (reason: string) => void;
+  readonly onWorksAgain?: () => void;
+  /** Returns the line that tells why the file goes silent. It may take from the reserve of the data directory. */
+  readonly noRoomLine?: (reason: string) => string;
 }
 
 /** Appends lines in the background. The caller never waits and never gets an error. */
@@ -39,6 +43,7 @@ export class LineWriter {
   #lost = 0;
   #failure: string | undefined;
   #work: Promise<void> | undefined;
+  #lacksRoom = false;
   #isOver = false;
 
   constructor(options: LineWriterOptions) {
@@ -52,6 +57,7 @@ export class LineWriter {
 
   /** The line must end with a line feed. */
   write(line: string): void {
+    if (this.#isOver) return;
     if (this.#waiting.bytes + line.length > limits.waitingBytesMax) {
       this.#lost += 1;
       this.#options.onLost();
@@ -71,16 +77,25 @@ export class LineWriter {
     return this.#waitingLines === 0;
   }
 
-  /** Waits a limited time for unwritten lines. Resolves with the number of lines that are lost. */
-  async close(): Promise<number> {
+  /**
+   * Waits a limited time for unwritten lines. Resolves with the number of lines that are lost. `lastLines` are written
+   * after them, also when there is no room for others.
+   */
+  async close(lastLines = ''): Promise<number> {
+    if (lastLines !== '') this.#add(lastLines);
     this.#closing.abort();
-    const late = new AbortController();
-    const deadline = delay(limits.closeMs, undefined, { signal: late.signal });
-    await Promise.race([this.#work, deadline]);
-    late.abort();
+    await within(limits.closeMs, this.#finish(lastLines));
     this.#isOver = true;
-    void this.#options.file.close().catch(() => undefined);
     return this.#waitingLines + this.#lost;
+  }
+
+  async #finish(lastLines: string): Promise<void> {
+    const { file } = this.#options;
+    await this.#work;
+    await onSpareThread(async () => {
+      if (this.#lacksRoom && lastLines !== '') await file.write(Buffer.from(lastLines));
+      await file.close();
+    }).catch(() => undefined);
   }
 
   #add(line: string): void {
@@ -110,11 +125,15 @@ export class LineWriter {
 
   /** Writes a batch. Resolves with false if the node stops before all of it is written. */
   async #deliver(batch: Buffer): Promise<boolean> {
-    const slow = setTimeout(() => this.#fail('nobody takes what is written'), limits.slowMs);
+    const slow = setTimeout(() => {
+      if (this.#failure === undefined) this.#fail('nobody takes what is written');
+    }, limits.slowMs).unref();
     let done = 0;
     while (done < batch.length && !this.#isOver) {
       try {
-        done = await this.#append(batch, done);
+        const before = done;
+        done = await onSpareThread(() => this.#append(batch, before));
+        if (done === before) await delay(limits.fullMs);
       } catch (error) {
         this.#fail(messageOf(error));
         if (this.#closing.signal.aborted) break;
@@ -125,7 +144,7 @@ export class LineWriter {
     if (done < batch.length) return false;
     if (this.#failure !== undefined && this.#waiting.bytes < limits.waitingBytesMax / 2) {
       this.#failure = undefined;
-      this.#options.onWorksAgain();
+      this.#options.onWorksAgain?.();
     }
     return true;
   }
@@ -139,15 +158,27 @@ export class LineWriter {
     const isNewFile = await file.follow();
     // A new file begins with a whole line.
     const from = isNewFile && before > 0 ? batch.lastIndexOf('\n', before - 1) + 1 : before;
-    const written = await file.write(batch.subarray(from));
-    if (written === 0) await delay(limits.fullMs);
-    return from + written;
+    await this.#checkRoom(batch.length - from);
+    return from + (await file.write(batch.subarray(from)));
+  }
+
+  async #checkRoom(bytes: number): Promise<void> {
+    const { file, noRoomLine } = this.#options;
+    try {
+      await file.checkRoom(bytes);
+      this.#lacksRoom = false;
+    } catch (error) {
+      const isNew = !this.#lacksRoom;
+      this.#lacksRoom = true;
+      if (isNew && noRoomLine) await file.write(Buffer.from(noRoomLine(messageOf(error))));
+      throw error;
+    }
   }
 
   #fail(reason: string): void {
     const isNew = this.#failure === undefined;
     this.#failure = reason;
-    if (isNew) this.#options.onFailed(reason);
+    if (isNew) this.#options.onFailed?.(reason);
   }
 
   /** Ends early when the node stops. */

@@ -1,0 +1,44 @@
+import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { it, type TestContext } from 'vitest';
+import { until } from '../../../test/support/poll.ts';
+import { Reserve } from '../storage/reserve.ts';
+import { createLogger } from './logger.ts';
+
+/** A logger whose file shares a disk without room with the data directory. */
+async function loggerWithoutRoom({ onTestFinished }: TestContext) {
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-log-'));
+  const path = join(directory, 'log');
+  const file = await open(path, 'a');
+  onTestFinished(() => file.close().then(() => rm(directory, { recursive: true })));
+  const reserve = new Reserve();
+  await reserve.keepFor(directory);
+  reserve.snapshotBytes = () => Number.MAX_SAFE_INTEGER;
+  const config = { logLevel: 'info', logFormat: 'json', nodeName: 'n1' } as const;
+  const logger = createLogger(config, { fileDescriptor: file.fd, isTerminal: false, reserve });
+  logger.log.info({}, 'first');
+  await until('a failure', () => logger.failure);
+  const messages = async () =>
+    (await readFile(path, 'utf8'))
+      .split('\n')
+      .map((line) => /"msg":"(.*)"/.exec(line)?.[1] ?? line);
+  return { logger, reserve, messages };
+}
+
+it('says why it is silent, and later how many lines it has dropped', async (context) => {
+  const { logger, reserve, messages } = await loggerWithoutRoom(context);
+  logger.print('x'.repeat(17 * 1024 * 1024));
+  context.expect(logger.droppedLines).toBe(1);
+  reserve.snapshotBytes = () => 0;
+  await until('the end of the failure', () => logger.failure === undefined || undefined);
+  await logger.close();
+  const expected = ['the log is held back', 'first', 'log lines were dropped', ''];
+  context.expect(await messages()).toEqual(expected);
+});
+
+it('tells why the node ends, also without room', async (context) => {
+  const { logger, messages } = await loggerWithoutRoom(context);
+  await logger.close('mokv: no space\n');
+  context.expect(await messages()).toEqual(['the log is held back', 'mokv: no space', '']);
+});

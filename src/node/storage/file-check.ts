@@ -1,0 +1,142 @@
+import type { BigIntStats } from 'node:fs';
+import { open, readdir, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
+import { diskError, isMissing } from './disk-error.ts';
+import type { OpenFiles } from './needed-files.ts';
+import { segmentPath } from './segments.ts';
+
+/** The errors of a file system that has failed. Others, such as too many open files, say nothing about the data. */
+const errorsOfDisk = ['EIO', 'ESTALE', 'ENOTCONN', 'ENODEV', 'ENXIO'];
+
+/** LevelDB replaces its files by itself, but makes the next of each kind before it removes the last. */
+const levelDbFile = /^(CURRENT|LOCK|MANIFEST-\d+|\d+\.(log|ldb))$/;
+const openLevelDbFile = /^(LOCK|MANIFEST-\d+|\d+\.log)$/;
+
+interface ExpectedFile {
+  readonly path: string;
+  /** Only for a file that is open for writing: the least that it holds. */
+  readonly writtenBytes?: number;
+}
+
+/**
+ * Checks that the next start would find what this node writes. The system accepts writes to an open file that was
+ * deleted, or whose file system was unmounted or covered, so no write would ever notice.
+ */
+export class FileCheck {
+  readonly #files: OpenFiles;
+  #directory: BigIntStats | undefined;
+  /** The inode of each open file, by its path. */
+  #inodes = new Map<string, bigint>();
+  #levelDbFiles: readonly string[] = [];
+
+  constructor(files: OpenFiles) {
+    this.#files = files;
+  }
+
+  /** Resolves with what has happened since the first call, or with undefined. It takes as long as the disk does. */
+  async run(): Promise<MokvError | undefined> {
+    try {
+      const problem =
+        (await this.#checkDirectory()) ?? (await this.#checkLog()) ?? (await this.#checkFiles());
+      // What happens to the directory meanwhile shows in one of its files first.
+      if (problem !== undefined) return lost((await this.#checkDirectory()) ?? problem);
+      await (await open(this.#files.paths.highWater, 'r+')).close();
+      return undefined;
+    } catch (error) {
+      const code = errnoCodeOf(error) ?? '';
+      if (code === 'EROFS') return readOnly(this.#files.paths.dir, error);
+      return errorsOfDisk.includes(code) ? diskError(this.#files.paths.dir, error) : undefined;
+    }
+  }
+
+  async #checkDirectory(): Promise<string | undefined> {
+    const { dir } = this.#files.paths;
+    const found = await statOf(dir);
+    this.#directory ??= found;
+    const before = this.#directory;
+    if (before !== undefined && before.dev !== (found?.dev ?? (await deviceAbove(dir)))) {
+      return `the file system of ${dir} was unmounted or covered`;
+    }
+    if (found === undefined) return `${dir} was deleted or moved`;
+    return found.ino === before?.ino ? undefined : `${dir} was replaced by another directory`;
+  }
+
+  async #checkLog(): Promise<string | undefined> {
+    const log = this.#files.log.path;
+    if ((await statOf(log)) === undefined) return `${log} was deleted or moved`;
+    const names = (await readdir(log)).filter((name) => levelDbFile.test(name));
+    const kinds = new Set(names.map(kindOf));
+    const missing = this.#levelDbFiles.find((name) => !kinds.has(kindOf(name)));
+    if (missing !== undefined) return `${join(log, missing)} was deleted or moved`;
+    this.#levelDbFiles = names;
+    return undefined;
+  }
+
+  async #checkFiles(): Promise<string | undefined> {
+    const log = this.#files.log.path;
+    const expected = () => expectedFiles(this.#files);
+    const ofLevelDb = this.#levelDbFiles
+      .filter((name) => openLevelDbFile.test(name))
+      .map((name) => ({ path: join(log, name), writtenBytes: 0 }));
+    const inodes = new Map<string, bigint>();
+    for (const { path, writtenBytes } of [...expected(), ...ofLevelDb]) {
+      const found = await statOf(path);
+      // The node may have removed it since it was named.
+      const isLost = found === undefined && expected().some((file) => file.path === path);
+      if (isLost) return `${path} was deleted or moved`;
+      if (found === undefined || writtenBytes === undefined) continue;
+      const { ino, size } = found;
+      if (ino !== (this.#inodes.get(path) ?? ino)) return `${path} was replaced by another file`;
+      if (size < writtenBytes) return `${path} was cut off or overwritten`;
+      inodes.set(path, ino);
+    }
+    this.#inodes = inodes;
+    return undefined;
+  }
+}
+
+/** Without those of LevelDB. */
+function expectedFiles({ paths, log, snapshots }: OpenFiles): ExpectedFile[] {
+  return [
+    { path: paths.node },
+    { path: paths.highWater, writtenBytes: 0 },
+    { path: snapshots.path },
+    ...snapshots.names.slice(0, 1).map((name) => ({ path: snapshots.pathOf(name) })),
+    ...log.segments.map(({ number, end }, place, all) => ({
+      path: segmentPath(log.path, number),
+      ...(place === all.length - 1 && { writtenBytes: end }),
+    })),
+  ];
+}
+
+function kindOf(levelDbName: string): string {
+  return levelDbName.replace(/\d+/, '');
+}
+
+async function statOf(path: string): Promise<BigIntStats | undefined> {
+  try {
+    return await stat(path, { bigint: true });
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw error;
+  }
+}
+
+async function deviceAbove(path: string): Promise<bigint> {
+  return (await statOf(dirname(path)))?.dev ?? deviceAbove(dirname(path));
+}
+
+function lost(problem: string): MokvError {
+  return new MokvError('DISK', `${problem} while the node ran`, {
+    hint: "if it was only moved or unmounted, put it back and start the node again; otherwise put no copy in its place: start a member of a cluster with an empty data-dir, and a node that was alone from a backup ('mokv data restore')",
+  });
+}
+
+function readOnly(dir: string, cause: unknown): MokvError {
+  return new MokvError('DISK', `the file system of ${dir} has become read-only`, {
+    hint: 'check the disk and the kernel log, then start the node again',
+    cause,
+  });
+}
