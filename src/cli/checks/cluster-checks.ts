@@ -12,6 +12,7 @@ import {
   refusedFiles,
 } from '../cluster/certificates-in-force.ts';
 import {
+  attendanceText,
   canVote,
   countVoters,
   isInContact,
@@ -20,7 +21,7 @@ import {
   outOfReach,
   quorumRecord,
 } from '../cluster/quorum.ts';
-import { count, formatContact } from '../output/format-quantity.ts';
+import { count, entriesText, formatContact } from '../output/format-quantity.ts';
 import { backupCheck } from './backup-check.ts';
 import { alarmFindings } from './cluster-findings.ts';
 import { agreementOnRules, refusedRules } from './trust-findings.ts';
@@ -32,8 +33,8 @@ export type CheckState = (typeof checkStates)[number];
 
 /** The limits above which a check reports a warning. */
 export interface Thresholds {
-  /** Committed entries that a member may lack. */
-  readonly maxLag: number;
+  /** Committed entries that a member may lack. Undefined: any number, as long as it is not behind. */
+  readonly maxLag: number | undefined;
   /** Milliseconds since a member answered the leader. */
   readonly maxContact: number;
   /** Milliseconds that a certificate must last. Undefined: it depends on its lifetime (`endsSoon`). */
@@ -99,10 +100,11 @@ function leaderCheck(view: ClusterView): Check {
 
 function quorumCheck(view: ClusterView, members: readonly MemberRecord[]): Check {
   const { voters, needed } = quorumRecord(countVoters(view.status.servers));
-  const up = members.filter((one) => canVote(view, one)).length;
+  const voting = members.filter((one) => canVote(view, one));
+  const up = voting.filter(({ behind }) => !behind).length;
   const inContact = members.filter((one) => isVoter(one) && isInContact(view, one)).length;
-  const how = up === inContact ? 'in contact' : 'can vote';
-  const text = `${up} of ${count(voters, 'voter')} ${how}, ${needed} needed`;
+  const attendance = { inContact, voting: voting.length, current: up };
+  const text = `${attendanceText(voters, attendance)}, ${needed} needed`;
   if (isLeaderOutOfReach(view)) {
     return { name: 'quorum', state: 'warning', text: 'the quorum is not known', value: up };
   }
@@ -120,14 +122,17 @@ function votersCheck({ status }: ClusterView, { voters: wanted }: Thresholds): C
   return { name: 'voters', state, text, value: voters };
 }
 
-function lagCheck(members: readonly MemberRecord[], { maxLag }: Thresholds): Check {
-  const [worst] = members
-    .map(({ id, lag }) => ({ id, lag: lag ?? 0 }))
+function lagCheck(members: readonly MemberRecord[], thresholds: Thresholds): Check {
+  const { maxLag = Number.POSITIVE_INFINITY } = thresholds;
+  const byLag = members
+    .map((member) => ({ ...member, lag: member.lag ?? 0 }))
     .toSorted((a, b) => b.lag - a.lag);
-  const lag = worst?.lag ?? 0;
-  if (lag <= maxLag) return { name: 'lag', state: 'ok', text: `lag ${lag}`, value: lag };
-  const text = `${worst?.id} is ${lag} entries behind`;
-  return { name: 'lag', state: 'warning', text, value: lag };
+  const value = byLag[0]?.lag ?? 0;
+  // The contact check reports a silent member, which is behind even if nothing was written.
+  const worst = byLag.find((one) => one.lag > maxLag || (one.behind && (one.lag > 0 || !isSilent(one))));
+  if (worst === undefined) return { name: 'lag', state: 'ok', text: `lag ${value}`, value };
+  const entries = worst.lag === 0 ? '' : `${entriesText(worst.lag)} `;
+  return { name: 'lag', state: 'warning', text: `${worst.id} is ${entries}behind`, value };
 }
 
 function contactCheck(members: readonly MemberRecord[], { maxContact }: Thresholds): Check {

@@ -38,7 +38,7 @@ it('tells that each endpoint is ready', async () => {
 it.each([
   [{ ready: false, drained: true }, 'it is drained'],
   [{ ready: false, leaderId: '' }, 'it knows no leader'],
-  [{ ready: false }, 'it has not caught up yet'],
+  [{ ready: false }, 'it is behind its leader'],
 ])('ends with exit code 8 for %j', async (status, problem) => {
   server.status = { ...server.status, ...status };
   expect(await mokv('health')).toEqual({

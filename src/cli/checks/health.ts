@@ -183,7 +183,7 @@ function problemOf({
   readonly leaderId: string;
 }): string {
   if (drained) return 'it is drained';
-  return leaderId === '' ? 'it knows no leader' : 'it has not caught up yet';
+  return leaderId === '' ? 'it knows no leader' : 'it is behind its leader';
 }
 
 function stateOf({ live, ready }: NodeHealth): string {

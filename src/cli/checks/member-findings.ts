@@ -13,7 +13,7 @@ import {
   outOfReach,
   quorumRecord,
 } from '../cluster/quorum.ts';
-import { count, formatContact } from '../output/format-quantity.ts';
+import { count, entriesText, formatContact } from '../output/format-quantity.ts';
 import { wordToPaste } from '../output/shell-word.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
 
@@ -31,11 +31,13 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
     .filter((one) => isVoter(one) && isInContact(view, one) && !canVote(view, one))
     .filter((one) => !empty.includes(one))
     .map(({ id }) => id);
-  const voting = voters - silent.length - empty.length - withholding.length;
+  const behind = members.filter((one) => canVote(view, one) && one.behind).map(({ id }) => id);
+  const voting = voters - silent.length - empty.length - withholding.length - behind.length;
   const missing = [
     ...(silent.length === 0 ? [] : [`; silent: ${silent.join(', ')}`]),
     ...(empty.length === 0 ? [] : [`; started empty: ${empty.map(({ id }) => id).join(', ')}`]),
     ...(withholding.length === 0 ? [] : [`; started empty or moved: ${withholding.join(', ')}`]),
+    ...(behind.length === 0 ? [] : [`; behind: ${behind.join(', ')}`]),
   ].join('');
   const evidence = `${voting} of ${count(voters, 'voter')} vote, ${needed} are needed${missing}`;
   if (isLeaderOutOfReach(view)) {
@@ -59,6 +61,8 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
     ];
   }
   if (voting === voters || voting > needed) return [];
+  const otherwise =
+    behind.length > 0 ? `mend what holds up ${behind.join(', ')}` : `mokv wait --nodes ${voters}`;
   return [
     {
       severity: 'critical',
@@ -67,7 +71,7 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
       remedy:
         silent.length > 0
           ? startAgain(silent)
-          : empty.map(removeAndAdd).join('; ') || `mokv wait --nodes ${voters}`,
+          : empty.map(removeAndAdd).join('; ') || otherwise,
     },
   ];
 }
@@ -131,16 +135,16 @@ export function raftFindings({ status, nodes }: ClusterView, member: MemberRecor
       },
     ];
   }
-  const state = status.peers.find((peer) => peer.id === id)?.state;
+  const { state, lagMs } = status.peers.find((peer) => peer.id === id) ?? {};
   const unapplied = status.commitIndex - (nodes.get(id)?.appliedIndex ?? status.commitIndex);
-  const behind = Math.max(lag, unapplied);
-  if (state === 'snapshot' || behind > limits.lagEntries) {
+  if (state === 'snapshot' || member.behind) {
+    const time = lagMs == null ? '' : ` and ${formatContact(lagMs)}`;
     const how = state === 'snapshot' ? ', and receives a snapshot' : '';
     return [
       {
         severity: 'warning',
         what: `${id}, a ${raft}, lags`,
-        evidence: `${behind} entries behind commit index ${status.commitIndex}${how}`,
+        evidence: `${entriesText(Math.max(lag, unapplied))}${time} behind commit index ${status.commitIndex}${how}`,
         remedy: `mokv raft info ${id}`,
       },
     ];
@@ -281,8 +285,3 @@ export function drainFindings({ id, drained }: MemberRecord): Finding[] {
     },
   ];
 }
-
-const limits = {
-  /** A member that lacks more entries than this lags. */
-  lagEntries: 1000,
-} as const;

@@ -23,6 +23,8 @@ export interface Attendance {
   readonly inContact: number;
   /** Those of them that count for a quorum. */
   readonly voting: number;
+  /** Those of them that are not behind. A quorum can rely only on these. */
+  readonly current: number;
 }
 
 /** `status` is that of the leader. */
@@ -32,7 +34,7 @@ export function attendanceOf(status: mokv.v1.StatusResponse): Attendance {
     .map((server) => raftMember(status, server))
     .filter((voter) => !isSilent(voter));
   const voting = inContact.filter(({ id }) => !withholdsVote({ status }, id));
-  return { inContact: inContact.length, voting: voting.length };
+  return { inContact: inContact.length, voting: voting.length, current: voting.filter(({ behind }) => !behind).length };
 }
 
 export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {
@@ -71,14 +73,20 @@ export function outOfReach({ status, nodes }: ClusterView): string[] {
 /** How many voters may fail, in words. If some do not count at present, how many more may. */
 export function quorumText(
   voters: number,
-  { inContact, voting }: Attendance = { inContact: voters, voting: voters },
+  attendance: Attendance = { inContact: voters, voting: voters, current: voters },
 ): string {
   const { needed, can_lose } = quorumRecord(voters);
   const all = count(voters, 'voter');
-  if (voting === voters) return `${all}, needs ${needed}, can lose ${can_lose}`;
-  const more = Math.max(voting - needed, 0);
-  const state = voting === inContact ? 'in contact' : 'can vote';
-  return `${voting} of ${all} ${state}, needs ${needed}, can lose ${more} more`;
+  const { current } = attendance;
+  if (current === voters) return `${all}, needs ${needed}, can lose ${can_lose}`;
+  const more = Math.max(current - needed, 0);
+  return `${attendanceText(voters, attendance)}, needs ${needed}, can lose ${more} more`;
+}
+
+/** How many voters a quorum can rely on, in the word for what the others lack. */
+export function attendanceText(voters: number, { inContact, voting, current }: Attendance): string {
+  const state = current < voting ? 'current' : voting < inContact ? 'can vote' : 'in contact';
+  return `${current} of ${count(voters, 'voter')} ${state}`;
 }
 
 /** The same numbers as JSON. */

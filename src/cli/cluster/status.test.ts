@@ -275,7 +275,7 @@ function leaderOf(
     const lastContactMs = contactMs(id ?? '');
     return {
       id: id ?? '',
-      matchIndex: 1,
+      matchIndex: 48_213,
       ...(lastContactMs === undefined ? {} : { lastContactMs }),
     };
   });

@@ -49,7 +49,9 @@ export const schemas: SchemasOf = (parts) => {
       version: z.string(),
       commit: commitSchema,
       uptime_ms: z.number(),
-      ready: z.boolean().describe('has caught up, knows a leader and is not drained'),
+      ready: z.boolean().describe('knows a leader, and is neither behind nor drained'),
+      behind: z.boolean().nullable().describe('knows no leader, or lags by more than a few seconds'),
+      lag_ms: z.number().nullable().describe('has applied all that was committed so long ago'),
       drained: z.boolean(),
       leader_contact_ms: z
         .number()
@@ -191,6 +193,8 @@ export function statusRecord({ status, leader }: StatusView): object {
       commit: status.commit || null,
       uptime_ms: status.uptimeMs,
       ready: status.ready,
+      behind: status.behind ?? null,
+      lag_ms: status.lagMs ?? null,
       drained: status.drained,
       leader_contact_ms: status.leaderContactMs ?? null,
       rss_bytes: status.rssBytes,
@@ -240,17 +244,21 @@ function contactText({ servers }: mokv.v1.StatusResponse, leader: StatusView['le
 function contactRecord({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): object {
   const quorum = quorumRecord(countVoters(leader?.servers ?? servers));
   if (leader === undefined) return { ...quorum, in_contact: null, can_lose_now: null };
-  const { inContact, voting } = attendanceOf(leader);
+  const { inContact, current } = attendanceOf(leader);
   return {
     ...quorum,
     in_contact: inContact,
-    can_lose_now: Math.max(voting - quorum.needed, 0),
+    can_lose_now: Math.max(current - quorum.needed, 0),
   };
 }
 
-function stateText({ ready, drained, leaderContactMs }: mokv.v1.StatusResponse): string {
+function stateText(status: mokv.v1.StatusResponse): string {
+  const { ready, drained, leaderId, leaderContactMs, behind, lagMs } = status;
   if (drained) return '! drained';
   if (ready) return 'ready';
+  if (behind && leaderId !== '' && lagMs != null) {
+    return `! not ready, ${formatContact(lagMs)} behind the leader`;
+  }
   const contact = leaderContactMs == null ? 'never' : `${formatContact(leaderContactMs)} ago`;
   return `! not ready, last heard from a leader: ${contact}`;
 }

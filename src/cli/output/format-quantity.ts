@@ -40,3 +40,7 @@ export function formatBytes(bytes: number): string {
 export function count(number: number, noun: string): string {
   return number === 1 ? `1 ${noun}` : `${number} ${noun}s`;
 }
+
+export function entriesText(number: number): string {
+  return number === 1 ? '1 entry' : `${number} entries`;
+}

@@ -3,7 +3,11 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
 
-const limits = { silentMs: 2000 } as const;
+const limits = {
+  silentMs: 2000,
+  /** A leader of an older release does not say who is behind. There, one that lacks more entries is. */
+  lagEntries: 1000,
+} as const;
 
 /** A member as Raft, gossip and the node itself report it. What none of them reports is null. */
 export interface MemberRecord {
@@ -21,6 +25,8 @@ export interface MemberRecord {
   readonly applied_index: number | null;
   /** How many committed entries it does not have. */
   readonly lag: number | null;
+  /** Whether it has not applied what was committed a few seconds ago. Null when no leader says. */
+  readonly behind: boolean | null;
   /** Milliseconds since it last answered the leader; null for the leader, and for a node that never did. */
   readonly contact_ms: number | null;
   /** The round trip from the node that gave the list of the pool. */
@@ -28,7 +34,7 @@ export interface MemberRecord {
   readonly version: string | null;
   readonly commit: string | null;
   readonly certificate_expiry_ms: number | null;
-  /** Whether it has caught up, knows a leader and is not drained. */
+  /** Whether it knows a leader, and is neither behind nor drained. */
   readonly ready: boolean | null;
   readonly drained: boolean | null;
   readonly operations_per_second: number | null;
@@ -53,10 +59,10 @@ export function memberRecords(view: ClusterView): MemberRecord[] {
   ];
 }
 
-type RaftMember = Pick<MemberRecord, 'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'contact_ms'>;
+type RaftMember = Pick<MemberRecord, 'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'>;
 
 function nonMember(id: string): RaftMember {
-  return { id, raft: null, addr: null, match_index: null, lag: null, contact_ms: null };
+  return { id, raft: null, addr: null, match_index: null, lag: null, behind: null, contact_ms: null };
 }
 
 /** The state of a server as the leader reports it. */
@@ -68,17 +74,19 @@ export function raftMember(
   const leads = id === status.leaderId && id !== '';
   const peer = status.peers.find((one) => one.id === id);
   const match = leads && status.role === 'leader' ? status.lastIndex : (peer?.matchIndex ?? null);
+  const lag = match === null ? null : Math.max(status.commitIndex - match, 0);
   return {
     id: id ?? '',
     raft: leads ? 'leader' : voter ? 'voter' : 'non-voter',
     addr: addr ?? null,
     match_index: match,
-    lag: match === null ? null : Math.max(status.commitIndex - match, 0),
+    lag,
+    behind: lag === null ? null : ((peer ?? status).behind ?? (lag > limits.lagEntries || null)),
     contact_ms: peer?.lastContactMs ?? null,
   };
 }
 
-function recordOf({ pool, nodes }: ClusterView, raft: RaftMember): MemberRecord {
+function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): MemberRecord {
   const member = pool?.members.find(({ name }) => name === raft.id);
   const node = nodes.get(raft.id);
   const announced = member === undefined ? null : (rpcAddressOf(member) ?? null);
@@ -99,17 +107,21 @@ function recordOf({ pool, nodes }: ClusterView, raft: RaftMember): MemberRecord 
     operations_per_second: node?.operationsPerSecond ?? null,
     rss_bytes: node?.rssBytes ?? null,
   };
-  return { ...facts, problem: problemOf(facts, { pool, node }) };
+  return { ...facts, problem: problemOf(facts, { status, pool, node }) };
 }
 
 function problemOf(
   member: Omit<MemberRecord, 'problem'>,
-  { pool, node }: Pick<ClusterView, 'pool'> & { readonly node: mokv.v1.StatusResponse | undefined },
+  { status, pool, node }: Pick<ClusterView, 'status' | 'pool'> & { readonly node: mokv.v1.StatusResponse | undefined },
 ): string | null {
   const { raft, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';
   if (isSilent(member)) return 'unreachable';
   if (isEmptyVoter(member, node)) return 'started empty';
+  if (member.behind) {
+    const cause = status.alarms.find(({ subject }) => subject === member.id) ?? node?.alarms[0];
+    return cause?.kind ?? 'behind';
+  }
   if (member.drained) return 'drained';
   if (pool === undefined) return null;
   if (gossip === null) return 'in raft, not in gossip';

@@ -34,6 +34,8 @@ const limits = {
   disconnectedShare: 0.15,
   /** In election timeouts: a leader that gave way leaves the elections to others for this long. */
   abstainTimeouts: 5,
+  /** In election timeouts: a candidate asks again after this time. */
+  askAgainTimeouts: 0.5,
 } as const;
 
 /**
@@ -52,7 +54,9 @@ export function leaderDisconnected(state: RaftState, id: ServerId): void {
 /** Campaigns when the election timer has fired (Raft paper §5.2). */
 export function tickElection(state: RaftState): void {
   const { role } = state;
-  if (role.type === 'leader' || state.now < role.electionAt || isInGrace(state)) return;
+  if (role.type === 'leader' || isInGrace(state)) return;
+  if (role.type === 'candidate' && role.votes !== undefined) askAgain(state, role.votes);
+  if (state.now < role.electionAt) return;
   // A slow disk is still writing the vote of this node. The timer starts again with `onWritten`.
   if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;
   if (mayCampaign(state) && !abstains(state)) {
@@ -61,6 +65,13 @@ export function tickElection(state: RaftState): void {
     const follower = stepDown(state, 'it may not campaign');
     follower.electionAt = nextElectionAt(state);
   }
+}
+
+/** A slow disk may keep a vote for longer than a request waits. The voter then repeats its answer. */
+function askAgain(state: RaftState, votes: Poll): void {
+  const { now, settings, persistence } = state;
+  if (now - votes.askedAt < limits.askAgainTimeouts * settings.electionTimeoutMs) return;
+  if (persistence.isVoteDurable) askForVotes(state, votes, false);
 }
 
 /**
@@ -103,8 +114,7 @@ function campaign(state: RaftState, cause: string): void {
 
 /**
  * Asks the voters whether it could win, before it disturbs them with a new term (Raft thesis §9.6).
- * Voters that owe it an answer in the current term are asked for that first: a slow disk may have
- * kept their votes for longer than a request waits.
+ * Voters that owe it an answer in the current term are asked for that first.
  */
 function preVote(state: RaftState, cause: string): void {
   const votes = state.role.type === 'candidate' ? state.role.votes : undefined;
@@ -142,13 +152,14 @@ export function requestVotes(
 function askForVotes(state: RaftState, votes: Poll, leadershipTransfer: boolean): void {
   const candidacy = { ...candidacyOf(state), type: 'requestVote', leadershipTransfer } as const;
   const after = state.persistence.sequenceOf(state.log.lastIndex);
+  votes.askedAt = state.now;
   for (const voter of unanswered(state, votes)) {
     state.outbox.hold({ ...requestTo(state, voter), ...candidacy }, after);
   }
 }
 
-function newPoll({ nextRpcId }: RaftState): Poll {
-  return { firstRpcId: nextRpcId, answers: new Map() };
+function newPoll({ nextRpcId, now }: RaftState): Poll {
+  return { firstRpcId: nextRpcId, askedAt: now, answers: new Map() };
 }
 
 function unanswered({ id, membership }: RaftState, { answers }: Poll): readonly Server[] {

@@ -142,6 +142,7 @@ export interface Candidate {
 export interface Poll {
   /** Only responses to this request and to later ones count. */
   readonly firstRpcId: number;
+  askedAt: number;
   /** Whether each voter that has responded has granted it. */
   readonly answers: Map<ServerId, boolean>;
 }

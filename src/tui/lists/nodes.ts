@@ -184,7 +184,7 @@ export function nodeColumns({
     numberColumn('APPLIED', 6, ({ appliedIndex }) => appliedIndex),
     {
       ...numberColumn('LAG', 11, ({ lag }) => lag),
-      tone: ({ lag }) => ((lag ?? 0) > limits.lagMax ? 'warning' : 'normal'),
+      tone: ({ lag, problem }) => (lag && problem !== undefined ? 'warning' : 'normal'),
     },
     numberColumn('CONTACT', 9, ({ contactMs }) => contactMs, formatContact),
     {
@@ -256,4 +256,4 @@ function problemText({ problem, drained, ready }: NodeRow): string {
   return ready === false ? 'not ready' : '';
 }
 
-const limits = { certificateMs: 14 * 86_400_000, lagMax: 100 } as const;
+const limits = { certificateMs: 14 * 86_400_000 } as const;

@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { findings } from '../../cli/checks/cluster-findings.ts';
+import { alarmFindings, findings } from '../../cli/checks/cluster-findings.ts';
 import { canVote, isLeaderOutOfReach, isVoter, quorumRecord } from '../../cli/cluster/quorum.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
@@ -34,9 +34,7 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     revision: status.revision,
     keys: status.keys,
     quorum: quorumOf(view, members),
-    alarms: findings(view)
-      .filter(({ severity }) => severity !== 'notice')
-      .map(({ what }) => what),
+    alarms: alarmsOf(view),
     nodes: members.map((member) => nodeRowOf(member, view, results.nodes.get(member.id))),
     peers: leader === undefined ? [] : members.filter(isPeer).map((one) => peerRowOf(one, leader)),
     heard: {
@@ -77,11 +75,19 @@ function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): nu
   return (answers.find((answer) => answer?.value === status) ?? first).atMs;
 }
 
+/** The header has room for one, so a cause that a node has named comes before its effects. */
+function alarmsOf(view: ClusterView): string[] {
+  const all = [...alarmFindings(view), ...findings(view)];
+  return [...new Set(all.filter(({ severity }) => severity !== 'notice').map(({ what }) => what))];
+}
+
 function quorumOf(view: ClusterView, members: readonly MemberRecord[]): Quorum {
   const all = members.filter(isVoter);
   const { voters, needed } = quorumRecord(all.length);
-  const seen = all.filter((voter) => canVote(view, voter)).length;
-  // A leader steps down without a quorum.
-  const healthy = isLeaderOutOfReach(view) ? Math.max(seen, needed) : seen;
+  const voting = all.filter((voter) => canVote(view, voter));
+  const current = voting.filter(({ behind }) => !behind).length;
+  // A leader steps down without a quorum, and voters that are behind still make one.
+  const hasQuorum = isLeaderOutOfReach(view) || voting.length >= needed;
+  const healthy = hasQuorum ? Math.max(current, needed) : current;
   return { voters, healthy, needed, canLose: healthy - needed };
 }

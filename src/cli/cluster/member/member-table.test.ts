@@ -66,7 +66,7 @@ describe('member list', () => {
       addr: '127.0.0.3:9',
       announced_addr: '127.0.0.3:9',
       gossip_addr: '127.0.0.3:10',
-      applied_index: null,
+      applied_index: null,behind: null,
       rtt_ms: 12.6,
       version: '1.2.0',
       commit: null,

@@ -62,6 +62,7 @@ export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSch
     match_index: number,
     applied_index: number,
     lag: number.describe('committed entries that it does not hold'),
+    behind: z.boolean().nullable().describe('it has not applied what was committed seconds ago'),
     contact_ms: number.describe(
       'milliseconds since its last answer; null for the leader, and for one that never answered it',
     ),
@@ -69,11 +70,11 @@ export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSch
     version: text,
     commit: commitSchema,
     certificate_expiry_ms: unixMs.nullable(),
-    ready: z.boolean().nullable().describe('it has caught up, knows a leader and is not drained'),
+    ready: z.boolean().nullable().describe('it knows a leader, and is neither behind nor drained'),
     drained: z.boolean().nullable(),
     operations_per_second: number,
     rss_bytes: number,
-    problem: text.describe('what Raft and gossip do not agree on; null when they do'),
+    problem: text.describe('what is wrong with it, or where Raft and gossip disagree; else null'),
   });
 
   /** Only with --dry-run. */

@@ -118,6 +118,8 @@ describe('mokv.v1.Cluster', () => {
     expect(rest).toEqual({
       nodeId: 'n1',
       auditFailure: '',
+      behind: false,
+      lagMs: 0,
       alarms: [],
       version,
       commit: '',
