@@ -1,6 +1,6 @@
 import type { ConfigurationChange } from '../../src/node/raft/membership/membership.ts';
 import { invariant } from '../../src/shared/invariant.ts';
-import { entriesText, peerLines, statusLine } from './transcript.ts';
+import { entriesText, peerLines, progressLines, statusLine } from './transcript.ts';
 import { addressOf, type World } from './world.ts';
 
 type Command = (world: World, ...words: string[]) => void;
@@ -28,6 +28,10 @@ export const commands: Readonly<Record<string, Command>> = {
   'hedge-read': (world, id) => world.hedgeRead(id as string),
   slow: (world, id) => world.slow(id as string),
   fast: (world, id) => world.fast(id as string),
+  'writes-take': (world, ms, ...ids) => {
+    for (const id of ids) world.writesTake(Number(ms), id);
+  },
+  narrow: (world, id) => world.narrow(id as string),
   written: (world, id) => world.finishWrite(id as string),
   crash: (world, id) => world.crash(id as string),
   restart: (world, id) => world.restart(id as string),
@@ -81,6 +85,12 @@ export const commands: Readonly<Record<string, Command>> = {
     for (const id of ids) {
       const status = world.run(id, (raft, now) => raft.status(now));
       world.lines.push(statusLine(id, status), ...peerLines(status));
+    }
+  },
+  progress(world, ...ids) {
+    for (const id of ids) {
+      const status = world.run(id, (raft, now) => raft.status(now));
+      world.lines.push(...progressLines(id, status));
     }
   },
   disk(world, ...ids) {

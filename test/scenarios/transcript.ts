@@ -1,3 +1,4 @@
+import { diagnose } from '../../src/node/observability/progress-alarms.ts';
 import { type Entry, entryTypes } from '../../src/node/raft/entry.ts';
 import {
   type Configuration,
@@ -10,7 +11,7 @@ import type {
 } from '../../src/node/raft/messages.ts';
 import type { Output, RaftEvent, ReadOutcome } from '../../src/node/raft/output.ts';
 import type { Write } from '../../src/node/raft/persistence.ts';
-import type { RaftStatus } from '../../src/node/raft/status.ts';
+import type { Currency, RaftStatus } from '../../src/node/raft/status.ts';
 import { decodeClusterIdentity } from '../../src/shared/cluster-identity.ts';
 
 /** Returns one line for each part of a node's output, in the words of the Raft paper. */
@@ -59,6 +60,14 @@ export function peerLines(status: RaftStatus): string[] {
     ({ id, state, matchIndex, nextIndex, inflight }) =>
       `  ${id} ${state} match ${matchIndex} next ${nextIndex} inflight ${inflight}`,
   );
+}
+
+/** Whether the node is current, what its alarms say, and what it thinks of its peers. */
+export function progressLines(id: string, status: RaftStatus): string[] {
+  const wordOf = ({ isCurrent }: Currency) => (isCurrent ? 'current' : 'behind');
+  const peers = status.peers.map((peer) => `, ${peer.id} ${wordOf(peer)}`).join('');
+  const alarms = diagnose(status).map(({ kind, message }) => `  ${kind}: ${message}`);
+  return [`${id} ${status.role}, ${wordOf(status)}${peers}`, ...alarms];
 }
 
 export function entriesText(entries: readonly Entry[]): string {

@@ -1,3 +1,4 @@
+import { entryTypes } from '../../src/node/raft/entry.ts';
 import type { Server } from '../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../src/node/raft/messages.ts';
 import type { Output } from '../../src/node/raft/output.ts';
@@ -16,7 +17,10 @@ interface Node {
   raft: Raft | undefined;
   /** While the disk is slow, a write continues until the scenario finishes it. */
   slow: boolean;
+  /** Otherwise each write takes this long. */
+  writeMs: number;
   writing: Write | undefined;
+  writingSince: number;
   appliedIndex: number;
   appliedTerm: number;
 }
@@ -31,6 +35,8 @@ export class World {
   readonly #nodes = new Map<string, Node>();
   #network: RaftMessage[] = [];
   readonly #cut = new Set<string>();
+  /** Nodes whose links lose every message with a command in it. */
+  readonly #narrow = new Set<string>();
   /** The cluster version that each program can follow. The default is the first one. */
   readonly #versions = new Map<string, number>();
   /** Requests that were lost. Their senders are notified at the next tick. */
@@ -52,7 +58,7 @@ export class World {
       if (!name.startsWith('+')) disk.apply(write);
       const id = name.replace(/[()+]/g, '');
       const node = { id, disk, slow: false, writing: undefined, appliedIndex: 0, appliedTerm: 0 };
-      this.#nodes.set(id, { ...node, raft: undefined });
+      this.#nodes.set(id, { ...node, writeMs: 0, writingSince: 0, raft: undefined });
       this.restart(id);
     }
   }
@@ -96,9 +102,15 @@ export class World {
     for (const end = this.#now + ms; this.#now < end; ) {
       this.#now += limits.tickMs;
       for (const message of this.#refused.splice(0)) this.#report(message);
-      for (const id of running)
-        if (this.#node(id).raft) this.run(id, (raft, now) => raft.tick(now));
+      for (const id of running) this.#tick(this.#node(id));
     }
+  }
+
+  #tick(node: Node): void {
+    if (node.raft === undefined) return;
+    this.run(node.id, (raft, now) => raft.tick(now));
+    const isDone = !node.slow && this.#now - node.writingSince >= node.writeMs;
+    if (node.writing !== undefined && isDone) this.finishWrite(node.id);
   }
 
   /** Lets time pass while the network delivers at once. Records the same events as `settle`. */
@@ -165,6 +177,15 @@ export class World {
 
   heal(): void {
     this.#cut.clear();
+    this.#narrow.clear();
+  }
+
+  narrow(id: string): void {
+    this.#narrow.add(id);
+  }
+
+  writesTake(ms: number, id: string): void {
+    this.#node(id).writeMs = ms;
   }
 
   /**
@@ -265,7 +286,8 @@ export class World {
     if (write === undefined) return;
     if (!this.#quiet) this.lines.push(writeLine(node.id, write));
     node.writing = write;
-    if (!node.slow) this.finishWrite(node.id);
+    node.writingSince = this.#now;
+    if (!node.slow && node.writeMs === 0) this.finishWrite(node.id);
   }
 
   #release(node: Node, output: Output): void {
@@ -278,10 +300,16 @@ export class World {
       node.raft?.applied(last.index);
     }
     for (const message of output.messages) {
+      if (isLarge(message) && [message.from, message.to].some((id) => this.#narrow.has(id))) continue;
       const isCut = this.#cut.has(message.from) || this.#cut.has(message.to);
       (isCut ? this.#refused : this.#network).push(message);
     }
   }
+}
+
+function isLarge(message: RaftMessage): boolean {
+  if (message.type !== 'appendEntries') return false;
+  return message.entries.some(({ type }) => type === entryTypes.command);
 }
 
 function sendCommit(raft: Raft): void {

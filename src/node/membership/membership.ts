@@ -32,8 +32,8 @@ const limits = {
   turnMs: 10_000,
   /** The time limit for a new member to receive the snapshot and the log. */
   catchUpMs: 60_000,
-  /** The time limit for the target of a transfer to win its election. */
-  transferMs: 3000,
+  /** The time limit for the target of a transfer to win its election, which slow disks can make long. */
+  transferMs: 60_000,
   /** Within this time a new leader has the answers to its first heartbeats. */
   firstAnswersMs: 1000,
 } as const;
@@ -125,11 +125,11 @@ export class Membership implements ClusterMembership {
     if (target !== undefined) this.#server(target);
     const answer = this.#replica.transferLeadership(target);
     if (answer.type !== 'transferring' || !('target' in answer)) throw errorOfRefusal(answer);
-    const successor = await poll(limits.transferMs, () => {
-      const { role, leader } = this.#replica.status();
-      return role === 'leader' ? undefined : leader?.id;
+    const ending = await poll(limits.transferMs, () => {
+      const status = this.#replica.status();
+      return status.isTransferring || status.leader === undefined ? undefined : status;
     });
-    if (successor !== undefined) return successor;
+    if (ending?.role === 'follower' && ending.leader !== undefined) return ending.leader.id;
     throw new MokvError('UNAVAILABLE', `${answer.target} did not take over in time`, {
       hint: "'mokv raft info' shows whether it keeps up; try again",
     });

@@ -22,6 +22,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     ...currencyOf(state, now),
     disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
+    isTransferring: role.type === 'leader' && role.transfer !== undefined,
     isBlank: isBlank(state),
     isRemoved: isRemovedMember(state),
     expelled: state.expelled,
@@ -114,6 +115,8 @@ export interface RaftStatus extends Currency {
   readonly disk: WriteTimes & { readonly isSlow: boolean };
   /** For how long this leader has had entries to commit, and has committed none. Else 0. */
   readonly uncommittedMs: number;
+  /** This leader is handing leadership over. */
+  readonly isTransferring: boolean;
   /** The node started with an empty disk, and its votes and acknowledgements do not count yet. */
   readonly isBlank: boolean;
   /** The node was removed from the cluster, as far as it knows. */

@@ -15,7 +15,7 @@ const stops = 'it stops';
 /**
  * Starts a leadership transfer (Raft thesis §3.10). The leader accepts no new entries, the target
  * catches up, and then the target campaigns at once. If there is no new leader after an election
- * timeout, the old one continues.
+ * timeout, and the two writes that the target may need to catch up, the old one continues.
  */
 export function beginTransfer(
   state: RaftState,
@@ -31,7 +31,7 @@ export function beginTransfer(
   if (server === undefined || !isVoter(configuration, target)) {
     return invalid(`${target} is no voter`);
   }
-  const until = state.now + state.settings.electionTimeoutMs;
+  const until = state.now + state.settings.electionTimeoutMs + 2 * state.paceMs;
   leadership.transfer = { target: server, until, cause: undefined, rpcId: undefined };
   return { type: 'transferring', target };
 }

@@ -48,6 +48,11 @@ export class NetworkLab {
     return machine;
   }
 
+  /** The machine's port at the bridge drops larger packets without a word, as one with a wrong MTU does. */
+  async limitPackets(machine: LabMachine, bytes: number): Promise<void> {
+    await this.#ip(`link set port${this.#machines.indexOf(machine)} mtu ${bytes}`);
+  }
+
   async close(): Promise<void> {
     const holders = [...this.#machines.map(({ holder }) => holder), this.#holder];
     for (const holder of holders) {

@@ -1,0 +1,142 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, it, type TestContext } from 'vitest';
+import { until } from '../support/poll.ts';
+import { type CommandResult, mokv, NodeProcess } from '../support/processes/mokv-process.ts';
+import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
+import { canSlowDisks, slowDisk } from '../support/processes/slow-disk.ts';
+
+const names = ['n1', 'n2', 'n3'] as const;
+const hangMs = 600_000;
+const patient = ['--timeout', '60s'];
+
+describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
+  it('leave a single node its leadership', async (context) => {
+    const node = await createNode(context, await homeOf(context), 'n1', []);
+    await node.start();
+    const run = (...words: string[]) => node.run([...words, '--insecure']);
+    const before = jsonOf(await run('status', '-j'));
+    context.onTestFinished(await slowDisk(node.pid, 1200));
+    for (const value of ['1', '2']) {
+      context.expect(await run('set', 'a', value, ...patient)).toMatchObject({ code: 0 });
+    }
+    context.expect(jsonOf(await run('status', '-j'))).toMatchObject({
+      term: before.term,
+      node: { ready: true },
+    });
+  });
+
+  it('on all nodes make a slow cluster, which also elects a leader', async (context) => {
+    const { nodes, run, leader } = await startCluster(context);
+    const first = await leader();
+    for (const node of nodes.values()) context.onTestFinished(await slowDisk(node.pid, 1500));
+    context.expect(await run(['set', 'a', '1', ...patient])).toMatchObject({ code: 0 });
+    context.expect(await leader()).toBe(first);
+    for (const node of nodes.values()) context.expect(await node.isReady()).toBe(true);
+    await nodes.get(first)?.end('SIGKILL');
+    context.expect(await run(['set', 'a', '2', ...patient])).toMatchObject({ code: 0 });
+  });
+
+  it('depose a leader whose disk hangs, which is then behind and says why', async (context) => {
+    const { expect } = context;
+    const { nodes, run, leader } = await startCluster(context);
+    const sick = await leader();
+    const node = nodes.get(sick) as NodeProcess;
+    const mend = await slowDisk(node.pid, hangMs);
+    context.onTestFinished(mend);
+    expect(await run(['set', 'a', 'new', ...patient])).toMatchObject({ code: 0 });
+    const next = await leader();
+    expect(next).not.toBe(sick);
+
+    await node.logged(/"alarm":"disk-slow","reason":"a write to its disk has been waiting for/);
+    await until('it not to be ready', async () => !(await node.isReady()) || undefined);
+    expect(await node.run(['get', 'a', '--insecure'])).toMatchObject({ stdout: 'new' });
+    await until('the leader to see it', async () => (await run(['node', 'ok-to-stop', next])).code || undefined);
+    expect(await run(['node', 'ok-to-stop', sick])).toMatchObject({ code: 0 });
+    expect((await run(['doctor'])).stdout).toContain(`${sick}: a write to its disk has been waiting`);
+    expect(await run(['check'])).toMatchObject({ code: 8, stdout: expect.stringContaining('2 of 3 voters current') });
+
+    await mend();
+    await until('it to be ready', async () => (await node.isReady()) || undefined);
+    expect(node.log.match(/"alarm":"disk-slow".*"alarm raised"/g)).toHaveLength(1);
+  });
+});
+
+const shortcoming = await NetworkLab.shortcoming();
+if (shortcoming !== undefined) process.stderr.write(`a test of links is skipped: ${shortcoming}\n`);
+
+it.runIf(shortcoming === undefined).concurrent(
+  'a leader whose port drops large packets gives way, and the next one names the link',
+  async (context) => {
+    const lab = await NetworkLab.create();
+    context.onTestFinished(() => lab.close());
+    const machines: LabMachine[] = [];
+    for (const number of [1, 2, 3, 100]) machines.push(await lab.machine(`10.9.0.${number}`));
+    // A link takes a packet of any size that is still to be cut into segments.
+    for (const machine of machines) await machine.ip('link set eth0 gso_max_segs 1');
+    const { run, leader } = await startCluster(context, machines);
+    const sick = await leader();
+    const machine = machines[Number(sick[1]) - 1] as LabMachine;
+    await lab.limitPackets(machine, 1400);
+
+    // Only a client on its own machine can give the leader a large value.
+    const large = ['set', 'large', 'x'.repeat(5000)];
+    context.expect((await run([...large, '--timeout', '2s'], machine)).code).not.toBe(0);
+    await until('another leader', async () => ![sick, undefined].includes(await leader()) || undefined);
+    const next = machines[Number((await leader())[1]) - 1];
+    context.expect(await run([...large, ...patient], next)).toMatchObject({ code: 0 });
+    const cause = `entries do not reach ${sick}, heartbeats do`;
+    await until(cause, async () => (await run(['doctor'], next)).stdout.includes(cause) || undefined);
+  },
+);
+
+/** With `machines`, each node runs on one of them, and the client on the last. */
+async function startCluster(context: TestContext, machines: readonly LabMachine[] = []) {
+  const home = await homeOf(context);
+  const nodes = new Map<string, NodeProcess>();
+  const endpoints: string[] = [];
+  let seed: string | undefined;
+  for (const [place, name] of names.entries()) {
+    const host = machines[place]?.address ?? '127.0.0.1';
+    const node = await createNode(context, home, name, seed ? ['--start-join-addrs', seed] : [], machines[place]);
+    seed ??= `${host}:${node.ports.gossip}`;
+    node.spawn();
+    nodes.set(name, node);
+    endpoints.push(`${host}:${node.ports.rpc}`);
+  }
+  const env = { HOME: home, MOKV_INSECURE: 'true', MOKV_ENDPOINTS: endpoints.join() };
+  const run = (words: readonly string[], machine = machines.at(-1)) =>
+    mokv(words, { env, prefix: machine?.prefix ?? [] });
+  await until('three voters', async () => (await run(['wait', '--nodes', '3'])).code === 0 || undefined);
+  context.expect(await run(['set', 'a', '0', ...patient])).toMatchObject({ code: 0 });
+  const leader = async (): Promise<string> => jsonOf(await run(['status', '-j'])).leader?.id;
+  return { nodes, run, leader };
+}
+
+async function createNode(
+  context: TestContext,
+  home: string,
+  name: string,
+  flags: readonly string[],
+  machine?: LabMachine,
+): Promise<NodeProcess> {
+  const own = ['--insecure', '--node-name', name, '--data-dir', join(home, name), ...flags];
+  let node = await NodeProcess.create(home, own);
+  if (machine !== undefined) {
+    node = node.with('--bind-addr', `${machine.address}:${node.ports.gossip}`);
+    node.prefix = machine.prefix;
+  }
+  context.onTestFinished(async () => void (await node.end('SIGKILL')));
+  return node;
+}
+
+async function homeOf(context: TestContext): Promise<string> {
+  const home = await mkdtemp(join(tmpdir(), 'mokv-half-broken-'));
+  context.onTestFinished(() => rm(home, { recursive: true }));
+  return home;
+}
+
+function jsonOf({ stdout }: CommandResult) {
+  return JSON.parse(stdout || '{}');
+}
