@@ -38,6 +38,20 @@ describe('clusterChecks', () => {
     });
   });
 
+  it('judges lag by what the leader says, unless a number of entries is given', () => {
+    const peers = [
+      { id: 'n2', matchIndex: 1, lastContactMs: 20, behind: false },
+      { id: 'n3', matchIndex: 4999, lastContactMs: 20, behind: true },
+    ];
+    const status = { commitIndex: 5000, lastIndex: 5000, peers };
+    const [, quorum, , lag] = checksOf(status, { maxLag: undefined });
+    expect([quorum, lag]).toMatchObject([
+      { state: 'warning', text: '2 of 3 voters current, 2 needed' },
+      { state: 'warning', text: 'n3 is 1 entry behind', value: 4999 },
+    ]);
+    expect(checksOf(status)[3]?.text).toBe('n2 is 4999 entries behind');
+  });
+
   it('finds a healthy cluster in order', () => {
     expect(checksOf({})).toEqual([
       { name: 'leader', state: 'ok', text: 'n1 leads term 3', value: 1 },

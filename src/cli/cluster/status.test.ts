@@ -204,9 +204,11 @@ it('gives programs the same numbers', () => {
         "snapshot_index": 40000,
       },
       "node": {
+        "behind": null,
         "commit": null,
         "drained": false,
         "id": "n2",
+        "lag_ms": null,
         "leader_contact_ms": null,
         "operations_per_second": 1200,
         "ready": true,

@@ -231,6 +231,23 @@ describe('two transports', () => {
     );
   });
 
+  it('let entries wait for as long as heartbeats say that the disk is writing', async () => {
+    const one = await peers.start('n1', { settings: { rpcTimeoutMs: 1000 } });
+    const two = await peers.start('n2');
+    one.transport.send(appendAt(one, two, 1));
+    const [entries] = await until('the entries', () => some(two.requests));
+    const sentAt = performance.now();
+    for (let count = 2; performance.now() - sentAt < 1300; count += 1) {
+      one.transport.send({ ...heartbeat(one, two, count), commitBound: count } as RaftRequest);
+      const request = await until('a heartbeat', () => two.requests[count - 1]);
+      expect(request).toMatchObject({ commitBound: count });
+      two.transport.send({ ...appended(request), writingMs: 1 } as RaftResponse);
+    }
+    two.transport.send(appended(entries as RaftRequest));
+    await until('the acknowledgement', () => one.responses.find(({ rpcId }) => rpcId === 1));
+    expect(one.failed).toEqual([]);
+  });
+
   it('drop what exceeds the bounded queue, and report it', async () => {
     const one = await peers.start('n1');
     const two = await peers.start('n2');

@@ -27,6 +27,8 @@ export class FakeNode implements LocalNode {
   /** How often a linearizable read asked the leader. */
   barriers = 0;
   isHeldUp = false;
+  /** Above three seconds it is behind. */
+  lagMs = 0;
   hasLeader = true;
   isOutvoted = false;
   leaderContactMs: number | undefined = 0;
@@ -186,7 +188,8 @@ export class FakeNode implements LocalNode {
     return {
       role: this.hasLeader ? 'leader' : 'candidate',
       ...nodeInOrder,
-      isCurrent: this.hasLeader,
+      lagMs: this.lagMs,
+      isCurrent: this.hasLeader && this.lagMs <= 3000,
       isBlank: false,
       isRemoved: false,
       term: this.term,

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { Lag } from './lag.ts';
+
+it('is the age of the newest moment whose commit index was reached', () => {
+  const lag = new Lag();
+  lag.committed(5, 100);
+  expect(lag.msAt(150)).toBeUndefined();
+  lag.committed(5, 200);
+  lag.committed(9, 300);
+  lag.reached(7);
+  expect(lag.msAt(1000)).toBe(800);
+  lag.reached(9);
+  expect(lag.msAt(1000)).toBe(700);
+  lag.committed(9, 990);
+  expect(lag.msAt(1000)).toBe(10);
+});
+
+it('is never underestimated when more is committed than it remembers', () => {
+  const lag = new Lag();
+  for (let index = 1; index <= 1000; index += 1) lag.committed(index, index);
+  for (const index of [10, 500, 999]) {
+    lag.reached(index);
+    expect(lag.msAt(1000)).toBeGreaterThanOrEqual(1000 - index);
+  }
+  lag.reached(1000);
+  expect(lag.msAt(1000)).toBe(0);
+});
