@@ -82,18 +82,22 @@ groups:
           summary: '{{ $labels.job }} lost its leader {{ $value | printf "%.0f" }} times in 15 minutes.'
           runbook: docs/running/alerts.md#mokvfrequentfailovers
 
-      # Measured in time, because a number of entries means little without the rate of writes.
       - alert: MokvMemberLagging
-        expr: |
-          mokv_raft_applied_index
-            < on (job, namespace) group_left max by (job, namespace) (mokv_raft_commit_index offset 1m)
-          and mokv_raft_leader_known == 1
-        for: 10m
+        expr: mokv_raft_current == 0 and mokv_raft_leader_known == 1
+        for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not applied what {{ $labels.job }} committed a minute ago."
+          summary: "{{ $labels.instance }} knows the leader of {{ $labels.job }}, and is behind."
           runbook: docs/running/alerts.md#mokvmemberlagging
+
+      # The severity is that of the alarm.
+      - alert: MokvNoProgress
+        expr: mokv_alarms{kind=~"nothing-committed|disk-hangs|entries-not-delivered"} > 0
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          runbook: docs/running/alerts.md#mokvnoprogress
 
       # The severity is that of the alarm.
       - alert: MokvDamageFound

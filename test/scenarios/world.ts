@@ -300,7 +300,8 @@ export class World {
       node.raft?.applied(last.index);
     }
     for (const message of output.messages) {
-      if (isLarge(message) && [message.from, message.to].some((id) => this.#narrow.has(id))) continue;
+      if (isLarge(message) && [message.from, message.to].some((id) => this.#narrow.has(id)))
+        continue;
       const isCut = this.#cut.has(message.from) || this.#cut.has(message.to);
       (isCut ? this.#refused : this.#network).push(message);
     }

@@ -13,7 +13,7 @@ const patient = ['--timeout', '60s'];
 
 describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
   it('leave a single node its leadership', async (context) => {
-    const node = await createNode(context, await homeOf(context), 'n1', []);
+    const node = await createNode(context, await homeOf(context), []);
     await node.start();
     const run = (...words: string[]) => node.run([...words, '--insecure']);
     const before = jsonOf(await run('status', '-j'));
@@ -52,10 +52,18 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     await node.logged(/"alarm":"disk-slow","reason":"a write to its disk has been waiting for/);
     await until('it not to be ready', async () => !(await node.isReady()) || undefined);
     expect(await node.run(['get', 'a', '--insecure'])).toMatchObject({ stdout: 'new' });
-    await until('the leader to see it', async () => (await run(['node', 'ok-to-stop', next])).code || undefined);
+    await until(
+      'the leader to see it',
+      async () => (await run(['node', 'ok-to-stop', next])).code || undefined,
+    );
     expect(await run(['node', 'ok-to-stop', sick])).toMatchObject({ code: 0 });
-    expect((await run(['doctor'])).stdout).toContain(`${sick}: a write to its disk has been waiting`);
-    expect(await run(['check'])).toMatchObject({ code: 8, stdout: expect.stringContaining('2 of 3 voters current') });
+    expect((await run(['doctor'])).stdout).toContain(
+      `${sick}: a write to its disk has been waiting`,
+    );
+    expect(await run(['check'])).toMatchObject({
+      code: 8,
+      stdout: expect.stringContaining('2 of 3 voters current'),
+    });
 
     await mend();
     await until('it to be ready', async () => (await node.isReady()) || undefined);
@@ -83,11 +91,17 @@ it.runIf(shortcoming === undefined).concurrent(
     // Only a client on its own machine can give the leader a large value.
     const large = ['set', 'large', 'x'.repeat(5000)];
     context.expect((await run([...large, '--timeout', '2s'], machine)).code).not.toBe(0);
-    await until('another leader', async () => ![sick, undefined].includes(await leader()) || undefined);
+    await until(
+      'another leader',
+      async () => ![sick, undefined].includes(await leader()) || undefined,
+    );
     const next = machines[Number((await leader())[1]) - 1];
     context.expect(await run([...large, ...patient], next)).toMatchObject({ code: 0 });
     const cause = `entries do not reach ${sick}, heartbeats do`;
-    await until(cause, async () => (await run(['doctor'], next)).stdout.includes(cause) || undefined);
+    await until(
+      cause,
+      async () => (await run(['doctor'], next)).stdout.includes(cause) || undefined,
+    );
   },
 );
 
@@ -99,7 +113,9 @@ async function startCluster(context: TestContext, machines: readonly LabMachine[
   let seed: string | undefined;
   for (const [place, name] of names.entries()) {
     const host = machines[place]?.address ?? '127.0.0.1';
-    const node = await createNode(context, home, name, seed ? ['--start-join-addrs', seed] : [], machines[place]);
+    const own = ['--node-name', name, '--data-dir', join(home, name)];
+    const flags = seed === undefined ? own : [...own, '--start-join-addrs', seed];
+    const node = await createNode(context, home, flags, machines[place]);
     seed ??= `${host}:${node.ports.gossip}`;
     node.spawn();
     nodes.set(name, node);
@@ -108,7 +124,10 @@ async function startCluster(context: TestContext, machines: readonly LabMachine[
   const env = { HOME: home, MOKV_INSECURE: 'true', MOKV_ENDPOINTS: endpoints.join() };
   const run = (words: readonly string[], machine = machines.at(-1)) =>
     mokv(words, { env, prefix: machine?.prefix ?? [] });
-  await until('three voters', async () => (await run(['wait', '--nodes', '3'])).code === 0 || undefined);
+  await until(
+    'three voters',
+    async () => (await run(['wait', '--nodes', '3'])).code === 0 || undefined,
+  );
   context.expect(await run(['set', 'a', '0', ...patient])).toMatchObject({ code: 0 });
   const leader = async (): Promise<string> => jsonOf(await run(['status', '-j'])).leader?.id;
   return { nodes, run, leader };
@@ -117,12 +136,10 @@ async function startCluster(context: TestContext, machines: readonly LabMachine[
 async function createNode(
   context: TestContext,
   home: string,
-  name: string,
   flags: readonly string[],
   machine?: LabMachine,
 ): Promise<NodeProcess> {
-  const own = ['--insecure', '--node-name', name, '--data-dir', join(home, name), ...flags];
-  let node = await NodeProcess.create(home, own);
+  let node = await NodeProcess.create(home, ['--insecure', ...flags]);
   if (machine !== undefined) {
     node = node.with('--bind-addr', `${machine.address}:${node.ports.gossip}`);
     node.prefix = machine.prefix;

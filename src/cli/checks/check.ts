@@ -41,7 +41,11 @@ export function register(program: Command, context: CommandContext): void {
     ],
     exitCodes: [0, 2, 5, 6, 8],
   });
-  command.option('--max-lag <n>', 'entries that a member may lack, even if it is current', parseWholeNumber);
+  command.option(
+    '--max-lag <n>',
+    'entries that a member may lack, even if it is current',
+    parseWholeNumber,
+  );
   command.addOption(
     new Option('--max-contact <duration>', 'silence of a member')
       .argParser(parseTtl)

@@ -129,7 +129,9 @@ function lagCheck(members: readonly MemberRecord[], thresholds: Thresholds): Che
     .toSorted((a, b) => b.lag - a.lag);
   const value = byLag[0]?.lag ?? 0;
   // The contact check reports a silent member, which is behind even if nothing was written.
-  const worst = byLag.find((one) => one.lag > maxLag || (one.behind && (one.lag > 0 || !isSilent(one))));
+  const worst = byLag.find(
+    (one) => one.lag > maxLag || (one.behind && (one.lag > 0 || !isSilent(one))),
+  );
   if (worst === undefined) return { name: 'lag', state: 'ok', text: `lag ${value}`, value };
   const entries = worst.lag === 0 ? '' : `${entriesText(worst.lag)} `;
   return { name: 'lag', state: 'warning', text: `${worst.id} is ${entries}behind`, value };

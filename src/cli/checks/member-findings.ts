@@ -39,7 +39,8 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
     ...(withholding.length === 0 ? [] : [`; started empty or moved: ${withholding.join(', ')}`]),
     ...(behind.length === 0 ? [] : [`; behind: ${behind.join(', ')}`]),
   ].join('');
-  const evidence = `${voting} of ${count(voters, 'voter')} vote, ${needed} are needed${missing}`;
+  const verb = behind.length === 0 ? 'vote' : 'keep up';
+  const evidence = `${voting} of ${count(voters, 'voter')} ${verb}, ${needed} are needed${missing}`;
   if (isLeaderOutOfReach(view)) {
     return [
       {
@@ -69,9 +70,7 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
       what: 'one more failure stops the cluster',
       evidence,
       remedy:
-        silent.length > 0
-          ? startAgain(silent)
-          : empty.map(removeAndAdd).join('; ') || otherwise,
+        silent.length > 0 ? startAgain(silent) : empty.map(removeAndAdd).join('; ') || otherwise,
     },
   ];
 }

@@ -34,7 +34,11 @@ export function attendanceOf(status: mokv.v1.StatusResponse): Attendance {
     .map((server) => raftMember(status, server))
     .filter((voter) => !isSilent(voter));
   const voting = inContact.filter(({ id }) => !withholdsVote({ status }, id));
-  return { inContact: inContact.length, voting: voting.length, current: voting.filter(({ behind }) => !behind).length };
+  return {
+    inContact: inContact.length,
+    voting: voting.length,
+    current: voting.filter(({ behind }) => !behind).length,
+  };
 }
 
 export function isVoter({ raft }: Pick<MemberRecord, 'raft'>): boolean {

@@ -41,25 +41,9 @@ export function register(program: Command, context: CommandContext): void {
 }
 
 export const schemas: SchemasOf = (parts) => {
-  const { z, addressedSchema, alarmSchema, commitSchema, quorumSchema, unixMs } = parts;
+  const { z, addressedSchema, alarmSchema, quorumSchema, unixMs } = parts;
   const status = z.object({
-    node: z.object({
-      id: z.string(),
-      role: z.string(),
-      version: z.string(),
-      commit: commitSchema,
-      uptime_ms: z.number(),
-      ready: z.boolean().describe('knows a leader, and is neither behind nor drained'),
-      behind: z.boolean().nullable().describe('knows no leader, or lags by more than a few seconds'),
-      lag_ms: z.number().nullable().describe('has applied all that was committed so long ago'),
-      drained: z.boolean(),
-      leader_contact_ms: z
-        .number()
-        .nullable()
-        .describe('since it heard from a leader; null: never; 0 on the leader'),
-      rss_bytes: z.number(),
-      operations_per_second: z.number(),
-    }),
+    node: nodeSchema(parts),
     leader: addressedSchema.nullable(),
     cluster: z.object({
       id: z
@@ -122,6 +106,26 @@ export const schemas: SchemasOf = (parts) => {
 
   return { status: { json: status } };
 };
+
+function nodeSchema({ z, commitSchema }: Parameters<SchemasOf>[0]) {
+  return z.object({
+    id: z.string(),
+    role: z.string(),
+    version: z.string(),
+    commit: commitSchema,
+    uptime_ms: z.number(),
+    ready: z.boolean().describe('knows a leader, and is neither behind nor drained'),
+    behind: z.boolean().nullable().describe('knows no leader, or lags by more than a few seconds'),
+    lag_ms: z.number().nullable().describe('has applied all that was committed so long ago'),
+    drained: z.boolean(),
+    leader_contact_ms: z
+      .number()
+      .nullable()
+      .describe('since it heard from a leader; null: never; 0 on the leader'),
+    rss_bytes: z.number(),
+    operations_per_second: z.number(),
+  });
+}
 
 async function printStatus(context: CommandContext, options: ClientCommandOptions): Promise<void> {
   const view = await withClient(context, options, ({ cluster }, call) => viewOf(cluster, call));

@@ -45,7 +45,7 @@ const conditions: readonly Condition[] = [
   {
     name: 'nodes',
     argument: 'n',
-    text: 'n voters are in contact, can vote, and are alive in gossip',
+    text: 'n voters can vote, are current, and are alive in gossip',
     parse: parseWholeNumber,
   },
   {
@@ -167,7 +167,7 @@ async function checkKey(client: KvClient, key: string, call: CallLimits): Promis
 
 /**
  * Rejects with UNAVAILABLE unless so many voters are in contact with the leader, can vote, and are
- * alive in gossip. A voter that started empty cannot vote until the leader has added it anew.
+ * current and alive in gossip. A voter that started empty cannot vote until the leader has added it anew.
  */
 async function checkNodes(
   { cluster, gossip }: KvClient,
@@ -177,7 +177,9 @@ async function checkNodes(
   const status = await cluster.leaderStatus(call);
   const pool = await gossip.members(call);
   const view = { status, pool, nodes: new Map(), now: Date.now() };
-  const alive = memberRecords(view).filter((one) => canVote(view, one) && one.gossip === 'alive');
+  const alive = memberRecords(view).filter(
+    (one) => canVote(view, one) && !one.behind && one.gossip === 'alive',
+  );
   if (alive.length >= nodes) return;
   const names = alive.map(({ id }) => id).join(', ');
   throw new MokvError('UNAVAILABLE', `${alive.length} of ${nodes} voters are alive: ${names}`, {

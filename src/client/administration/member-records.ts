@@ -59,10 +59,21 @@ export function memberRecords(view: ClusterView): MemberRecord[] {
   ];
 }
 
-type RaftMember = Pick<MemberRecord, 'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'>;
+type RaftMember = Pick<
+  MemberRecord,
+  'id' | 'raft' | 'addr' | 'match_index' | 'lag' | 'behind' | 'contact_ms'
+>;
 
 function nonMember(id: string): RaftMember {
-  return { id, raft: null, addr: null, match_index: null, lag: null, behind: null, contact_ms: null };
+  return {
+    id,
+    raft: null,
+    addr: null,
+    match_index: null,
+    lag: null,
+    behind: null,
+    contact_ms: null,
+  };
 }
 
 /** The state of a server as the leader reports it. */
@@ -112,7 +123,11 @@ function recordOf({ status, pool, nodes }: ClusterView, raft: RaftMember): Membe
 
 function problemOf(
   member: Omit<MemberRecord, 'problem'>,
-  { status, pool, node }: Pick<ClusterView, 'status' | 'pool'> & { readonly node: mokv.v1.StatusResponse | undefined },
+  {
+    status,
+    pool,
+    node,
+  }: Pick<ClusterView, 'status' | 'pool'> & { readonly node: mokv.v1.StatusResponse | undefined },
 ): string | null {
   const { raft, gossip, addr, announced_addr } = member;
   if (raft === null) return 'in gossip, not in raft';

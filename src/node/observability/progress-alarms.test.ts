@@ -13,7 +13,9 @@ it('logs a cause that comes and goes once, and leaves other alarms alone', () =>
   const alarms = new Alarms(log, new Journal(Date.now));
   alarms.raise({ kind: 'damaged-file', message: 'damaged', remedy: 'mend it' });
   let unreachedMs = 0;
-  const stop = watchProgress(alarms, () => leaderStatus('n1', ['n1', 'n2'], { n2: { unreachedMs } }));
+  const stop = watchProgress(alarms, () =>
+    leaderStatus('n1', ['n1', 'n2'], { n2: { unreachedMs } }),
+  );
   for (unreachedMs of [3000, 0, 3000, 0]) vi.advanceTimersByTime(2000);
   expect(alarms.raised.at(-1)?.message).toBe('entries do not reach n2, heartbeats do');
   vi.advanceTimersByTime(10_000);

@@ -1,9 +1,8 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { appendFile, copyFile, writeFile } from 'node:fs/promises';
 import { kvService } from '../../../src/api/services.ts';
 import { until } from '../../support/poll.ts';
 import { untilReady } from '../../support/processes/node-clusters.ts';
+import { canSlowDisks, slowDisk } from '../../support/processes/slow-disk.ts';
 import type { Fault } from './fault.ts';
 import type { WatchedCluster } from './watched-cluster.ts';
 
@@ -153,54 +152,48 @@ async function crashLeader(cluster: WatchedCluster, name: string): Promise<void>
   await cluster.node(name).start();
 }
 
-/** strace holds up each sync and each synced append of a running node, as a slow disk would. */
 function slowFollower(): Fault {
-  const tracer = 'strace';
-  const delayBy = (time: string) => [
-    '-f',
-    '-o/dev/null',
-    '-etrace=fdatasync,pwritev',
-    `-einject=fdatasync,pwritev:delay_exit=${time}`,
-  ];
-  let mend: (() => Promise<unknown>) | undefined;
-  const slowDown = async (cluster: WatchedCluster, time: string): Promise<void> => {
-    await mend?.();
-    const strace = spawn(tracer, [...delayBy(time), `-p${cluster.node('n3').pid}`]);
-    const ended = once(strace, 'close');
-    cluster.defer(() => strace.kill());
-    mend = () => Promise.all([strace.kill(), ended]);
-    await once(strace.stderr, 'data'); // it has attached
+  const mends: (() => Promise<void>)[] = [];
+  const mend = () => Promise.all(mends.splice(0).map((one) => one()));
+  const slowDown = async (cluster: WatchedCluster, name: string, ms: number): Promise<void> => {
+    mends.push(await slowDisk(cluster.node(name).pid, ms));
+    cluster.defer(() => void mend());
   };
+  const hangs = 'mokv_alarms{kind="disk-hangs",severity="critical"}';
   let minute = 0;
   return {
-    name: 'three nodes, of which a follower has a disk that hangs, and then is slow',
+    name: 'three nodes, of which a follower has a disk that hangs, and then both have slow ones',
     cluster: { size: 3 },
-    isPossible: () => {
-      if (spawnSync(tracer, [...delayBy('1s'), 'true']).status === 0) return true;
-      process.stderr.write('the test of a slow disk is skipped: it needs strace, and ptrace\n');
-      return false;
-    },
+    isPossible: canSlowDisks,
     stages: [
       {
-        act: (cluster) => slowDown(cluster, '100s'),
+        act: async (cluster) => {
+          await slowDown(cluster, 'n3', 600_000);
+          await cluster.client.set('key', 'value');
+          await cluster.until('n3', 'mokv_raft_current', 0);
+          await cluster.until('n3', hangs, 1);
+        },
         minutes: 13,
-        firing: ['MokvMemberLagging n3'],
+        firing: ['MokvMemberLagging n3', 'MokvNoProgress n3', 'MokvQuorumAtRisk'],
       },
       {
-        act: (cluster) => slowDown(cluster, '600ms'),
-        // A read there waits for its disk. One in four minutes keeps the test short and no window empty.
+        act: async (cluster) => {
+          await mend();
+          await cluster.until('n3', hangs, 0);
+          for (const name of ['n2', 'n3']) await slowDown(cluster, name, 600);
+        },
+        // One write in four minutes keeps the test short and no window empty.
         load: async (cluster) => {
           minute += 1;
           if (minute % 4 !== 1) return;
-          const reader = cluster.rawClient('n3');
-          await reader.unary(kvService.get, { key: 'key' }, 30_000);
           await cluster.client.set('key', 'value');
-          await reader.unary(kvService.get, { key: 'key' }, 30_000);
+          for (const name of ['n2', 'n3'])
+            await cluster.until(name, 'mokv_log_sync_waiting_seconds', 0);
         },
         minutes: 12,
-        firing: ['MokvDiskSlow n3', 'MokvOperationsSlow n3'],
+        firing: ['MokvDiskSlow n2', 'MokvDiskSlow n3', 'MokvOperationsSlow n1'],
       },
-      { act: () => mend?.(), minutes: 6, firing: [] },
+      { act: mend, minutes: 6, firing: [] },
     ],
   };
 }

@@ -26,7 +26,9 @@ it('a node that is behind is not ready, and its stale answers say how old they m
   });
   const client = await server.connectAs('root');
   expect((await call(client, kvService.get, stale)).response?.ageMs).toBe(9000);
-  expect((await call(client, kvService.get, { ...stale, maxLagMs: 5000 })).code).toBe('UNAVAILABLE');
+  expect((await call(client, kvService.get, { ...stale, maxLagMs: 5000 })).code).toBe(
+    'UNAVAILABLE',
+  );
 });
 
 it('a node that is held up sends a client that finds the leader there, for linearizable reads', async () => {
@@ -37,9 +39,18 @@ it('a node that is held up sends a client that finds the leader there, for linea
   const { path, requestSerialize, responseDeserialize } = kvService.get;
   const errorOf = (request: api.IGetRequest) =>
     new Promise((resolve) => {
-      client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, metadata, resolve);
+      client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        request,
+        metadata,
+        resolve,
+      );
     });
-  expect(await errorOf({ key: 'a' })).toMatchObject({ details: expect.stringContaining('does not lead') });
+  expect(await errorOf({ key: 'a' })).toMatchObject({
+    details: expect.stringContaining('does not lead'),
+  });
   expect(await errorOf(stale)).toBeNull();
   expect((await readAll(client, kvService.list, {})).code).toBe('OK');
 });
