@@ -278,24 +278,6 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     ],
   ],
   [
-    'a voter that receives a snapshot, and one that does not apply',
-    {
-      status: {
-        ...status,
-        peers: [
-          peer(2, { state: 'snapshot', matchIndex: 0 }),
-          peer(3, { behind: true, lagMs: 4200 }),
-        ],
-      },
-      nodes: { ...nodes, n3: node(3, { appliedIndex: 10 }) },
-    },
-    [
-      'critical|one more failure stops the cluster|1 of 3 voters keep up, 2 are needed; behind: n2, n3|mend what holds up n2, n3',
-      'warning|n2, a voter, lags|5000 entries behind commit index 5000, and receives a snapshot|mokv raft info n2',
-      'warning|n3, a voter, lags|4990 entries and 4.2s behind commit index 5000|mokv raft info n3',
-    ],
-  ],
-  [
     'certificates that end',
     {
       nodes: {

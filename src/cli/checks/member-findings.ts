@@ -106,7 +106,7 @@ function removeAndAdd({ id, addr }: MemberRecord): string {
   return `mokv member remove ${id} -y && mokv member add ${id} ${addr}`;
 }
 
-export function raftFindings({ status, nodes }: ClusterView, member: MemberRecord): Finding[] {
+export function raftFindings(view: ClusterView, member: MemberRecord): Finding[] {
   const { id, raft, lag, addr, contact_ms, gossip } = member;
   if (raft === null || lag === null) return [];
   if (isSilent(member)) {
@@ -124,7 +124,7 @@ export function raftFindings({ status, nodes }: ClusterView, member: MemberRecor
       },
     ];
   }
-  if (isEmptyVoter(member, nodes.get(id))) {
+  if (isEmptyVoter(member, view.nodes.get(id))) {
     return [
       {
         severity: 'warning',
@@ -134,27 +134,34 @@ export function raftFindings({ status, nodes }: ClusterView, member: MemberRecor
       },
     ];
   }
-  const { state, lagMs } = status.peers.find((peer) => peer.id === id) ?? {};
-  const unapplied = status.commitIndex - (nodes.get(id)?.appliedIndex ?? status.commitIndex);
-  if (state === 'snapshot' || member.behind) {
-    const time = lagMs == null ? '' : ` and ${formatContact(lagMs)}`;
-    const how = state === 'snapshot' ? ', and receives a snapshot' : '';
-    return [
-      {
-        severity: 'warning',
-        what: `${id}, a ${raft}, lags`,
-        evidence: `${entriesText(Math.max(lag, unapplied))}${time} behind commit index ${status.commitIndex}${how}`,
-        remedy: `mokv raft info ${id}`,
-      },
-    ];
-  }
-  if (raft !== 'non-voter') return [];
+  const lagging = lagFindings(view, member);
+  if (lagging.length > 0 || raft !== 'non-voter') return lagging;
   return [
     {
       severity: 'notice',
       what: `${id} has caught up and does not vote`,
       evidence: `a non-voter, ${lag} entries behind`,
       remedy: `mokv member promote ${id}`,
+    },
+  ];
+}
+
+function lagFindings(
+  { status, nodes }: ClusterView,
+  { id, raft, lag, behind }: MemberRecord,
+): Finding[] {
+  const { state, lagMs } = status.peers.find((peer) => peer.id === id) ?? {};
+  if (state !== 'snapshot' && !behind) return [];
+  const unapplied = status.commitIndex - (nodes.get(id)?.appliedIndex ?? status.commitIndex);
+  const entries = entriesText(Math.max(lag ?? 0, unapplied));
+  const time = lagMs == null ? '' : ` and ${formatContact(lagMs)}`;
+  const how = state === 'snapshot' ? ', and receives a snapshot' : '';
+  return [
+    {
+      severity: 'warning',
+      what: `${id}, a ${raft}, lags`,
+      evidence: `${entries}${time} behind commit index ${status.commitIndex}${how}`,
+      remedy: `mokv raft info ${id}`,
     },
   ];
 }

@@ -133,7 +133,11 @@ export class CallContext {
    * leader itself. mokv's own client does, and asks for forwarding only when it cannot reach the leader.
    */
   get leaderCalls(): LeaderCalls | undefined {
-    return this.repeatsItself && !this.#call.asksToForward ? undefined : this.#gate.leaderCalls;
+    return this.#findsLeader ? undefined : this.#gate.leaderCalls;
+  }
+
+  get #findsLeader(): boolean {
+    return this.repeatsItself && !this.#call.asksToForward;
   }
 
   /** Whether the caller tries again when no leader takes its call. One that names its cluster does. */
@@ -161,7 +165,7 @@ export class CallContext {
 
   /** @throws NOT_LEADER if the caller finds the leader itself. */
   referToLeader(): void {
-    if (this.leaderCalls === undefined) throw notLeader(this.#gate.node.leader);
+    if (this.#findsLeader) throw notLeader(this.#gate.node.leader);
   }
 
   /** Whether so many responses wait for this user that no large one should be added. */
