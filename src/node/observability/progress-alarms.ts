@@ -93,13 +93,17 @@ function linkAlarms({ peers }: RaftStatus): Alarm[] {
     }));
 }
 
-/** Slow disks still commit, so waiting for them counts only when they hang. */
+/** Slow disks and links still commit, so they get more time than a link that loses entries. */
 function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm[] {
   const unreached = peers.filter(({ unreachedMs }) => unreachedMs > 0).map(({ id }) => id);
   const writing = [{ id: leader?.id, ...disk }, ...peers]
     .filter(({ writingMs }) => writingMs > 0)
     .map(({ id }) => id);
-  if (uncommittedMs < (writing.length > 0 ? limits.hangMs : 2 * limits.waitMs)) return [];
+  if (
+    uncommittedMs <
+    (unreached.length > 0 && writing.length === 0 ? 2 * limits.waitMs : limits.hangMs)
+  )
+    return [];
   const causes = [
     ...(writing.length > 0 ? [`it waits for the disk of ${writing.join(', ')}`] : []),
     ...(unreached.length > 0 ? [`entries do not reach ${unreached.join(', ')}`] : []),

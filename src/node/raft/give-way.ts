@@ -39,13 +39,13 @@ export function tickProgress(state: RaftState, leadership: Leadership): void {
   }
 }
 
-/** Whether a peer that answers heartbeats lacks entries, and nothing explains why. */
+/** Whether a peer that answers heartbeats lacks entries that it should be getting. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
   const isSilent = state.now - (peer.contactAt ?? 0) >= state.settings.leaderLeaseTimeoutMs;
   // A large snapshot takes any time. Only one that was lost tells of the link.
   const getsSnapshot = peer.state === 'snapshot' && peer.failures === 0;
   const isExcused = isSilent || getsSnapshot || peer.snapshotFrom !== undefined;
-  return peer.matchIndex < state.log.lastIndex && !isExcused && peer.writingMs === 0;
+  return peer.matchIndex < state.log.lastIndex && !isExcused;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { majorityOf } from '../../shared/majority.ts';
 import { commitBound } from './current.ts';
 import { votersOf } from './membership/configuration.ts';
-import type { AppendEntriesResponse } from './messages.ts';
+import { type AppendEntriesResponse, isBusy } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
 
@@ -86,10 +86,11 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
 }
 
 export function onHeartbeatResponse(
-  { now }: RaftState,
+  { now, settings }: RaftState,
   peer: Progress,
-  { rpcId, success, writingMs = 0, lastWriteMs = 0, unapplied = 0 }: AppendEntriesResponse,
+  response: AppendEntriesResponse,
 ): void {
+  const { rpcId, success, writingMs = 0, lastWriteMs = 0, unapplied = 0 } = response;
   const sentAt = peer.heartbeats.get(rpcId) ?? now;
   peer.heartbeats.delete(rpcId);
   peer.heartbeatMs = success ? now - sentAt : Number.POSITIVE_INFINITY;
@@ -98,7 +99,11 @@ export function onHeartbeatResponse(
   if (!success) peer.sentCommit = 0;
   peer.writingMs = writingMs;
   peer.lastWriteMs = lastWriteMs;
-  if (writingMs > 0) peer.writingAt = now;
+  if (isBusy(response)) {
+    // One report alone proves nothing: the first bytes of each attempt may pass a link that loses the rest.
+    if (writingMs > 0 || now - peer.busyAt < settings.rpcTimeoutMs / 2) peer.servedAt = now;
+    peer.busyAt = now;
+  }
   peer.unapplied = unapplied;
   peer.lag.reached(peer.matchIndex - unapplied);
 }

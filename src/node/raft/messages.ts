@@ -74,6 +74,8 @@ export interface AppendEntriesResponse extends Response {
   readonly lastWriteMs?: number | undefined;
   /** With them: how many entries it could apply, and has not yet. */
   readonly unapplied?: number | undefined;
+  /** Set by its transport: since the last heartbeat, a part of a large request has arrived. */
+  readonly isReceiving?: boolean | undefined;
 }
 
 export interface RequestVote extends Envelope {
@@ -167,4 +169,10 @@ export type RaftMessage = RaftRequest | RaftResponse;
 
 export function isRequest(message: RaftMessage): message is RaftRequest {
   return !message.type.endsWith('Response');
+}
+
+/** Whether the response says that entries are on their way to the sender's disk, however slowly. */
+export function isBusy(response: RaftResponse): boolean {
+  if (response.type !== 'appendEntriesResponse') return false;
+  return (response.writingMs ?? 0) > 0 || response.isReceiving === true;
 }

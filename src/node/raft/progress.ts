@@ -53,8 +53,8 @@ export interface Progress {
   /** How long its disk takes (`WriteTimes`), as it last said. An older program does not say. */
   writingMs: number;
   lastWriteMs: number;
-  /** When it last said that its disk is writing. Its acknowledgements may wait for that. */
-  writingAt: number;
+  /** When it last said that it receives or writes. Its acknowledgements may wait for that. */
+  busyAt: number;
   /** When entries last reached it, or it needed none (give-way.ts). */
   servedAt: number;
   /** How far it is from what a majority has committed. */
@@ -110,7 +110,7 @@ export function newProgress(
     contactAt: undefined,
     writingMs: 0,
     lastWriteMs: 0,
-    writingAt: Number.NEGATIVE_INFINITY,
+    busyAt: Number.NEGATIVE_INFINITY,
     servedAt: now,
     lag: new Lag(),
     unapplied: 0,

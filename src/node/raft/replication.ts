@@ -188,14 +188,14 @@ export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): 
 
 /**
  * Counts requests without a response as lost once their time is over. That time starts again while
- * the peer says that its disk is writing.
+ * the peer says that it receives or writes.
  */
 export function expireRequests(state: RaftState, peer: Progress): void {
   const { settings, now } = state;
   const appendMs = settings.rpcTimeoutMs;
   const timeoutMs = peer.state === 'snapshot' ? limits.snapshotTimeoutMs : appendMs;
   const [oldest] = peer.inflight;
-  if (oldest !== undefined && now - Math.max(oldest.sentAt, peer.writingAt) >= timeoutMs) {
+  if (oldest !== undefined && now - Math.max(oldest.sentAt, peer.busyAt) >= timeoutMs) {
     onRequestLost(state, peer, oldest.rpcId);
   }
   for (const [rpcId, sentAt] of peer.heartbeats) {

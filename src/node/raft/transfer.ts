@@ -1,5 +1,5 @@
 import { invariant } from '../../shared/invariant.ts';
-import { isResponsive } from './current.ts';
+import { diskMs, isResponsive } from './current.ts';
 import { mayCampaign, requestVotes } from './election.ts';
 import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { TimeoutNow } from './messages.ts';
@@ -97,7 +97,7 @@ export function onTimeoutNow(state: RaftState, request: TimeoutNow): void {
 }
 
 /**
- * Returns the voter that holds most of the log. Voters that do not respond come last, because they
+ * Returns the voter that holds most of the log, and among equals not one with a slow disk. Voters that do not respond come last, because they
  * may hold as much.
  */
 function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefined {
@@ -105,8 +105,13 @@ function bestTarget(state: RaftState, leadership: Leadership): ServerId | undefi
     isVoter(state.membership.configuration, peer.id),
   );
   const rank = (peer: Progress): number => Number(isResponsive(state, peer));
+  const slowness = (peer: Progress): number =>
+    Math.floor(diskMs(peer) / state.settings.heartbeatIntervalMs);
   const [best] = voters.sort(
-    (one, other) => rank(other) - rank(one) || other.matchIndex - one.matchIndex,
+    (one, other) =>
+      rank(other) - rank(one) ||
+      other.matchIndex - one.matchIndex ||
+      slowness(one) - slowness(other),
   );
   return best?.id;
 }

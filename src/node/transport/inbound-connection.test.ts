@@ -37,6 +37,7 @@ function serve(willRefuse = false): Served {
   const received: Uint8Array[] = [];
   let rpcId = 0;
   const connection = new InboundConnection(own, {
+    onPart: () => {},
     peerId: undefined,
     nextReceiver: () => {
       rpcId += 1;

@@ -34,6 +34,8 @@ export interface InboundOptions {
   /** Returns a request id that is unique in this process, and the id and address of this node. */
   nextReceiver(): Receiver;
   onRequest(request: RaftRequest, connection: InboundConnection): void;
+  /** Bytes have arrived that do not complete a request. */
+  onPart(): void;
   /** Whether the core will refuse this snapshot. If so, it must not be stored. */
   willRefuse(request: InstallSnapshot): boolean;
   /** Resolves when the whole snapshot is durable. */
@@ -165,6 +167,7 @@ export class InboundConnection {
       this.#requestTimer = undefined;
     }
     if (!isInside) return;
+    this.#options.onPart();
     this.#requestTimer ??= setTimeout(() => this.destroy(tooSlow), limits.requestMs);
   }
 

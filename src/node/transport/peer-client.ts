@@ -2,7 +2,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import type { InstallSnapshot, RaftRequest } from '../raft/messages.ts';
+import { type InstallSnapshot, isBusy, type RaftRequest } from '../raft/messages.ts';
 import { PeerConnection, type PeerConnectionOptions } from './peer-connection.ts';
 import { type OutgoingSnapshot, sendSnapshot } from './snapshot-stream.ts';
 
@@ -26,8 +26,8 @@ export class PeerClient {
     this.#heartbeats = new PeerConnection({
       ...options,
       onResponse: (response) => {
-        // The acknowledgement of entries waits for the peer's disk, however slow that is.
-        if (response.type === 'appendEntriesResponse' && response.writingMs) this.#log.prolong();
+        // The acknowledgement of entries waits for the link and the peer's disk, however slow they are.
+        if (isBusy(response)) this.#log.prolong();
         options.onResponse(response);
       },
     });

@@ -9,7 +9,7 @@ import {
   repeated,
 } from '../../../test/support/transport/example-messages.ts';
 import { dialRaw, some, TestPeers } from '../../../test/support/transport/test-transport.ts';
-import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
+import { isBusy, type RaftRequest, type RaftResponse } from '../raft/messages.ts';
 import { limits } from './peer-connection.ts';
 import { encodeRequest } from './request-codec.ts';
 
@@ -246,6 +246,24 @@ describe('two transports', () => {
     two.transport.send(appended(entries as RaftRequest));
     await until('the acknowledgement', () => one.responses.find(({ rpcId }) => rpcId === 1));
     expect(one.failed).toEqual([]);
+  });
+
+  it('tell the sender of a heartbeat that a part of a request has arrived, once', async () => {
+    const one = await peers.start('n1');
+    const two = await peers.start('n2');
+    const isReceiving = async (): Promise<boolean> => {
+      const count = one.responses.length;
+      one.transport.send(heartbeat(one, two, count + 1));
+      const request = await until('a heartbeat', () => two.requests[count]);
+      two.transport.send({ ...appended(request), writingMs: 0 } as RaftResponse);
+      return isBusy(await until('its answer', () => one.responses[count]));
+    };
+    expect(await isReceiving()).toBe(false);
+    const socket = await dialRaw(two.port, await peers.pki.peer('n1'));
+    socket.write(encodeRequest(appendAt(one, two, 99)).subarray(0, 20));
+    await until('the report', async () => (await isReceiving()) || undefined);
+    expect(await isReceiving()).toBe(false);
+    socket.destroy();
   });
 
   it('drop what exceeds the bounded queue, and report it', async () => {

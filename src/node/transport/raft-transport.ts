@@ -86,6 +86,8 @@ export class RaftTransport {
   readonly #selfCall: SelfProbe;
   #lastRpcId = 0;
   #incomingSnapshots = 0;
+  /** A part of a request has arrived since the last response to a heartbeat. */
+  #isReceiving = false;
   #isClosed = false;
 
   constructor(options: RaftTransportOptions) {
@@ -193,7 +195,12 @@ export class RaftTransport {
   #answer(response: RaftResponse): void {
     const respond = this.#routes.get(response.rpcId);
     this.#routes.delete(response.rpcId);
-    respond?.(response);
+    const isOfHeartbeat =
+      response.type === 'appendEntriesResponse' && response.writingMs !== undefined;
+    if (isOfHeartbeat && this.#isReceiving) {
+      this.#isReceiving = false;
+      respond?.({ ...response, isReceiving: true });
+    } else respond?.(response);
   }
 
   #clientOf({ to, toAddress }: RaftRequest): PeerClient {
@@ -264,6 +271,9 @@ export class RaftTransport {
             tcp.resetAndDestroy();
           }
         });
+      },
+      onPart: () => {
+        this.#isReceiving = true;
       },
       willRefuse: (request) => this.#options.willRefuse(request),
       receiveSnapshot: (meta, sizeBytes, chunks) => this.#receiveSnapshot(meta, sizeBytes, chunks),

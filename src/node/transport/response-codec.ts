@@ -39,6 +39,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
         WritingMs: response.writingMs ?? 0,
         LastWriteMs: response.lastWriteMs ?? 0,
         Unapplied: response.unapplied ?? 0,
+        Receiving: response.isReceiving ?? false,
       });
     case 'requestVoteResponse':
       return answered(requestVoteResponseRecord, {
@@ -109,6 +110,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         writingMs: record.WritingMs || undefined,
         lastWriteMs: record.LastWriteMs || undefined,
         unapplied: record.Unapplied || undefined,
+        isReceiving: record.Receiving || undefined,
       };
     }
     case 'requestVote': {

@@ -116,6 +116,7 @@ export const appendEntriesResponseRecord = struct({
   WritingMs: omitEmpty(uint),
   LastWriteMs: omitEmpty(uint),
   Unapplied: omitEmpty(uint),
+  Receiving: omitEmpty(bool),
 });
 
 export const requestVoteRecord = struct({

@@ -117,6 +117,8 @@ describe.each(httpVersions)('over %s', (version) => {
       status: 503,
       body: '[-]linearizable_read failed: drained by an operator\n\n',
     });
+    server.node.lagMs = 9000;
+    expect((await health()).reason).toMatch(/^RANGE ERROR:behind: /);
     server.node.hasLeader = false;
     expect(await health()).toEqual({ health: 'false', reason: 'RAFT NO LEADER' });
     expect(await client.ask('/livez')).toMatchObject({ status: 200 });

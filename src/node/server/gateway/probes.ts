@@ -1,6 +1,7 @@
 import { Registry } from 'prom-client';
 import { messageOf } from '../../../shared/errors.ts';
 import { type Metrics, processMetrics } from '../../observability/metrics.ts';
+import { lagText } from '../../observability/progress-alarms.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import { serverOfMember } from '../etcd/cluster-service.ts';
 import { corruptMembers, isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
@@ -111,7 +112,10 @@ function mayBeCorrupt(options: ProbeOptions): boolean {
   return corruptMembers(options).some((id) => id === 0n || id === memberIdOf(options.node.id));
 }
 
-function failureToRead({ reads }: ProbeOptions): Promise<string | undefined> {
+/** A node that is behind says so at once. Its read could wait for long. */
+function failureToRead({ node, reads }: ProbeOptions): Promise<string | undefined> | string {
+  const { raft } = node.status();
+  if (raft.lagMs !== undefined && !raft.isCurrent) return `behind: ${lagText(raft)}`;
   return reads.barrier().then(() => undefined, messageOf);
 }
 
