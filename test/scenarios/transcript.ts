@@ -151,6 +151,8 @@ function eventLine(event: RaftEvent): string {
       return `sends to ${event.peer} by ${event.state}`;
     case 'peerLostEntries':
       return `reports that ${event.peer} lost entries ${event.lastIndex + 1} to ${event.acknowledgedIndex}`;
+    case 'electionTimeoutChanged':
+      return `runs by an election timeout of ${event.electionTimeoutMs} ms`;
     case 'blanknessEnded':
       return `is not blank any more: ${event.cause}`;
     case 'foreignCluster': {

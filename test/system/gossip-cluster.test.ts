@@ -60,16 +60,23 @@ describe('three nodes that find each other by gossip', () => {
     }
   });
 
-  it('take in a fourth through any member, and let it go when it leaves', async () => {
-    const fourth = await joiner('n4', [nodes[2]], ['--leave-on-terminate']);
+  it('take in a fourth through any member, run by its election timeout, and let it leave', async () => {
+    const fourth = await joiner(
+      'n4',
+      [nodes[2]],
+      ['--leave-on-terminate', '--election-timeout=2s'],
+    );
     await fourth.start();
     await untilVoters(nodes[0], [...three, 'n4']);
     expect(await fourth.run(['get', 'k'])).toMatchObject({ stdout: 'v' });
+    for (const node of nodes) await node.logged('"ms":2000');
+    expect((await nodes[1].run(['status'])).stdout).toContain('election timeout 2s');
     const left = untilOneMore(nodes[0], 'n4', 'gossip member left');
     expect(await fourth.end('SIGTERM')).toBe(0);
     expect(fourth.log).not.toContain('still counts on this node');
     await untilVoters(nodes[0], three);
     await left();
+    for (const node of nodes) await node.logged('"ms":1000');
   });
 
   it('begin anew with a voter that comes back with an empty disk', async () => {

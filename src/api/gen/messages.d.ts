@@ -3363,6 +3363,12 @@ export namespace mokv {
             /** StatusResponse alarms */
             alarms?: (mokv.v1.IAlarm[]|null);
 
+            /** StatusResponse electionTimeoutMs */
+            electionTimeoutMs?: (number|null);
+
+            /** StatusResponse ownElectionTimeoutMs */
+            ownElectionTimeoutMs?: (number|null);
+
             /** StatusResponse behind */
             behind?: (boolean|null);
 
@@ -3489,6 +3495,12 @@ export namespace mokv {
 
             /** StatusResponse alarms. */
             public alarms: mokv.v1.IAlarm[];
+
+            /** StatusResponse electionTimeoutMs. */
+            public electionTimeoutMs: number;
+
+            /** StatusResponse ownElectionTimeoutMs. */
+            public ownElectionTimeoutMs: number;
 
             /** StatusResponse behind. */
             public behind?: (boolean|null);

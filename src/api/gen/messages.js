@@ -8697,6 +8697,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IBackupStatus|null} [backup] StatusResponse backup
              * @property {string|null} [commit] StatusResponse commit
              * @property {Array.<mokv.v1.IAlarm>|null} [alarms] StatusResponse alarms
+             * @property {number|null} [electionTimeoutMs] StatusResponse electionTimeoutMs
+             * @property {number|null} [ownElectionTimeoutMs] StatusResponse ownElectionTimeoutMs
              * @property {boolean|null} [behind] StatusResponse behind
              * @property {number|null} [lagMs] StatusResponse lagMs
              */
@@ -9018,6 +9020,22 @@ export const mokv = $root.mokv = (() => {
             StatusResponse.prototype.alarms = $util.emptyArray;
 
             /**
+             * StatusResponse electionTimeoutMs.
+             * @member {number} electionTimeoutMs
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.electionTimeoutMs = 0;
+
+            /**
+             * StatusResponse ownElectionTimeoutMs.
+             * @member {number} ownElectionTimeoutMs
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.ownElectionTimeoutMs = 0;
+
+            /**
              * StatusResponse behind.
              * @member {boolean|null|undefined} behind
              * @memberof mokv.v1.StatusResponse
@@ -9161,6 +9179,10 @@ export const mokv = $root.mokv = (() => {
                 if (message.alarms != null && message.alarms.length)
                     for (let i = 0; i < message.alarms.length; ++i)
                         $root.mokv.v1.Alarm.encode(message.alarms[i], writer.uint32(/* id 37, wireType 2 =*/298).fork(), q + 1).ldelim();
+                if (message.electionTimeoutMs != null && Object.hasOwnProperty.call(message, "electionTimeoutMs"))
+                    writer.uint32(/* id 43, wireType 0 =*/344).uint64(message.electionTimeoutMs);
+                if (message.ownElectionTimeoutMs != null && Object.hasOwnProperty.call(message, "ownElectionTimeoutMs"))
+                    writer.uint32(/* id 44, wireType 0 =*/352).uint64(message.ownElectionTimeoutMs);
                 if (message.behind != null && Object.hasOwnProperty.call(message, "behind"))
                     writer.uint32(/* id 45, wireType 0 =*/360).bool(message.behind);
                 if (message.lagMs != null && Object.hasOwnProperty.call(message, "lagMs"))
@@ -9358,6 +9380,14 @@ export const mokv = $root.mokv = (() => {
                             if (!(message.alarms && message.alarms.length))
                                 message.alarms = [];
                             message.alarms.push($root.mokv.v1.Alarm.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 43: {
+                            message.electionTimeoutMs = reader.uint64();
+                            break;
+                        }
+                    case 44: {
+                            message.ownElectionTimeoutMs = reader.uint64();
                             break;
                         }
                     case 45: {

@@ -1,5 +1,6 @@
 import { type ClusterView, rpcAddressOf } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
+import { electionTimeouts } from '../../shared/election-timeout.ts';
 import { buildText } from '../../shared/version.ts';
 import { agreementOf } from '../cluster/call-nodes.ts';
 import { countVoters, quorumRecord } from '../cluster/quorum.ts';
@@ -23,6 +24,7 @@ export function findings(view: ClusterView): Finding[] {
     ]),
     ...poolFindings(view),
     ...versionFindings(members),
+    ...timeoutFindings(view, members),
     ...clusterIdFindings(view),
     ...accessFindings(view),
     ...trustFindings(view),
@@ -106,6 +108,29 @@ function versionFindings(members: readonly MemberRecord[]): Finding[] {
       what: 'the nodes run different versions',
       evidence: parts.join('; '),
       remedy: 'finish the upgrade, one node after the other, the leader last',
+    },
+  ];
+}
+
+/** A notice, because the cluster works: it runs by the longest, but for nodes of releases without the setting. */
+function timeoutFindings(
+  { status, nodes }: ClusterView,
+  members: readonly MemberRecord[],
+): Finding[] {
+  const inSeconds = (ms: number): string => `${(ms || electionTimeouts.defaultMs) / 1000}s`;
+  const inForce = inSeconds(status.electionTimeoutMs);
+  const answers = members.flatMap(({ id, raft }) => (raft === null ? [] : (nodes.get(id) ?? [])));
+  const byValue = Map.groupBy(answers, (node) => inSeconds(node.ownElectionTimeoutMs));
+  if ([...byValue.keys()].every((value) => value === inForce)) return [];
+  const parts = [...byValue].map(
+    ([value, some]) => `${some.map(({ nodeId }) => nodeId).join(', ')}: ${value}`,
+  );
+  return [
+    {
+      severity: 'notice',
+      what: 'the nodes have different election timeouts',
+      evidence: `${parts.join('; ')}; ${status.nodeId} runs by ${inForce}`,
+      remedy: 'start every node with the same --election-timeout, one after the other',
     },
   ];
 }

@@ -6,6 +6,7 @@ import {
   raftMember,
   withholdsVote,
 } from '../../client/administration/member-records.ts';
+import { scaled } from '../../shared/election-timeout.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { count } from '../output/format-quantity.ts';
 
@@ -58,20 +59,19 @@ export function canVote(view: ClusterView, member: MemberRecord): boolean {
 /** Whether the node that answers hears a leader, whose status this client does not get. */
 export function isLeaderOutOfReach({ status }: ClusterView): boolean {
   const { role, leaderId, leaderContactMs } = status;
-  return (
-    role !== 'leader' && leaderId !== '' && (leaderContactMs ?? limits.heardMs) < limits.heardMs
-  );
+  return role !== 'leader' && leaderId !== '' && isHeard(status, leaderContactMs);
 }
 
 /** The members that answer the leader, but not this client. */
 export function outOfReach({ status, nodes }: ClusterView): string[] {
   return status.peers
-    .filter(
-      ({ id, lastContactMs }) =>
-        !nodes.has(id ?? '') && (lastContactMs ?? limits.heardMs) < limits.heardMs,
-    )
+    .filter(({ id, lastContactMs }) => !nodes.has(id ?? '') && isHeard(status, lastContactMs))
     .map(({ id }) => id ?? '')
     .toSorted();
+}
+
+function isHeard(status: mokv.v1.StatusResponse, contactMs: number | null | undefined): boolean {
+  return (contactMs ?? Number.POSITIVE_INFINITY) < scaled(limits.heardMs, status);
 }
 
 /** How many voters may fail, in words. If some do not count at present, how many more may. */

@@ -189,6 +189,7 @@ it('gives programs the same numbers', () => {
         },
       ],
       "cluster": {
+        "election_timeout_ms": 1000,
         "id": null,
         "version": 1,
       },

@@ -3,6 +3,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
+import { electionTimeouts, scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { buildText } from '../../shared/version.ts';
 import {
@@ -51,6 +52,7 @@ export const schemas: SchemasOf = (parts) => {
         .nullable()
         .describe('the same on all members for ever; null until all of them know it'),
       version: z.int().describe('which rules the log follows'),
+      election_timeout_ms: z.number().describe('in force: the longest of all members'),
     }),
     term: z.number(),
     quorum: quorumSchema.extend({
@@ -139,7 +141,7 @@ async function viewOf(cluster: ClusterClient, call: CallLimits): Promise<StatusV
   const status = await cluster.status(call);
   if (status.role === 'leader') return { status, leader: status };
   if (status.leaderAddr === '') return { status, leader: undefined };
-  const deadline = Math.min(call.deadline, Date.now() + limits.leaderMs);
+  const deadline = Math.min(call.deadline, Date.now() + scaled(limits.leaderMs, status));
   try {
     return { status, leader: await cluster.leaderStatus({ ...call, deadline }) };
   } catch (error) {
@@ -171,7 +173,7 @@ export function statusScreen({ status, leader }: StatusView, now: number): strin
     ['state', stateText(status)],
     ...status.alarms.map(({ message }) => ['alarm', `! ${message}`] as const),
     ['leader', leaderId === '' ? 'none' : `${leaderId} at ${leaderAddr}`],
-    ['term', `${status.term}`],
+    ['term', termText(status)],
     ['quorum', contactText(status, leader)],
     ['log', logText(status)],
     ['store', storeText(status)],
@@ -208,6 +210,7 @@ export function statusRecord({ status, leader }: StatusView): object {
     cluster: {
       id: status.clusterId === '' ? null : status.clusterId,
       version: status.clusterVersion || 1,
+      election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
     },
     term: status.term,
     quorum: contactRecord(status, leader),
@@ -238,6 +241,10 @@ export function statusRecord({ status, leader }: StatusView): object {
     })),
     servers: status.servers.map(({ id, addr, voter }) => ({ id, addr, voter })),
   };
+}
+
+function termText({ term, electionTimeoutMs: ms }: mokv.v1.StatusResponse): string {
+  return ms > electionTimeouts.defaultMs ? `${term}, election timeout ${ms / 1000}s` : `${term}`;
 }
 
 function contactText({ servers }: mokv.v1.StatusResponse, leader: StatusView['leader']): string {

@@ -1,9 +1,11 @@
 import type { mokv } from '../../api/gen/messages.js';
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { Build } from '../../shared/version.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 
+/** Both grow with the election timeout of the cluster. */
 const limits = {
   /** For each node to give its state: a slow one must not delay the view. */
   nodeMs: 500,
@@ -38,11 +40,12 @@ interface StatusClient {
 /** Queries all nodes at the same time. Rejects only when none of them lists the members. */
 export async function gatherView(client: StatusClient, call: CallOptions): Promise<ClusterView> {
   const status = await knownStatus(client, call);
+  const nodeMs = scaled(limits.nodeMs, status);
   const [pool, known] = await Promise.all([
-    inTime(client.gossip.members(call), limits.poolMs),
-    statusesOf(client, call, otherServers(status)),
+    inTime(client.gossip.members(call), scaled(limits.poolMs, status)),
+    statusesOf(client, call, otherServers(status), nodeMs),
   ]);
-  const nonMembers = await statusesOf(client, call, nonMembersIn(pool, status));
+  const nonMembers = await statusesOf(client, call, nonMembersIn(pool, status), nodeMs);
   const nodes = new Map([[status.nodeId, status], ...known, ...nonMembers]);
   return { status, pool, nodes, now: Date.now() };
 }
@@ -66,14 +69,15 @@ export async function gatherHashes(
   const members = membersOf(status).filter(({ id }) => nodes.get(id)?.blank === false);
   // One hash alone has nothing to differ from.
   if (members.length < 2) return new Map();
-  const call = { deadline: Date.now() + limits.nodeMs, signal };
+  const nodeMs = scaled(limits.nodeMs, status);
+  const call = { deadline: Date.now() + nodeMs, signal };
   const answers = await Promise.all(
     members.map(async ({ id, addr }) => {
       const answer = cluster.hash(
         { index: status.appliedIndex },
         { ...call, at: parseEndpoint(addr) },
       );
-      const hash = await inTime(answer, limits.nodeMs);
+      const hash = await inTime(answer, nodeMs);
       return hash === undefined ? undefined : ([id, hash.appliedHash] as const);
     }),
   );
@@ -135,11 +139,12 @@ async function statusesOf(
   { cluster }: StatusClient,
   { signal }: CallOptions,
   nodes: readonly Node[],
+  nodeMs: number,
 ): Promise<(readonly [id: string, status: mokv.v1.StatusResponse])[]> {
-  const call = { deadline: Date.now() + limits.nodeMs, signal };
+  const call = { deadline: Date.now() + nodeMs, signal };
   const answers = await Promise.all(
     nodes.map(async ({ id, addr }) => {
-      const status = await inTime(cluster.statusAt(addr, call), limits.nodeMs);
+      const status = await inTime(cluster.statusAt(addr, call), nodeMs);
       return status?.nodeId === id ? ([id, status] as const) : undefined;
     }),
   );

@@ -8,6 +8,7 @@ import {
   commandRule,
   countRule,
   deadServerTimeoutRule,
+  electionTimeoutRule,
   fileOrStreamRule,
   hostPortRule,
   hostPortsRule,
@@ -66,7 +67,7 @@ export interface ConfigKey<T = unknown> {
  * All keys of the configuration, in the order in which they are shown. The key `rpc-port` is also the flag
  * `--rpc-port` and the environment variable `MOKV_RPC_PORT`. mökv does not have these keys: the advertised addresses,
  * founders, statefulset, set-aside, non-voter, insecure, the gossip keys, the tls-* keys, leave-on-terminate, remove-dead-after,
- * verify-every, cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
+ * election-timeout, verify-every, cert-dir, metrics-addr, log-format, the audit and backup keys, reflection and the limits.
  */
 export const configKeys = {
   'data-dir': {
@@ -262,6 +263,12 @@ export const configKeys = {
     rule: deadServerTimeoutRule,
     default: 'never',
     help: 'time after which the leader removes a node that it has not heard from, provided that at least three healthy voters remain',
+  },
+  'election-timeout': {
+    topic: 'cluster',
+    rule: electionTimeoutRule,
+    default: '1s',
+    help: 'time without a leader before an election, which the other timeouts follow; ten times the longest round trip between nodes',
   },
   'metrics-addr': {
     topic: 'observability',

@@ -43,6 +43,7 @@ it('shows every key with its value and its source', async () => {
     'leave-on-terminate        false                    default',
     'verify-every              10m                      default',
     'remove-dead-after         never                    default',
+    'election-timeout          1s                       default',
     'metrics-addr              127.0.0.1                default',
     'metrics-port              4000                     default',
     'log-level                 warn                     env MOKV_LOG_LEVEL',

@@ -23,6 +23,7 @@ describe('loadConfig without a file', () => {
       dataDir: '/home/anna/.mokv/data',
       nodeName: 'web-1',
       verifyEveryMs: 600_000,
+      electionTimeoutMs: 1000,
       bindAddress: { host: '127.0.0.1', port: 8401 },
       rpcAddress: { host: '127.0.0.1', port: 8400 },
       advertised: {

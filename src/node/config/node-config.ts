@@ -91,6 +91,7 @@ export interface NodeConfig {
   };
   /** Undefined if failed nodes are never removed. */
   readonly removeDeadAfterMs: number | undefined;
+  readonly electionTimeoutMs: number;
 }
 
 export type WrittenValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name> };
@@ -143,6 +144,7 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
       connectionsPerAddressMax: values['connections-per-addr-max'],
     },
     removeDeadAfterMs: values['remove-dead-after'],
+    electionTimeoutMs: durationMsOf(values['election-timeout']),
   };
 }
 

@@ -1,6 +1,7 @@
 import { getCiphers } from 'node:tls';
 import * as z from 'zod';
 import { isClusterId } from '../../shared/cluster-identity.ts';
+import { electionTimeouts } from '../../shared/election-timeout.ts';
 import {
   type HostPort,
   isEveryAddress,
@@ -172,6 +173,16 @@ export const verifyIntervalRule: ValueRule<string> = {
   expected: 'never, or a time such as 10m, from 1s to 24d',
 };
 
+export const electionTimeoutRule: ValueRule<string> = {
+  form: 'text',
+  schema: z.string().refine((text) => {
+    const timeoutMs = durationMsOf(text);
+    return timeoutMs >= electionTimeouts.defaultMs && timeoutMs <= electionTimeouts.msMax;
+  }),
+  expected: 'a time such as 3s or 1500ms, from 1s to 10s',
+  placeholder: 'TIME',
+};
+
 /** A command for the shell, or an empty text for none. It may have several lines. */
 export const commandRule: ValueRule<string> = {
   form: 'text',
@@ -281,6 +292,7 @@ const limits = {
 } as const;
 
 const unitMs: Readonly<Record<string, number>> = {
+  ms: 1,
   s: 1000,
   m: 60_000,
   h: 3_600_000,
@@ -289,7 +301,7 @@ const unitMs: Readonly<Record<string, number>> = {
 
 /** The milliseconds of a time such as `10m`; 0 for any other text. */
 export function durationMsOf(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,7})([smhd])$/.exec(text) ?? [];
+  const [, digits = '', unit = ''] = /^(\d{1,7})(ms|[smhd])$/.exec(text) ?? [];
   return Number(digits) * (unitMs[unit] ?? 0);
 }
 

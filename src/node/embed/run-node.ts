@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, KvClient } from 'mokv';
 import { certificatePaths } from '../../pki/certificate-files.ts';
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
 import { poll } from '../../shared/poll.ts';
@@ -79,7 +80,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   shutdown.add(() => node.stop());
   if (isAlone) {
     const isDecided = () => failures.length > 0 || node.isReady() || undefined;
-    const isInTime = await poll(limits.readyMs, isDecided, limits.pollMs);
+    const isInTime = await poll(scaled(limits.readyMs, config), isDecided, limits.pollMs);
     if (failures.length > 0) throw failures[0];
     if (!isInTime) throw needsOthers(config.dataDir);
     isStarting = false;

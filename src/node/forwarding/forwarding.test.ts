@@ -156,6 +156,7 @@ function write(node: TestNode, timeoutMs = 10_000) {
 
 class TestNode {
   readonly isHeldUp = false;
+  readonly electionTimeoutMs = 1000;
   readonly status = () => expect.fail('no call requires a leader');
   readonly id: string;
   clusterId: string | undefined;

@@ -91,7 +91,7 @@ export class Forwarding implements LeaderCalls {
 
   /** Tries again while nobody leads, or the node that did refuses the call. */
   async #executeSoon(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
-    const giveUpMs = endOfLeaderWait(call);
+    const giveUpMs = endOfLeaderWait(call, this.#options.node);
     for (;;) {
       const ending = await this.#attempt(call);
       if (ending.type !== 'failure' || !isRefusal(ending)) return ending;

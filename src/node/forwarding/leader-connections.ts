@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { scaled } from '../../shared/election-timeout.ts';
 import type { Leader } from '../raft/output.ts';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
 import type { LocalNode } from '../server/local-node.ts';
@@ -13,7 +14,7 @@ const limits = {
 } as const;
 
 export interface LeaderConnectionsOptions {
-  readonly node: Pick<LocalNode, 'id' | 'leader' | 'clusterId'>;
+  readonly node: Pick<LocalNode, 'id' | 'leader' | 'clusterId' | 'electionTimeoutMs'>;
   /** Resolves with undefined if the program of the leader takes no calls. */
   dial(leader: Leader, signal: AbortSignal): Promise<Duplex | undefined>;
 }
@@ -79,7 +80,7 @@ export class LeaderConnections {
     for (const [id, used] of this.#used) {
       used.connection.look();
       if (id === leaderId) used.ledMs = nowMs;
-      else if (nowMs - used.ledMs > limits.formerLeaderMs) {
+      else if (nowMs - used.ledMs > scaled(limits.formerLeaderMs, this.#options.node)) {
         used.connection.close('it leads no longer');
         this.#used.delete(id);
       }

@@ -54,6 +54,8 @@ export interface GossipNodeOptions {
   readonly keyFile: string | undefined;
   /** Members to join. While this node is alone it tries them again and again. */
   readonly seeds: readonly HostPort[];
+  /** The time for the answer to a probe, and for a suspect to object, follow it. By default it is that of a LAN. */
+  readonly probeIntervalMs?: number;
   /** The file that keeps the members for the next start, if there is to be one. */
   readonly snapshotFile: string | undefined;
   readonly log: Logger;
@@ -123,6 +125,7 @@ export class GossipNode {
 
   constructor(options: GossipNodeOptions, { stored, opened, sockets, endpoint }: GossipNodeParts) {
     const keyring = stored?.keyring;
+    const { probeIntervalMs = profile.probeIntervalMs } = options;
     this.#options = options;
     this.#log = new GossipLog(options.log);
     this.#opened = opened;
@@ -134,7 +137,12 @@ export class GossipNode {
       name: options.name,
       endpoint,
       tags: options.tags,
-      settings: { ...profile, packetOverheadBytes: packetOverheadBytes(keyring) },
+      settings: {
+        ...profile,
+        probeIntervalMs,
+        probeTimeoutMs: probeIntervalMs / 2,
+        packetOverheadBytes: packetOverheadBytes(keyring),
+      },
       random: Math.random,
       now: performance.now(),
       ...(opened === undefined ? {} : { restored: opened.restored }),

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, isEveryAddress, isLoopback } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
@@ -83,6 +84,7 @@ export async function startGossip(
     tags: tagsOf(tags, []),
     keyFile: config.gossipKeyFile,
     seeds: config.startJoinAddresses,
+    probeIntervalMs: config.electionTimeoutMs,
     snapshotFile: join(config.dataDir, 'gossip.snapshot'),
     log,
     onEvent: (event) => {
@@ -166,7 +168,7 @@ async function leave(
   await pool.leave();
   if (isAlone) return;
   const isMember = () => serverOf(replica.status().configuration, config.nodeName) !== undefined;
-  const deadline = performance.now() + limits.removalMs;
+  const deadline = performance.now() + scaled(limits.removalMs, replica.settings);
   while (isMember() && performance.now() < deadline) await delay(limits.pollMs);
   if (isMember()) log.warn({}, 'left the pool, but the cluster still counts on this node');
 }

@@ -43,6 +43,14 @@ describe('startBootstrap', () => {
     expect(bootstrapped).toBeUndefined();
   });
 
+  it('listens longer with a longer election timeout', async () => {
+    start({ bootstrap: true, electionTimeoutMs: 5000 });
+    await vi.advanceTimersByTimeAsync(5999);
+    expect(bootstrapped).toBeUndefined();
+    await vi.advanceTimersByTimeAsync(1);
+    expect(bootstrapped).toBeDefined();
+  });
+
   it('founds nothing on a node that has data', async () => {
     term = 1;
     start({ bootstrap: true, isUnknown: true });
@@ -156,6 +164,7 @@ describe('startBootstrap', () => {
         founders: [],
         startJoinAddresses: [],
         statefulSet: undefined,
+        electionTimeoutMs: 1000,
         ...keys,
       },
       isUnknown,

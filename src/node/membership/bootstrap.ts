@@ -1,3 +1,4 @@
+import { scaled } from '../../shared/election-timeout.ts';
 import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { majorityOf } from '../../shared/majority.ts';
@@ -13,6 +14,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import { foundersTagOf, gossipTags, knowsCluster } from './reconcile-steps.ts';
 
+/** All but `pollMs` grow with the election timeout. */
 const limits = {
   /**
    * A leader that has this node as a member contacts it at least once a second. So a node that lost its disk is
@@ -29,7 +31,13 @@ const limits = {
 export interface BootstrapOptions {
   readonly config: Pick<
     NodeConfig,
-    'nodeName' | 'advertised' | 'bootstrap' | 'founders' | 'startJoinAddresses' | 'statefulSet'
+    | 'nodeName'
+    | 'advertised'
+    | 'bootstrap'
+    | 'founders'
+    | 'startJoinAddresses'
+    | 'statefulSet'
+    | 'electionTimeoutMs'
   >;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;
@@ -47,7 +55,7 @@ export function startBootstrap(options: BootstrapOptions): () => void {
   const { nodeName, founders } = config;
   if (replica.status().term > 0) return () => undefined;
   if (config.bootstrap) {
-    const waitMs = isUnknown ? 0 : limits.hearingMs;
+    const waitMs = isUnknown ? 0 : scaled(limits.hearingMs, config);
     const timer = setTimeout(() => bootstrapWith([nodeName], options), waitMs);
     return () => clearTimeout(timer);
   }
@@ -63,7 +71,8 @@ export function startBootstrap(options: BootstrapOptions): () => void {
       return;
     }
     waitedMs += limits.pollMs;
-    if (waitedMs < limits.missingFounderMs && missingFounders(options).length > 0) return;
+    const isPatient = waitedMs < scaled(limits.missingFounderMs, config);
+    if (isPatient && missingFounders(options).length > 0) return;
     clearInterval(timer);
     bootstrapWith(founders, options);
   }, limits.pollMs);
@@ -75,12 +84,15 @@ function awaitCluster(options: BootstrapOptions): () => void {
   const { config, replica, log } = options;
   if (config.statefulSet !== undefined) return () => undefined;
   let warned: string | undefined;
-  const timer = setInterval(() => {
-    if (replica.status().term > 0) return clearInterval(timer);
-    const { reason, hint } = whyNotAdded(options);
-    if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
-    warned = reason;
-  }, limits.addedMs);
+  const timer = setInterval(
+    () => {
+      if (replica.status().term > 0) return clearInterval(timer);
+      const { reason, hint } = whyNotAdded(options);
+      if (reason !== warned) log.warn({ reason, hint }, 'waits for a cluster to add this node');
+      warned = reason;
+    },
+    scaled(limits.addedMs, config),
+  );
   return () => clearInterval(timer);
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
 import { absentMember, notLeader } from '../../shared/leader-errors.ts';
@@ -26,6 +27,7 @@ import type {
 import type { ProbedPeer } from '../transport/probe-peer.ts';
 import { isReachable, okToStop } from './voter-health.ts';
 
+/** The limits on round trips between nodes grow with the election timeout. */
 const limits = {
   probeMs: 200,
   /** The time limit for an earlier change, or for the first commit of this leader. */
@@ -68,7 +70,7 @@ export class Membership implements ClusterMembership {
   }
 
   /** Rejects unless a server with a peer certificate of this name answers at the address and can be a member. */
-  async prove({ id, address }: Address, waitMs: number = limits.turnMs): Promise<ProvedMember> {
+  async prove({ id, address }: Address, waitMs?: number): Promise<ProvedMember> {
     checkMember(id, address);
     this.#leading();
     const proved = { id, address, ...(await this.#prove({ id, address }, waitMs)) };
@@ -125,7 +127,7 @@ export class Membership implements ClusterMembership {
     if (target !== undefined) this.#server(target);
     const answer = this.#replica.transferLeadership(target);
     if (answer.type !== 'transferring' || !('target' in answer)) throw errorOfRefusal(answer);
-    const ending = await poll(limits.transferMs, () => {
+    const ending = await poll(this.#scaled(limits.transferMs), () => {
       const status = this.#replica.status();
       return status.isTransferring || status.leader === undefined ? undefined : status;
     });
@@ -146,8 +148,8 @@ export class Membership implements ClusterMembership {
   }
 
   /** Waits until the server answers at its address with the certificate of its name. */
-  async #prove(peer: Address, waitMs: number): Promise<ProbedPeer> {
-    const deadline = performance.now() + Math.min(waitMs, limits.turnMs);
+  async #prove(peer: Address, waitMs = Number.POSITIVE_INFINITY): Promise<ProbedPeer> {
+    const deadline = performance.now() + Math.min(waitMs, this.#scaled(limits.turnMs));
     for (;;) {
       try {
         return await this.#probe(peer, this.#leading().term);
@@ -173,7 +175,7 @@ export class Membership implements ClusterMembership {
 
   /** Waits until no other change is under way, proposes this one, and resolves when it is applied. */
   async #change(change: ConfigurationChange, check = (): void => {}): Promise<void> {
-    const answer = await poll(limits.turnMs, () => {
+    const answer = await poll(this.#scaled(limits.turnMs), () => {
       check();
       const attempt = this.#replica.changeConfiguration(change);
       return attempt.type === 'changeInProgress' ? undefined : attempt;
@@ -211,6 +213,10 @@ export class Membership implements ClusterMembership {
     );
   }
 
+  #scaled(ms: number): number {
+    return scaled(ms, this.#replica.settings);
+  }
+
   #leading(): RaftStatus {
     const status = this.#replica.status();
     if (status.role !== 'leader') throw notLeader(status.leader);
@@ -242,7 +248,8 @@ export class Membership implements ClusterMembership {
       const ids = [leader?.id, ...answering.map((peer) => peer.id)];
       return remaining.filter((voter) => ids.includes(voter.id)).length;
     };
-    if (await poll(limits.firstAnswersMs, () => voting() >= quorum || undefined)) return;
+    if (await poll(this.#scaled(limits.firstAnswersMs), () => voting() >= quorum || undefined))
+      return;
     const arithmetic = `of the ${remaining.length} voters left, ${voting()} can vote and a quorum needs ${quorum}`;
     throw new MokvError('CONDITION_FAILED', `without ${id} the cluster would stop: ${arithmetic}`, {
       hint: 'bring a voter back or add one first',

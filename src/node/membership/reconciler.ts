@@ -1,3 +1,4 @@
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
@@ -162,7 +163,7 @@ export class MembershipReconciler {
     if (type !== 'readd') return true;
     const since = this.#emptySince.get(id) ?? now;
     this.#emptySince.set(id, since);
-    return now - since >= limits.emptyVoterMs;
+    return now - since >= scaled(limits.emptyVoterMs, this.#options.raft());
   }
 
   /**

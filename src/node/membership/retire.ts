@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { scaled } from '../../shared/election-timeout.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { poll } from '../../shared/poll.ts';
 import type { Journal } from '../observability/journal.ts';
@@ -36,7 +37,10 @@ export async function retire(options: RetireOptions): Promise<void> {
   await setImmediate();
   const { term } = replica.status();
   if (!replica.retire()) return;
-  await poll(limits.handOverMs, () => isDecided(replica, term) || undefined);
+  await poll(
+    scaled(limits.handOverMs, replica.settings),
+    () => isDecided(replica, term) || undefined,
+  );
   const { role, leader } = replica.status();
   if (role !== 'leader' && leader !== undefined) {
     log.info({ leader: leader.id }, 'leadership handed over');

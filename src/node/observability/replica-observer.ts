@@ -100,6 +100,12 @@ function logRaftEvent(log: Logger, event: RaftEvent): void {
     case 'blanknessEnded':
       log.info({ cause: event.cause }, 'this node votes from now on');
       break;
+    case 'electionTimeoutChanged':
+      log.info(
+        { ms: event.electionTimeoutMs },
+        'runs by the longest election-timeout of all members',
+      );
+      break;
     case 'foreignCluster':
       log.error({ peer: event.peer, cluster: event.clusterId }, foreignClusterText(event));
       break;

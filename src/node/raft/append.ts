@@ -5,6 +5,7 @@ import type { AppendEntries } from './messages.ts';
 import { rejectionTo, responseTo } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
+import { followLeaderTimeout } from './timeouts.ts';
 
 /**
  * Handles AppendEntries as a follower (Raft paper figure 2, raft-wire §5). A success response
@@ -53,6 +54,7 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, now } = state;
   state.lag.committed(request.commitBound ?? commitIndex, now);
   state.paceMs = request.paceMs ?? 0;
+  followLeaderTimeout(state, request);
   return {
     success: !withholdsSuccess(state, request),
     ...persistence.writeTimes(now),

@@ -4,6 +4,7 @@ import { votersOf } from './membership/configuration.ts';
 import { type AppendEntriesResponse, isBusy } from './messages.ts';
 import type { Progress } from './progress.ts';
 import { type Leadership, type RaftState, type ReadRound, requestTo } from './state.ts';
+import { timeoutToTell } from './timeouts.ts';
 
 const limits = {
   /**
@@ -82,6 +83,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
     heartbeat: true,
     commitBound: commitBound(state, leadership),
     paceMs: state.paceMs,
+    electionTimeoutMs: timeoutToTell(state.settings.electionTimeoutMs),
   });
 }
 

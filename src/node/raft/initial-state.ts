@@ -47,6 +47,7 @@ export function initialState(options: RaftOptions): RaftState {
     ownAddresses: new Set([address]),
     addressInRequest: undefined,
     probingSince: undefined,
+    ownSettings: settings,
     settings,
     random,
     clusterVersion,

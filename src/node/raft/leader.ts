@@ -10,6 +10,7 @@ import { beginReadRound, finishReadRound } from './read-index.ts';
 import { dropRemovedPeers, expireRequests, replicate } from './replication.ts';
 import { stepDown } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
+import { adoptLongestTimeout } from './timeouts.ts';
 import { continueTransfer, tickTransfer } from './transfer.ts';
 
 /** Acts on everything that has arrived since the last call: commits, answers reads, replicates. */
@@ -29,6 +30,7 @@ export function advanceLeader(state: RaftState, leadership: Leadership): void {
 }
 
 export function tickLeader(state: RaftState, leadership: Leadership): void {
+  adoptLongestTimeout(state, leadership);
   if (!isInGrace(state)) {
     for (const peer of leadership.peers.values()) expireRequests(state, peer);
   }

@@ -28,6 +28,8 @@ interface Envelope {
  */
 interface Response extends Envelope {
   readonly clusterVersion?: number | undefined;
+  /** The one that its sender is configured with; undefined for the default (timeouts.ts). */
+  readonly electionTimeoutMs?: number | undefined;
   /** The node that sent the request was removed from the cluster. */
   readonly isRemovalNotice?: boolean | undefined;
 }
@@ -52,6 +54,8 @@ export interface AppendEntries extends Envelope {
   readonly commitBound?: number | undefined;
   /** With it: how long a write takes on the fastest majority of the disks. */
   readonly paceMs?: number | undefined;
+  /** With it: the longest of all members; undefined for the default (timeouts.ts). */
+  readonly electionTimeoutMs?: number | undefined;
   /**
    * Not on the wire. The receiver sets it if it knows that the sender fills a request up to this
    * many entries, whatever their size.

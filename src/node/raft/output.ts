@@ -64,6 +64,7 @@ export type RaftEvent =
     }
   /** The votes and acknowledgements of this node count from now on (membership/blank.ts). */
   | { readonly type: 'blanknessEnded'; readonly cause: string }
+  | { readonly type: 'electionTimeoutChanged'; readonly electionTimeoutMs: number }
   /**
    * A node of another cluster sent a message. The two exchange nothing. `clusterId` is undefined
    * for a leader that knows none.

@@ -48,6 +48,8 @@ export interface Progress {
    * (membership/blank.ts).
    */
   acceptsHeartbeats: boolean;
+  /** The one that it is configured with, or 0 for the default. Undefined until it has responded. */
+  electionTimeoutMs: number | undefined;
   /** When the peer last responded to this leader. */
   contactAt: number | undefined;
   /** How long its disk takes (`WriteTimes`), as it last said. An older program does not say. */
@@ -107,6 +109,7 @@ export function newProgress(
     heartbeatAt: Number.NEGATIVE_INFINITY,
     heartbeatMs: Number.POSITIVE_INFINITY,
     acceptsHeartbeats: false,
+    electionTimeoutMs: undefined,
     contactAt: undefined,
     writingMs: 0,
     lastWriteMs: 0,

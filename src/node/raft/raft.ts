@@ -29,6 +29,7 @@ import type { Write } from './persistence.ts';
 import { askReadIndex, expireForwardedReads, failReadRequest, forwardReads } from './read-index.ts';
 import { isSnapshotAwaited, onRequestLost, syncPeers } from './replication.ts';
 import { stepDown } from './role.ts';
+import type { RaftSettings } from './settings.ts';
 import { onSnapshotTaken } from './snapshot.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
 import { type Currency, currencyOf, type RaftStatus, statusOf } from './status.ts';
@@ -269,6 +270,11 @@ export class Raft {
   /** Whether a linearizable read would wait much longer here than on the leader. */
   get isHeldUp(): boolean {
     return isHeldUp(this.#state);
+  }
+
+  /** As they are in force (timeouts.ts). */
+  get settings(): RaftSettings {
+    return this.#state.settings;
   }
 
   get term(): number {

@@ -2,6 +2,7 @@ import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { displacedFrom } from './membership/relocation.ts';
 import type { RaftRequest, RaftResponse } from './messages.ts';
 import { knownCluster, type RaftState } from './state.ts';
+import { timeoutToTell } from './timeouts.ts';
 
 /** Returns the response to a request that is refused. It grants and changes nothing. */
 export function rejectionTo(state: RaftState, request: RaftRequest): RaftResponse {
@@ -40,6 +41,7 @@ export function responseTo(state: RaftState, request: RaftRequest) {
     term: state.persistence.term,
     clusterId: knownCluster(state)?.id,
     clusterVersion: version === clusterVersions.first ? undefined : version,
+    electionTimeoutMs: timeoutToTell(state.ownSettings.electionTimeoutMs),
   };
 }
 

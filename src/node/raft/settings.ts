@@ -1,13 +1,11 @@
+import { electionTimeouts } from '../../shared/election-timeout.ts';
+
 /**
  * The defaults are those of hashicorp/raft where it has the setting (raft-wire §6). Times are in
  * milliseconds.
  */
 export interface RaftSettings {
-  /**
-   * A follower that hears nothing for a random time in [t, 2t) campaigns. The default is at least
-   * 1000, because garbage collection and large scans can block Node's event loop for some hundred
-   * milliseconds.
-   */
+  /** A follower that hears nothing for a random time in [t, 2t) campaigns. */
   readonly electionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
   /** A leader that hears from no quorum for this long steps down. At most the election timeout. */
@@ -31,7 +29,7 @@ export interface RaftSettings {
 }
 
 export const defaultRaftSettings: RaftSettings = {
-  electionTimeoutMs: 1000,
+  electionTimeoutMs: electionTimeouts.defaultMs,
   heartbeatIntervalMs: 100,
   leaderLeaseTimeoutMs: 500,
   rpcTimeoutMs: 2000,
@@ -43,3 +41,20 @@ export const defaultRaftSettings: RaftSettings = {
   uncommittedBytesMax: 64 * 1024 * 1024,
   preVote: true,
 };
+
+/**
+ * The other timeouts follow. The heartbeat interval does not: distance delays heartbeats, but does
+ * not thin them out, and a follower with the default timeout must find them often enough.
+ */
+export function withElectionTimeout(
+  settings: RaftSettings,
+  electionTimeoutMs: number,
+): RaftSettings {
+  const factor = electionTimeoutMs / settings.electionTimeoutMs;
+  return {
+    ...settings,
+    electionTimeoutMs,
+    leaderLeaseTimeoutMs: Math.round(settings.leaderLeaseTimeoutMs * factor),
+    rpcTimeoutMs: Math.round(settings.rpcTimeoutMs * factor),
+  };
+}

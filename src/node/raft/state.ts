@@ -30,7 +30,9 @@ export interface RaftState {
   addressInRequest: string | undefined;
   /** Since when this node has probed for another node of its name, without finding one. */
   probingSince: number | undefined;
-  readonly settings: RaftSettings;
+  /** As this node is configured, and as they are in force (timeouts.ts). */
+  readonly ownSettings: RaftSettings;
+  settings: RaftSettings;
   readonly random: Random;
   /** The newest cluster version that this program can follow. */
   readonly clusterVersion: number;

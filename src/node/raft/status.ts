@@ -19,6 +19,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
     term: persistence.term,
     leader: knownLeader(state),
     leaderContactMs: leaderContactMs(state, now),
+    electionTimeoutMs: state.settings.electionTimeoutMs,
     ...currencyOf(state, now),
     disk: { ...persistence.writeTimes(now), isSlow: hasSlowDisk(state) },
     uncommittedMs: role.type === 'leader' ? uncommittedMs(state, role, now) : 0,
@@ -117,6 +118,8 @@ export interface RaftStatus extends Currency {
   readonly uncommittedMs: number;
   /** This leader is handing leadership over. */
   readonly isTransferring: boolean;
+  /** The one in force: the longest of all members, as far as this node knows. */
+  readonly electionTimeoutMs: number;
   /** The node started with an empty disk, and its votes and acknowledgements do not count yet. */
   readonly isBlank: boolean;
   /** The node was removed from the cluster, as far as it knows. */

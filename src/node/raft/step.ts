@@ -30,6 +30,7 @@ import { rejectionTo } from './responses.ts';
 import { becomeFollower } from './role.ts';
 import { onInstallSnapshot } from './snapshot.ts';
 import type { RaftState } from './state.ts';
+import { onToldTimeout } from './timeouts.ts';
 import { onTimeoutNow } from './transfer.ts';
 import { onPreVote, onRequestVote } from './vote.ts';
 
@@ -64,6 +65,7 @@ function handleMessage(state: RaftState, message: RaftMessage): void {
     else handleRequest(state, message);
   } else {
     if (message.isRemovalNotice === true) onRemovalNotice(state, message);
+    onToldTimeout(state, message);
     handleResponse(state, message);
   }
 }

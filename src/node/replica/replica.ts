@@ -107,6 +107,10 @@ export class Replica {
     return this.#raft.isHeldUp;
   }
 
+  get settings(): Raft['settings'] {
+    return this.#raft.settings;
+  }
+
   get term(): number {
     return this.#raft.term;
   }

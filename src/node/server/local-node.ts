@@ -22,6 +22,8 @@ export interface LocalNode extends StoreClock {
   /** May be this node. Undefined while none is known. */
   readonly leader: Leader | undefined;
   readonly term: number;
+  /** The one in force. The time for an election, or for an answer of the leader, grows with it. */
+  readonly electionTimeoutMs: number;
   /** It follows, and is behind, outvoted, or has a much slower disk than the others. The leader answers its reads. */
   readonly isHeldUp: boolean;
   /** Its contents differ from those of the majority, so nothing may be answered from them. */

@@ -41,6 +41,9 @@ export function localNodeOf(
     get term() {
       return replica.term;
     },
+    get electionTimeoutMs() {
+      return replica.settings.electionTimeoutMs;
+    },
     get revision() {
       return replica.store.revision;
     },

@@ -6,7 +6,6 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
 import type { Store } from '../kv/store.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import type { RaftSettings } from '../raft/settings.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -23,7 +22,6 @@ import type { Shutdown } from './shutdown.ts';
 export interface PeerTransportOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
-  readonly settings: RaftSettings;
   readonly authorization: Authorization;
   readonly storage: Storage;
   readonly received: ReceivedStores;
@@ -47,7 +45,7 @@ export function startPeerTransport(
   shutdown: Shutdown,
   options: PeerTransportOptions,
 ): RaftTransport {
-  const { config, log, settings, storage, replica, lastSeen, onCannotJoin } = options;
+  const { config, log, storage, replica, lastSeen, onCannotJoin } = options;
   const { certificates, authorization, revocations } = options;
   // A cluster with an id has no nodes of mökv, and the core refuses their requests.
   const isGoMember = (id: string) =>
@@ -56,7 +54,11 @@ export function startPeerTransport(
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
     gossipAddress: formatHostPort(config.advertised.gossip),
-    settings,
+    settings: {
+      get rpcTimeoutMs() {
+        return replica().settings.rpcTimeoutMs;
+      },
+    },
     security: certificates && peerSecurity(certificates, authorization, revocations),
     random: Math.random,
     lastSeen,

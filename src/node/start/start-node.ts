@@ -24,7 +24,7 @@ import { logCatchUp, Readiness, type ReadinessState } from '../observability/rea
 import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
-import { defaultRaftSettings as settings } from '../raft/settings.ts';
+import { defaultRaftSettings, withElectionTimeout } from '../raft/settings.ts';
 import type { ReplicaPorts } from '../replica/ports.ts';
 import { Replica } from '../replica/replica.ts';
 import { defaultSnapshotLimits } from '../replica/snapshots.ts';
@@ -153,7 +153,7 @@ async function startParts(
   const transport = startPeerTransport(shutdown, {
     onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
     lastSeen: (id: string) => access.rpcAddressOf(id),
-    ...{ config, log, settings, authorization, storage, received, isOutvoted, ...tls },
+    ...{ config, log, authorization, storage, received, isOutvoted, ...tls },
     ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
   });
   const changes = new ChangeFeed();
@@ -330,7 +330,7 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
   return new Raft({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
-    settings,
+    settings: withElectionTimeout(defaultRaftSettings, config.electionTimeoutMs),
     random: Math.random,
     clusterVersion: clusterVersions.current,
     durable,

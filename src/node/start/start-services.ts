@@ -123,6 +123,7 @@ export async function startServices(
         tls: () => tlsStatusOf(certificates),
         revocations: () => revocationsOf(options),
         storeBytesMax: config.limits.storeBytesMax,
+        ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),
       ...observationRpcs(options),

@@ -46,16 +46,18 @@ export interface Dialled {
 /**
  * Connects to a peer's Raft port: TCP, then the byte 1, then TLS. Without `security`, the greeting
  * of mokv nodes replaces TLS. The signal can abort the attempt. Afterwards the caller must destroy
- * the socket.
+ * the socket. `onAccepted` is called when something listens there, whatever it is.
  */
 export async function dialPeer(
   peer: Peer,
   security: TransportSecurity | undefined,
   signal: AbortSignal,
+  onAccepted?: () => void,
 ): Promise<Dialled> {
   const address = hostAndPort(peer.address);
-  if (security === undefined) return dialPlain(peer.id, address, signal);
+  if (security === undefined) return dialPlain(peer.id, address, signal, onAccepted);
   return opened(address, signal, async (socket) => {
+    onAccepted?.();
     const server = { id: peer.id, host: address.host };
     const tls = await secured(server, socket, security, [mokvProtocol]);
     return { socket: tls, speaksMokv: tls.alpnProtocol === mokvProtocol };
@@ -67,8 +69,14 @@ export async function dialPeer(
  * connection, so it is dialled again without a greeting. A node that requires TLS also closes the
  * connection, and must be recognized before that.
  */
-async function dialPlain(id: ServerId, address: HostPort, signal: AbortSignal): Promise<Dialled> {
+async function dialPlain(
+  id: ServerId,
+  address: HostPort,
+  signal: AbortSignal,
+  onAccepted: (() => void) | undefined,
+): Promise<Dialled> {
   const greeted = await opened(address, signal, async (socket) => {
+    onAccepted?.();
     return (await isGreeted(socket, id, 'raft')) ? socket : undefined;
   });
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };

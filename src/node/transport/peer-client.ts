@@ -77,7 +77,8 @@ export class PeerClient {
       this.#transfer = undefined;
       return !transfer.signal.aborted;
     };
-    sendSnapshot(request, { ...this.#options, signal: transfer.signal }).then(
+    const { rpcTimeoutMs } = this.#options.settings;
+    sendSnapshot(request, { ...this.#options, rpcTimeoutMs, signal: transfer.signal }).then(
       (answer) => {
         if (!end()) return;
         if (answer.type === 'answered') this.#options.onResponse(answer.message);

@@ -4,6 +4,7 @@ import { quoted } from '../../shared/quoted.ts';
 import type { Random } from '../../shared/random.ts';
 import { onRetired } from '../../shared/retired-connection.ts';
 import type { AppendEntries, RaftRequest, RaftResponse } from '../raft/messages.ts';
+import type { RaftSettings } from '../raft/settings.ts';
 import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
@@ -20,10 +21,10 @@ export const limits = {
    */
   readTurns: 3,
   /**
-   * A retired connection stays open for this time after its last use, while the next one is made. A
-   * follower takes the end of its leader's last connection for a crash.
+   * In request timeouts: a retired connection stays open for this time after its last use, while
+   * the next one is made. A follower takes the end of its leader's last connection for a crash.
    */
-  lingerMs: 3000,
+  lingerTimeouts: 1.5,
   delayMsMin: 10,
   delayMsMax: 1000,
 } as const;
@@ -31,7 +32,8 @@ export const limits = {
 export interface PeerConnectionOptions {
   dial(signal: AbortSignal): Promise<Duplex>;
   readonly encoder: RequestEncoder;
-  readonly rpcTimeoutMs: number;
+  /** Read at each use, because it follows the cluster. */
+  readonly settings: Pick<RaftSettings, 'rpcTimeoutMs'>;
   readonly random: Random;
   onResponse(response: RaftResponse): void;
   /** Called for each request that will get no response, but never from inside `send`. */
@@ -97,19 +99,19 @@ export class PeerConnection {
       return;
     }
     this.#leaveRetired();
-    const deadline = performance.now() + this.#options.rpcTimeoutMs;
+    const deadline = performance.now() + this.#options.settings.rpcTimeoutMs;
     this.#lastDeadline = deadline;
     this.#pending.push({ request, bytes, deadline });
     this.#pendingBytes += bytes.length;
     if (this.#state.type === 'open') this.#state.socket.write(bytes);
     if (this.#state.type === 'idle') this.#connect();
-    if (this.#timer === undefined) this.#setTimer(this.#options.rpcTimeoutMs);
+    if (this.#timer === undefined) this.#setTimer(this.#options.settings.rpcTimeoutMs);
   }
 
   /** Starts the time of the waiting requests again, because the peer is still at work on them. */
   prolong(): void {
     if (this.#state.type !== 'open') return;
-    const deadline = performance.now() + this.#options.rpcTimeoutMs;
+    const deadline = performance.now() + this.#options.settings.rpcTimeoutMs;
     for (const pending of this.#pending) pending.deadline = deadline;
   }
 
@@ -132,7 +134,8 @@ export class PeerConnection {
     const state = this.#state;
     if (state.type !== 'open' || state.socket !== this.#retired || this.#pending.length > 0) return;
     this.#state = { type: 'idle' };
-    setTimeout(() => state.socket.destroy(), limits.lingerMs).unref();
+    const lingerMs = limits.lingerTimeouts * this.#options.settings.rpcTimeoutMs;
+    setTimeout(() => state.socket.destroy(), lingerMs).unref();
   }
 
   #mayTake(bytes: number): boolean {
@@ -229,7 +232,7 @@ export class PeerConnection {
   }
 
   #checkTimes(): void {
-    const { rpcTimeoutMs } = this.#options;
+    const { rpcTimeoutMs } = this.#options.settings;
     const now = performance.now();
     const head = this.#pending[0];
     if (head === undefined) {
@@ -248,7 +251,7 @@ export class PeerConnection {
     if (this.#pending[0] !== head || performance.now() < head.deadline) {
       if (this.#timer === undefined && this.#state.type !== 'closed') this.#checkTimes();
     } else if (turns > 0) setImmediate(() => this.#expire(head, turns - 1));
-    else this.#fail(`no answer within ${this.#options.rpcTimeoutMs} ms`);
+    else this.#fail(`no answer within ${this.#options.settings.rpcTimeoutMs} ms`);
   }
 
   #endIdle(): void {
@@ -332,6 +335,7 @@ function isSameFrame(a: AppendEntries, b: AppendEntries): boolean {
     a.heartbeat === b.heartbeat &&
     a.commitBound === b.commitBound &&
     a.paceMs === b.paceMs &&
+    a.electionTimeoutMs === b.electionTimeoutMs &&
     a.term === b.term &&
     a.clusterId === b.clusterId &&
     a.prevLogTerm === b.prevLogTerm &&

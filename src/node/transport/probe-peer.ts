@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
+import { electionTimeouts } from '../../shared/election-timeout.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import type { PreVote, RaftRequest, RaftResponse } from '../raft/messages.ts';
@@ -9,6 +10,14 @@ import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
 import { ResponseParser } from './rpc-parser.ts';
 import type { TransportSecurity } from './transport-security.ts';
+
+const limits = {
+  /**
+   * For whatever listens at an address of this node to say who it is. A copy that gave up too early would vote beside
+   * its original, so this is the request timeout of the longest `election-timeout`, whatever the copy is told.
+   */
+  ownerMs: 2 * electionTimeouts.msMax,
+} as const;
 
 /** What a server that may become a peer reports about itself. */
 export interface ProbedPeer {
@@ -117,20 +126,27 @@ export class SelfProbe {
     return true;
   }
 
+  /** `connectMs` limits only the first round trip, in which TCP connects. */
   async ownerOf(
     address: string,
     security: TransportSecurity | undefined,
-    timeoutMs: number,
+    connectMs: number,
   ): Promise<AddressOwner> {
-    const signal = AbortSignal.timeout(timeoutMs);
+    const attempt = new AbortController();
+    const { signal } = attempt;
+    const endAfter = (ms: number) => setTimeout(() => attempt.abort(), ms).unref();
+    const [connecting, whole] = [endAfter(connectMs), endAfter(limits.ownerMs)];
     let dialled: Dialled | undefined;
     try {
-      dialled = await dialPeer({ id: this.#self.id, address }, security, signal);
+      const peer = { id: this.#self.id, address };
+      dialled = await dialPeer(peer, security, signal, () => clearTimeout(connecting));
       return dialled.speaksMokv ? await this.#probe(dialled, signal) : 'nobody';
     } catch {
       // Whatever runs there is no node of this name that could vote.
       return 'nobody';
     } finally {
+      clearTimeout(connecting);
+      clearTimeout(whole);
       dialled?.socket.destroy();
     }
   }

@@ -39,6 +39,18 @@ describe('two transports', () => {
     expect(await one.transport.ownerOf(other.address)).toBe('nobody');
   });
 
+  it('find an original that answers after the request timeout of its copy', async () => {
+    const copy = await peers.start('n1', { settings: { rpcTimeoutMs: 200 } });
+    const original = await peers.start('n1', {
+      random: () => 0.5,
+      onMessage: ({ rpcId }) => {
+        const answer = { type: 'preVoteResponse', granted: false } as const;
+        setTimeout(() => original.transport.send({ ...original.to(copy, rpcId), ...answer }), 250);
+      },
+    });
+    expect(await copy.transport.ownerOf(original.address)).toBe('other');
+  });
+
   it('exchange every kind of request and response', async () => {
     const one = await peers.start('n1', {
       openSnapshot: async () => ({ sizeBytes: 8, chunks: repeated(Buffer.from('snap'), 2) }),

@@ -229,7 +229,7 @@ export class RaftTransport {
       },
       openSnapshot,
       encoder: this.#encoder,
-      rpcTimeoutMs: settings.rpcTimeoutMs,
+      settings,
       random,
       onResponse: (response) => onMessage(response),
       onFailed: (request) => this.#failed(request),

@@ -177,6 +177,7 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     Term: request.term,
     CommitBound: request.commitBound ?? 0,
     PaceMs: request.paceMs ?? 0,
+    TimeoutMs: request.electionTimeoutMs ?? 0,
   });
 }
 
@@ -225,6 +226,7 @@ function decodeAppendEntries(
     heartbeat: entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0,
     commitBound: record.CommitBound || undefined,
     paceMs: record.PaceMs || undefined,
+    electionTimeoutMs: record.TimeoutMs || undefined,
   };
   const problem = problemOfEntries(entries, message);
   if (problem !== undefined) throw refused(problem);

@@ -181,6 +181,7 @@ interface Header {
   readonly Dismissal: boolean;
   readonly ID: string;
   readonly ProtocolVersion: number;
+  readonly TimeoutMs: number;
 }
 
 function headerOf(response: RaftResponse): Header {
@@ -191,6 +192,7 @@ function headerOf(response: RaftResponse): Header {
     Dismissal: response.isRemovalNotice ?? false,
     ID: response.from,
     ProtocolVersion: protocolVersion,
+    TimeoutMs: response.electionTimeoutMs ?? 0,
   };
 }
 
@@ -212,6 +214,7 @@ function envelopeOf(header: Header, request: RaftRequest) {
     clusterId: header.ClusterID || undefined,
     clusterVersion: header.ClusterVersion || undefined,
     isRemovalNotice: header.Dismissal || undefined,
+    electionTimeoutMs: header.TimeoutMs || undefined,
   };
 }
 

@@ -76,6 +76,7 @@ const ofAnswer = {
   ClusterVersion: omitEmpty(uint),
   ClusterID: omitEmpty(name),
   Dismissal: omitEmpty(bool),
+  TimeoutMs: omitEmpty(uint),
 } as const;
 
 export const entryRecord = struct({
@@ -101,6 +102,7 @@ export const appendEntriesRecord = struct({
   /** Only in heartbeats, by which a follower knows whether it is current. */
   CommitBound: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
+  TimeoutMs: omitEmpty(uint),
 });
 
 export const appendEntriesResponseRecord = struct({

@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { rpcAddressOf } from '../../client/administration/cluster-view.ts';
+import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Answer, NodeAnswers } from '../lists/nodes.ts';
 import { clusterStateOf, type PollResults } from './cluster-state.ts';
@@ -46,7 +47,7 @@ export class ClusterPoll {
   async pollConnected(signal: AbortSignal): Promise<number> {
     const { client, updates, intervalMs } = this.#context;
     try {
-      const deadline = Date.now() + limits.firstMs;
+      const deadline = this.#deadline(limits.firstMs);
       const value = await client.cluster.status({ deadline, signal });
       this.#first = { value, atMs: Date.now() };
       updates.add({ type: 'connected' }, this.#failures > 0 ? 'soon' : 'later');
@@ -65,7 +66,7 @@ export class ClusterPoll {
     const { role, leaderId = '' } = this.#first?.value ?? {};
     if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
     try {
-      const deadline = Date.now() + limits.nodeMs;
+      const deadline = this.#deadline(limits.nodeMs);
       const value = await this.#context.client.cluster.leaderStatus({ deadline, signal });
       return { value, atMs: Date.now() };
     } catch (error) {
@@ -77,7 +78,7 @@ export class ClusterPoll {
   async pollPool(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
     try {
-      const deadline = Date.now() + limits.poolMs;
+      const deadline = this.#deadline(limits.poolMs);
       this.#pool = { value: await client.gossip.members({ deadline, signal }), atMs: Date.now() };
       this.#publish();
     } catch (error) {
@@ -91,7 +92,7 @@ export class ClusterPoll {
     const { client, intervalMs } = this.#context;
     const before = this.#nodes.get(id);
     const begun = performance.now();
-    const deadline = Date.now() + limits.nodeMs;
+    const deadline = this.#deadline(limits.nodeMs);
     try {
       const value = await client.cluster.statusAt(addr, { deadline, signal });
       if (signal.aborted) return 0;
@@ -118,6 +119,11 @@ export class ClusterPoll {
 
   forget(id: string): void {
     this.#nodes.delete(id);
+  }
+
+  /** A cluster with a longer election timeout has distant nodes. */
+  #deadline(ms: number): number {
+    return Date.now() + (this.#first === undefined ? ms : scaled(ms, this.#first.value));
   }
 
   #failed(error: unknown): number {

@@ -30,6 +30,7 @@ export function clusterStateOf(results: PollResults, nowMs: number): ClusterStat
     connectedId: results.first.value.nodeId,
     leaderId: status.leaderId === '' ? undefined : status.leaderId,
     term: Math.max(status.term, results.first.value.term),
+    electionTimeoutMs: status.electionTimeoutMs,
     commitIndex: status.commitIndex,
     revision: status.revision,
     keys: status.keys,

@@ -30,6 +30,7 @@ export interface ClusterState {
   /** Undefined when no leader is known. */
   readonly leaderId: string | undefined;
   readonly term: number;
+  readonly electionTimeoutMs: number;
   readonly commitIndex: number;
   readonly revision: number;
   readonly keys: number;

@@ -1,3 +1,4 @@
+import { scaled } from '../../shared/election-timeout.ts';
 import { jsonText } from '../../shared/quoted.ts';
 import { Polling } from '../source/polling.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -32,7 +33,9 @@ export async function whenAnswered(
     return latest !== undefined || failure !== undefined;
   });
   if (!isAnswered) return false;
-  await whenState({ store, signal }, limits.settleMs, (state) => {
+  const first = store.getState().cluster.latest?.value;
+  if (first === undefined) return true;
+  await whenState({ store, signal }, scaled(limits.settleMs, first), (state) => {
     const cluster = state.cluster.latest?.value;
     if (cluster === undefined) return true;
     const isAsked = cluster.nodes.every(({ rtt, addr }) => rtt.type !== 'unknown' || !addr);

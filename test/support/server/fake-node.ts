@@ -20,6 +20,7 @@ import { nodeInOrder } from '../raft/leader-status.ts';
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
   term = 3;
+  electionTimeoutMs = 1000;
   clusterId: string | undefined;
   /** Where clients reach servers, by name, when not where the configuration has them. */
   readonly clientAddresses = new Map<string, string>();

@@ -136,6 +136,7 @@ export class TestServer {
           tls: () => ({ certificateExpiryMs: 42 }),
           revocations: () => undefined,
           storeBytesMax: 0,
+          ownElectionTimeoutMs: 1000,
         },
         authorization: this.#access,
         auditFailure: () => undefined,

@@ -167,6 +167,7 @@ const examplePeers: readonly PeerRow[] = [
 export const exampleCluster: ClusterState = {
   atMs: exampleNowMs,
   connectedId: 'n1',
+  electionTimeoutMs: 1000,
   leaderId: 'n1',
   term: 7,
   commitIndex: 48_213,

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { scaled } from '../../../shared/election-timeout.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { poll } from '../../../shared/poll.ts';
@@ -105,7 +106,7 @@ export class Pod {
       if (scale?.replicas === 0) return;
       const status = raft();
       if (status.leader !== undefined) ledAt = performance.now();
-      const isLeaderless = performance.now() - ledAt > limits.leaderlessMs;
+      const isLeaderless = performance.now() - ledAt > scaled(limits.leaderlessMs, status);
       const isScaledAway = scale !== undefined && isSurplus(id, scale);
       if (isScaledAway && this.#mayLeave(status)) return leave();
       if (!isScaledAway && (isLeaderless || (await this.#mayStop(status)))) return;
@@ -133,7 +134,7 @@ export class Pod {
   #askLeader(): Promise<string | undefined> {
     this.#answer = undefined;
     this.#queryId = this.#options.pool.query({ name: stopQuery.name, payload: new Uint8Array() });
-    return poll(limits.answerMs, () => this.#answer);
+    return poll(scaled(limits.answerMs, this.#options.raft()), () => this.#answer);
   }
 
   #answerTo(id: string): string {

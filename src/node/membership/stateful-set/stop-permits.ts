@@ -4,10 +4,10 @@ import { okToStop } from '../voter-health.ts';
 
 const limits = {
   /**
-   * A node that may stop counts as unhealthy after this time at the latest: it hands leadership over (1 s), ends its
-   * calls (3 s), and is missed (2 s).
+   * A node that may stop counts as unhealthy after this time at the latest, and the election timeout in which it hands
+   * leadership over: it ends its calls (3 s), and is missed (2 s).
    */
-  permitMs: 7000,
+  permitMs: 6000,
 } as const;
 
 export interface Verdict {
@@ -35,8 +35,9 @@ export class StopPermits {
    */
   stopping(status: RaftStatus, now: number): readonly ServerId[] | undefined {
     this.observe(status, now);
-    if (now - (this.#leadership?.since ?? now) < limits.permitMs) return undefined;
-    return [...this.#grantedAt].filter(([, at]) => now - at < limits.permitMs).map(([id]) => id);
+    const permitMs = limits.permitMs + status.electionTimeoutMs;
+    if (now - (this.#leadership?.since ?? now) < permitMs) return undefined;
+    return [...this.#grantedAt].filter(([, at]) => now - at < permitMs).map(([id]) => id);
   }
 
   request(id: ServerId, status: RaftStatus, now: number): Verdict {

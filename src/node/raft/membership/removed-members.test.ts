@@ -60,6 +60,17 @@ describe('a member that was removed', () => {
     expect(take(alone, append('x'), 10 * silentMs)).toMatchObject([{ isRemovalNotice: true }]);
   });
 
+  it('is refused for as many of the longest election timeouts, whichever this node has', () => {
+    const node = nodeAfter([
+      ['a', 'b', 'x'],
+      ['a', 'b'],
+    ]);
+    const log = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+    take(node, { ...append('b'), ...log, term: 2, heartbeat: true, electionTimeoutMs: 4000 });
+    expect(take(node, append('x'), 4 * silentMs - 1)).toMatchObject([{ isRemovalNotice: true }]);
+    expect(take(node, append('x'), 4 * silentMs)[0]).not.toHaveProperty('isRemovalNotice');
+  });
+
   it('is not heeded by a leader, to whom the members only answer', () => {
     const node = nodeAfter([
       ['a', 'b', 'x'],

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { scaled } from '../../../shared/election-timeout.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { commit, version } from '../../../shared/version.ts';
 import type { Alarms } from '../../observability/alarms.ts';
@@ -28,6 +29,7 @@ export interface ClusterServiceOptions {
   readonly journal: Journal;
   readonly alarms: Alarms;
   readonly storeBytesMax: number;
+  readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
   /** Undefined if the node has no revocation lists. */
@@ -68,7 +70,7 @@ async function statusOfLeader(
   try {
     return await Promise.race([
       callLeader(leaderCalls, clusterService.status, {}, { caller, repeatsItself: true }),
-      delay(limits.leaderStatusMs, undefined, { ref: false }),
+      delay(scaled(limits.leaderStatusMs, node), undefined, { ref: false }),
     ]);
   } catch (error) {
     if (error instanceof MokvError) return undefined;
@@ -204,6 +206,8 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     clusterId: raft.cluster?.id ?? '',
     clusterVersion: raft.cluster?.version ?? clusterVersions.first,
     blank: raft.isBlank,
+    electionTimeoutMs: raft.electionTimeoutMs,
+    ownElectionTimeoutMs: options.ownElectionTimeoutMs,
     accessRules: { ...rules, refusal },
     auditFailure: options.auditFailure() ?? '',
     backup: options.backups?.status() ?? null,

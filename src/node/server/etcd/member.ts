@@ -2,6 +2,7 @@ import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { api } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { scaled } from '../../../shared/election-timeout.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
@@ -101,7 +102,10 @@ export class Member {
     const { node } = this.#context;
     if (node.status().raft.configuration.servers.length === 1) return;
     if (
-      await poll(limits.versionMs, () => node.clusterVersion >= clusterVersions.etcd || undefined)
+      await poll(
+        scaled(limits.versionMs, node),
+        () => node.clusterVersion >= clusterVersions.etcd || undefined,
+      )
     )
       return;
     throw new MokvError('CONDITION_FAILED', "not every member of the cluster can take etcd's API", {

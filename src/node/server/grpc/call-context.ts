@@ -2,6 +2,7 @@ import { clusterHeader, clusterReasons } from '../../../api/cluster-header.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { isClusterId } from '../../../shared/cluster-identity.ts';
+import { scaled } from '../../../shared/election-timeout.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
@@ -159,8 +160,9 @@ export class CallContext {
   checkLeader(): void {
     const { node } = this.#gate;
     if (!this.#call.requiresLeader || node.leader !== undefined) return;
-    const { leaderContactMs = electionMs } = node.status().raft;
-    if (leaderContactMs >= electionMs) throw notLeader(undefined);
+    const { raft } = node.status();
+    const { leaderContactMs = Number.POSITIVE_INFINITY } = raft;
+    if (leaderContactMs >= scaled(electionMs, raft)) throw notLeader(undefined);
   }
 
   /** @throws NOT_LEADER if the caller finds the leader itself. */

@@ -1,13 +1,14 @@
 import type { Method } from '../../../api/services.ts';
 import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus, statusOf } from '../../../api/status-of-error.ts';
+import { scaled } from '../../../shared/election-timeout.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
 import type { AuditedCaller } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 
 export const leaderWait = {
-  /** How long a call waits for a leader. An election takes one to two seconds, and a second one may follow. */
+  /** How long a call waits for a leader. An election takes one to two timeouts, and a second one may follow. */
   totalMs: 5000,
   /** The pause before it is tried again. */
   pauseMs: 20,
@@ -16,12 +17,12 @@ export const leaderWait = {
 } as const;
 
 /** Until when a call that begins now waits for a leader, in Unix milliseconds. */
-export function endOfLeaderWait({
-  deadline,
-  repeatsItself,
-}: Pick<ForwardedCall, 'deadline' | 'repeatsItself'>): number {
+export function endOfLeaderWait(
+  { deadline, repeatsItself }: Pick<ForwardedCall, 'deadline' | 'repeatsItself'>,
+  node: Pick<LocalNode, 'electionTimeoutMs'>,
+): number {
   if (repeatsItself) return Date.now();
-  return Math.min(deadline - leaderWait.answerMs, Date.now() + leaderWait.totalMs);
+  return Math.min(deadline - leaderWait.answerMs, Date.now() + scaled(leaderWait.totalMs, node));
 }
 
 /** A unary call that the leader executes, whichever node received it. */

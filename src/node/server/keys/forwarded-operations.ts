@@ -106,7 +106,7 @@ class ForwardingExecutor implements Executor {
   async #run(): Promise<void> {
     let giveUpMs: number | undefined;
     while (this.#queue.length > 0) {
-      giveUpMs ??= endOfLeaderWait(this.#route.call);
+      giveUpMs ??= endOfLeaderWait(this.#route.call, this.#route.node);
       const operations = this.#queue
         .slice(0, limits.operationsMax)
         .map(({ operation }) => operation);

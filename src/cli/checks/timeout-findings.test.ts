@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { mokv } from '../../api/gen/messages.js';
+import { findings } from './cluster-findings.ts';
+
+const ids = ['n1', 'n2', 'n3'];
+
+it.each([
+  ['are equal', 3000, [3000, 3000, 3000], undefined],
+  ['are the default, also of an older release', 1000, [1000, 0, 1000], undefined],
+  ['differ', 3000, [1500, 3000, 0], 'n1: 1.5s; n2: 3s; n3: 1s; n1 runs by 3s'],
+  ['differ from that of a node out of reach', 3000, [1000, 1000], 'n1, n2: 1s; n1 runs by 3s'],
+])('doctor, about election timeouts that %s', (_, electionTimeoutMs, ownMs, evidence) => {
+  const answers = ownMs.map((ownElectionTimeoutMs, at) =>
+    mokv.v1.StatusResponse.create({
+      ...{ nodeId: `n${at + 1}`, electionTimeoutMs, ownElectionTimeoutMs },
+      servers: ids.map((id) => ({ id, addr: `${id}:1`, voter: true })),
+    }),
+  );
+  const [status = expect.unreachable()] = answers;
+  const nodes = new Map(answers.map((one) => [one.nodeId, one]));
+  const found = findings({ status, nodes, pool: undefined, now: 0 });
+  expect(found.find(({ what }) => what.includes('election timeouts'))?.evidence).toBe(evidence);
+});

@@ -1,0 +1,131 @@
+import { describe, expect, it } from 'vitest';
+import { bootstrapWrite, RaftDisk } from '../../../test/support/raft/raft-disk.ts';
+import { seededRandom } from '../../shared/random.ts';
+import type { Server } from './membership/configuration.ts';
+import { isRequest, type RaftMessage } from './messages.ts';
+import { Raft } from './raft.ts';
+import { defaultRaftSettings, withElectionTimeout } from './settings.ts';
+
+const ids = ['a', 'b', 'c'];
+const servers = ids.map((id): Server => ({ id, address: `${id}:1`, suffrage: 'voter' }));
+const tickMs = 20;
+
+/** Three voters whose messages take half of a round trip. */
+class Sites {
+  readonly nodes = new Map<string, Raft>();
+  /** These neither tell a timeout nor hear of one, as the releases without the setting. */
+  readonly released = new Set<string>();
+  readonly #disks = new Map(ids.map((id) => [id, new RaftDisk()]));
+  readonly #random = seededRandom(1);
+  readonly #roundTripMs: number;
+  #underWay: { readonly at: number; readonly message: RaftMessage }[] = [];
+  #now = 0;
+
+  constructor(roundTripMs: number, timeoutsMs: readonly number[]) {
+    this.#roundTripMs = roundTripMs;
+    for (const disk of this.#disks.values()) disk.apply(bootstrapWrite({ servers }));
+    for (const [at, id] of ids.entries()) this.start(id, timeoutsMs[at] ?? 0);
+  }
+
+  start(id: string, timeoutMs: number): void {
+    const settings = withElectionTimeout(defaultRaftSettings, timeoutMs);
+    const own = { id, address: `${id}:1`, settings, random: this.#random, clusterVersion: 1 };
+    const durable = this.#disks.get(id) ?? new RaftDisk();
+    this.nodes.set(id, new Raft({ ...own, durable, now: this.#now }));
+  }
+
+  /** The leader and its term, if all that run follow it. */
+  get leadership(): string | undefined {
+    const views = [...this.nodes.values()].map(
+      (one) => one.leader && `${one.leader.id}${one.term}`,
+    );
+    return new Set(views).size === 1 ? views[0] : undefined;
+  }
+
+  get inForce(): number[] {
+    return [...this.nodes.values()].map(({ settings }) => settings.electionTimeoutMs);
+  }
+
+  pass(ms: number): this {
+    for (const end = this.#now + ms; this.#now < end; this.#now += tickMs) {
+      const due = this.#underWay.filter(({ at }) => at <= this.#now);
+      this.#underWay = this.#underWay.slice(due.length);
+      for (const { message } of due) this.#deliver(message);
+      for (const [id, node] of this.nodes) this.#turn(id, node);
+    }
+    return this;
+  }
+
+  /** The machine of a node that does not run refuses the connection. */
+  #deliver(message: RaftMessage): void {
+    const { from, to, rpcId } = message;
+    if (this.nodes.has(to)) this.nodes.get(to)?.step(message, this.#now);
+    else if (isRequest(message)) this.nodes.get(from)?.rpcFailed(to, rpcId, this.#now);
+  }
+
+  #turn(id: string, node: Raft): void {
+    node.tick(this.#now);
+    for (let write = node.takeWrite(); write !== undefined; write = node.takeWrite()) {
+      this.#disks.get(id)?.apply(write);
+      node.written(write.sequence, this.#now);
+    }
+    for (const sent of node.takeOutput().messages) {
+      const isTold = !this.released.has(sent.from) && !this.released.has(sent.to);
+      const message = isTold ? sent : Object.assign(sent, { electionTimeoutMs: undefined });
+      this.#underWay.push({ at: this.#now + this.#roundTripMs / 2, message });
+    }
+  }
+}
+
+describe('voters that are 600 ms apart', () => {
+  it('keep no leader with the default timeout', () => {
+    const sites = new Sites(600, [1000, 1000, 1000]).pass(30_000);
+    expect(sites.nodes.get('a')?.term).toBeGreaterThan(5);
+  });
+
+  it.each([
+    [6000, 6000, 6000],
+    [1000, 6000, 6000],
+    [1000, 1000, 6000],
+    [3000, 1000, 6000],
+  ])('keep one, and run by the longest of %d, %d and %d ms', (...timeoutsMs) => {
+    const sites = new Sites(600, timeoutsMs).pass(30_000);
+    const { leadership } = sites;
+    expect(leadership).toBeDefined();
+    expect(sites.pass(60_000).leadership).toBe(leadership);
+    expect(sites.inForce).toEqual([6000, 6000, 6000]);
+  });
+
+  it('keep the longest when the only one that has it fails, also under the next leader', () => {
+    const sites = new Sites(600, [1000, 1000, 6000]).pass(30_000);
+    sites.nodes.delete('c');
+    for (const node of sites.nodes.values()) node.stepDown('of the test', 30_000);
+    expect(sites.pass(60_000).leadership).toBeDefined();
+    expect(sites.inForce).toEqual([6000, 6000]);
+  });
+});
+
+describe('the election timeout of a cluster', () => {
+  it('rises with the first node that is changed, and falls with the last', () => {
+    const sites = new Sites(40, [1000, 1000, 1000]).pass(5000);
+    const changedTo = (timeoutMs: number) =>
+      ids.map((id) => {
+        sites.start(id, timeoutMs);
+        return new Set(sites.pass(20_000).inForce);
+      });
+    expect(changedTo(3000)).toEqual([3000, 3000, 3000].map((ms) => new Set([ms])));
+    expect(changedTo(1000)).toEqual([3000, 3000, 1000].map((ms) => new Set([ms])));
+  });
+
+  it('leaves a follower of an older release enough heartbeats', () => {
+    const sites = new Sites(40, [1000, 10_000, 10_000]);
+    sites.released.add('a');
+    sites.nodes.delete('a');
+    const { leadership } = sites.pass(60_000);
+    sites.start('a', 1000);
+    for (let second = 0; second < 30; second += 1) {
+      expect(sites.pass(1000).leadership).toBe(leadership ?? 'a leader');
+    }
+    expect(sites.inForce).toEqual([10_000, 10_000, 1000]);
+  });
+});
