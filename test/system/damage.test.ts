@@ -68,13 +68,18 @@ async function damageValue(path: string): Promise<void> {
   await writeFile(path, Buffer.concat([file.subarray(0, -trailerBytes), trailer]));
 }
 
-it('a node replaces a segment in which a bit has flipped, and starts again', async () => {
+it('a node replaces a segment and a snapshot in which a bit has flipped, and starts again', async () => {
   const [, n2] = nodes;
-  const path = await newestIn(join(home, 'n2', 'log'), '.entries');
-  await flipBit(path, 40);
-  await n2.logged(`"alarm":"mended-file","subject":"${path}"`);
-  await n2.end('SIGKILL');
-  await n2.start();
+  for (const [directory, ending] of [
+    ['log', '.entries'],
+    ['snapshots', '.snap'],
+  ] as const) {
+    const path = await newestIn(join(home, 'n2', directory), ending);
+    await flipBit(path, 40);
+    await n2.logged(`"alarm":"mended-file","subject":"${path}"`);
+    await n2.end('SIGKILL');
+    await n2.start();
+  }
   expect((await n2.run(['get', 'key', '--consistency', 'stale'])).stdout).toBe('the right value');
 });
 

@@ -1,0 +1,131 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { CapturedLog } from '../../../test/support/captured-log.ts';
+import { newDataDirectory, removeDataDirectories } from '../../../test/support/data-directory.ts';
+import { until } from '../../../test/support/poll.ts';
+import { clusterId, leaderStatus } from '../../../test/support/raft/leader-status.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { encodeBatch } from '../kv/command-codec.ts';
+import { Store } from '../kv/store.ts';
+import { Alarms } from '../observability/alarms.ts';
+import { Journal } from '../observability/journal.ts';
+import { exists } from '../storage/directory.ts';
+import { ContentsComparison } from './contents-comparison.ts';
+
+const everyMs = 10_000;
+const stepMs = 250;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'], now: 0 });
+  vi.spyOn(performance, 'now').mockImplementation(() => Date.now());
+});
+
+afterEach(async () => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+  await removeDataDirectories();
+});
+
+/** Nodes that share a pool and a clock, and are led by n1. */
+async function clusterOf(names: readonly string[]) {
+  const members = names.map((name) => ({ name, tags: new Map<string, string>() }));
+  const nodes = await Promise.all(
+    members.map(async ({ name, tags }) => {
+      const log = new CapturedLog();
+      const alarms = new Alarms(log, new Journal(Date.now));
+      const dataDir = await newDataDirectory();
+      await mkdir(dataDir);
+      const replica = {
+        ...{ store: new Store(), timeMs: 0, clusterId, transferLeadership: vi.fn() },
+        status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
+      };
+      const options = { self: name, dataDir, everyMs, alarms, log, replica };
+      const comparison = new ContentsComparison(options);
+      comparison.start({ members: () => members, setTag: (tag, value) => tags.set(tag, value) });
+      return { ...options, comparison };
+    }),
+  );
+  const entries: Uint8Array[] = [];
+  return {
+    nodes,
+    alarms: () => nodes.map(({ alarms }) => alarms.raised.map(({ message }) => message).join()),
+    set: (key: string, value: string, on = nodes) => {
+      const command = {
+        type: 'set',
+        key: byteStringOfText(key),
+        value: Buffer.from(value),
+      } as const;
+      for (const { replica } of on) {
+        const { store, timeMs } = replica;
+        store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, [command]) });
+      }
+    },
+    /** With writes, each node lags one entry behind the one before it, so that no two ever stand at one index. */
+    pass: async (periods: number, { hasWrites }: { hasWrites: boolean }) => {
+      for (let step = 0; step < (periods * everyMs) / stepMs; step += 1) {
+        entries.push(encodeBatch(performance.now(), []));
+        for (const [lag, { replica, comparison }] of nodes.entries()) {
+          const { store } = replica;
+          const data = entries.at(-1 - lag);
+          replica.timeMs = performance.now();
+          if (!hasWrites || data === undefined) continue;
+          store.apply({ index: store.appliedIndex + 1, data });
+          comparison.applied(store);
+        }
+        vi.advanceTimersByTime(stepMs);
+        await setImmediate();
+      }
+    },
+  };
+}
+
+const outvoted = 'the contents of n1 differ from those of the majority, so it serves no keys';
+
+it.each([
+  ['nobody writes', false],
+  ['the nodes never stand at one index', true],
+])('outvotes a node while %s', async (_, hasWrites) => {
+  const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2', 'n3']);
+  set('key', 'wrong', nodes.slice(0, 1));
+  set('key', 'right', nodes.slice(1));
+  await pass(2, { hasWrites });
+  expect(alarms()).toEqual([outvoted, outvoted, outvoted]);
+  expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([true, false, false]);
+  expect(nodes[0]?.replica.transferLeadership).toHaveBeenCalled();
+});
+
+it('stays outvoted after a restart in the same cluster, until it agrees again', async () => {
+  const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2', 'n3']);
+  const [n1 = expect.unreachable()] = nodes;
+  const isKept = (wanted: boolean) => async () =>
+    (await exists(`${n1.dataDir}/outvoted`)) === wanted || undefined;
+  const isOutvotedIn = async (id: string): Promise<boolean> => {
+    const restarted = new ContentsComparison({ ...n1, replica: { ...n1.replica, clusterId: id } });
+    await restarted.recall();
+    return restarted.isOutvoted;
+  };
+  set('key', 'wrong', [n1]);
+  set('key', 'right', nodes.slice(1));
+  await pass(2, { hasWrites: false });
+  await until('the verdict to be kept', isKept(true));
+  expect(await isOutvotedIn(clusterId)).toBe(true);
+  set('key', 'mended');
+  await pass(1, { hasWrites: false });
+  expect(alarms()).toEqual(['', '', '']);
+  await until('the verdict to be dropped', isKept(false));
+  await writeFile(`${n1.dataDir}/outvoted`, `${clusterId}\n`);
+  expect(await isOutvotedIn('that of a recovery')).toBe(false);
+});
+
+it('says that there is no majority, when none has come for a while, and serves on', async () => {
+  const { nodes, alarms, set, pass } = await clusterOf(['n1', 'n2']);
+  set('key', 'one', nodes.slice(0, 1));
+  set('key', 'other', nodes.slice(1));
+  await pass(2, { hasWrites: false });
+  expect(alarms()).toEqual(['', '']);
+  await pass(1, { hasWrites: false });
+  const dispute = 'the contents of n1, n2 differ, and no majority tells who is right';
+  expect(alarms()).toEqual([dispute, dispute]);
+  expect(nodes.map(({ comparison }) => comparison.isOutvoted)).toEqual([false, false]);
+});
