@@ -158,6 +158,18 @@ describe('statusScreen', () => {
   });
 });
 
+it('shows the alarms of the node', () => {
+  const alarm = { kind: 'damaged-file', severity: 'critical', message: 'torn', remedy: 'mend it' };
+  const status = mokv.v1.StatusResponse.create({
+    ...healthy,
+    alarms: [{ ...alarm, sinceMs: now }],
+  });
+  expect(statusScreen({ status, leader: undefined }, now)).toContain('\nalarm:       ! torn\n');
+  expect(statusRecord({ status, leader: undefined })).toMatchObject({
+    alarms: [{ ...alarm, subject: null, since_ms: now }],
+  });
+});
+
 it('shows the age of the newest backup, and who has failed to save one', () => {
   const backup = {
     ...{ intervalMs: 3_600_000, lastSuccessMs: now - 7_200_000, lastSuccessNode: 'n2' },

@@ -193,7 +193,7 @@ async function startParts(
   const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
   const pod = await startGossip(shutdown, { ...options, ...joining });
   await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
-  startVerification(shutdown, comparison, { config, log, alarms, replica, storage, pool: access });
+  startVerification(shutdown, comparison, { ...options, ...joining, alarms, storage });
   // This is added last, so that it runs first, while everything else still works.
   shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
   const awaitTurnToStop = () => pod?.awaitTurnToStop(() => failure.reason() !== undefined);

@@ -3,6 +3,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
+import type { Reserve } from '../storage/reserve.ts';
 import type { Storage } from '../storage/storage.ts';
 import {
   type ComparisonPool,
@@ -13,17 +14,22 @@ import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';
 import type { Shutdown } from './shutdown.ts';
 
-interface VerificationOptions {
+interface ComparisonOptions {
   readonly config: NodeConfig;
   readonly log: Logger;
   readonly alarms: Alarms;
   readonly replica: Replica;
+}
+
+interface StartVerificationOptions extends ComparisonOptions {
   readonly storage: Storage;
+  readonly reserve: Reserve;
+  readonly access: ComparisonPool;
 }
 
 /** Knows at once whether this node is outvoted. Undefined if `verify-every` is `never`. */
 export async function openComparison(
-  options: Omit<VerificationOptions, 'storage'>,
+  options: ComparisonOptions,
 ): Promise<ContentsComparison | undefined> {
   const { nodeName: self, dataDir, verifyEveryMs: everyMs } = options.config;
   if (everyMs === undefined) return undefined;
@@ -36,16 +42,20 @@ export async function openComparison(
 export function startVerification(
   shutdown: Shutdown,
   comparison: ContentsComparison | undefined,
-  options: VerificationOptions & { readonly pool: ComparisonPool },
+  options: StartVerificationOptions,
 ): void {
-  const { config, replica, pool } = options;
+  const { config, replica, reserve, access } = options;
   if (comparison === undefined || config.verifyEveryMs === undefined) return;
-  comparison.start(pool);
+  comparison.start(access);
   shutdown.add(() => comparison.close());
   const scrub = new FileScrub({
     ...options,
     everyMs: config.verifyEveryMs,
-    takeSnapshot: () => promised((done) => replica.takeSnapshot(done, { isRenewal: true })),
+    takeSnapshot: async () => {
+      // A snapshot that finds no room would stop a node that cannot start again.
+      await reserve.check(config.dataDir, 0);
+      return promised((done) => replica.takeSnapshot(done, { isRenewal: true }));
+    },
     remedy: () => remedyFor(config.nodeName, replica),
   });
   shutdown.add(() => scrub.close());

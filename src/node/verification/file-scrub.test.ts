@@ -121,7 +121,7 @@ it.each([
     {
       kind: 'damaged-file',
       message: `a file that its next start needs is damaged: ${path}: ${problem}`,
-      remedy: 'check the disk and the kernel log; start empty',
+      remedy: 'check the disk, its free space and the kernel log; start empty',
     },
   ]);
   expect([await readdir(node.dir, { recursive: true }), await readFile(path)]).toEqual(before);

@@ -91,21 +91,22 @@ export class FileScrub {
       damage.map(({ file, problem }) => ({
         subject: file.path,
         message: `a file that its next start needs is damaged: ${problem}`,
-        remedy: `check the disk and the kernel log; ${remedy()}`,
+        remedy: `check the disk, its free space and the kernel log; ${remedy()}`,
       })),
     );
   }
 
   /** Resolves with the damage that is left. Nothing is written to a directory that has to be replaced anyway. */
   async #mend(found: readonly Damage[]): Promise<readonly Damage[]> {
-    const { storage, takeSnapshot } = this.#options;
+    const { storage, log, takeSnapshot } = this.#options;
     if (!found.every(({ file }) => file.isRenewable)) return found;
     let left = found;
     for (let attempt = 0; attempt < limits.mendAttempts && left.length > 0; attempt += 1) {
       if (attempt > 0) await delay(limits.mendPauseMs, undefined, { ref: false });
       this.#stop.signal.throwIfAborted();
-      // A snapshot that cannot be written stops the node by itself.
-      const index = await takeSnapshot().catch(() => undefined);
+      const index = await takeSnapshot().catch((error: unknown) => {
+        log.warn({ reason: messageOf(error) }, 'no snapshot was taken to replace a damaged file');
+      });
       if (index === undefined) continue;
       await storage.renewLog(index);
       left = await this.#damageIn(await this.#stillNeeded(left));
