@@ -21,6 +21,7 @@ export const commands: Readonly<Record<string, Command>> = {
   duplicate: (world, ...pattern) => world.duplicate(pattern.join(' ')),
   settle: (world) => world.settle(),
   cut: (world, ...ids) => world.cut(ids),
+  sever: (world, one, other) => world.sever(one as string, other as string),
   heal: (world) => world.heal(),
   'hold-commits': (world) => world.holdCommits(),
   'send-commit': (world, id) => world.sendCommit(id as string),

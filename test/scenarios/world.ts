@@ -35,6 +35,8 @@ export class World {
   readonly #nodes = new Map<string, Node>();
   #network: RaftMessage[] = [];
   readonly #cut = new Set<string>();
+  /** Links, as 'a b' and 'b a'. */
+  readonly #severed = new Set<string>();
   /** Nodes whose links lose every message with a command in it. */
   readonly #narrow = new Set<string>();
   /** The cluster version that each program can follow. The default is the first one. */
@@ -175,7 +177,12 @@ export class World {
     for (const id of ids) this.#cut.add(id);
   }
 
+  sever(one: string, other: string): void {
+    this.#severed.add(`${one} ${other}`).add(`${other} ${one}`);
+  }
+
   heal(): void {
+    this.#severed.clear();
     this.#cut.clear();
     this.#narrow.clear();
   }
@@ -302,7 +309,8 @@ export class World {
     for (const message of output.messages) {
       if (isLarge(message) && [message.from, message.to].some((id) => this.#narrow.has(id)))
         continue;
-      const isCut = this.#cut.has(message.from) || this.#cut.has(message.to);
+      const { from, to } = message;
+      const isCut = this.#cut.has(from) || this.#cut.has(to) || this.#severed.has(`${from} ${to}`);
       (isCut ? this.#refused : this.#network).push(message);
     }
   }

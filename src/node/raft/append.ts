@@ -6,6 +6,7 @@ import { rejectionTo, responseTo } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { followLeaderTimeout } from './timeouts.ts';
+import { recentCandidates } from './vote.ts';
 
 /**
  * Handles AppendEntries as a follower (Raft paper figure 2, raft-wire §5). A success response
@@ -58,6 +59,7 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
   return {
     success: !withholdsSuccess(state, request),
     ...persistence.writeTimes(now),
+    candidates: recentCandidates(state),
     unapplied: (restore?.snapshot.index ?? state.applyingIndex) - appliedIndex,
   };
 }

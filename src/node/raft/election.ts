@@ -32,8 +32,12 @@ const limits = {
    * A follower whose leader has disconnected campaigns within this share of the election timeout.
    */
   disconnectedShare: 0.15,
-  /** In election timeouts: a leader that gave way leaves the elections to others for this long. */
+  /** A leader that gave way leaves the elections to others for so many election timeouts, ... */
   abstainTimeouts: 5,
+  /** ... and so many writes once they have begun one. The first votes may be split. */
+  abstainWrites: 8,
+  /** Three syncs of the slowest disk that is tested. A longer write has hung, and tells nothing of the next. */
+  abstainWriteMsMax: 15_000,
   /** In election timeouts: a candidate asks again after this time. */
   askAgainTimeouts: 0.5,
 } as const;
@@ -92,9 +96,13 @@ export function mayCampaign(state: RaftState): boolean {
 }
 
 /** A leader that gave way has the longest log. It would win the next election, and be stuck again. */
-function abstains({ now, gaveWayAt, settings }: RaftState): boolean {
-  if (gaveWayAt === undefined) return false;
-  return now - gaveWayAt < limits.abstainTimeouts * settings.electionTimeoutMs;
+function abstains({ now, gaveWay, settings, persistence }: RaftState): boolean {
+  if (gaveWay === undefined) return false;
+  const slowestMs = Math.max(gaveWay.peerWriteMs, persistence.writeTimes(now).lastWriteMs);
+  const writeMs =
+    persistence.term > gaveWay.term ? Math.min(slowestMs, limits.abstainWriteMsMax) : 0;
+  const timeoutsMs = limits.abstainTimeouts * settings.electionTimeoutMs;
+  return now - gaveWay.at < timeoutsMs + limits.abstainWrites * writeMs;
 }
 
 function mayLead({ id, membership, commitIndex }: RaftState): boolean {

@@ -31,12 +31,17 @@ export function tickProgress(state: RaftState, leadership: Leadership): void {
   }
   if (isInGrace(state) || leadership.transfer !== undefined) return;
   if (hasWorseDisk(state, leadership)) {
-    state.gaveWayAt = state.now;
+    noteGivingWay(state, leadership);
     handOver(state, leadership, 'its disk is much slower than those of the others');
   } else if (hasWorseLinks(state, leadership)) {
-    state.gaveWayAt = state.now;
+    noteGivingWay(state, leadership);
     stepDown(state, 'its entries do not reach a majority, its heartbeats do');
   }
+}
+
+function noteGivingWay(state: RaftState, { peers }: Leadership): void {
+  const peerWriteMs = Math.max(...[...peers.values()].map(({ lastWriteMs }) => lastWriteMs));
+  state.gaveWay = { at: state.now, term: state.persistence.term, peerWriteMs };
 }
 
 /** Whether a peer that answers heartbeats lacks entries that it should be getting. */
@@ -79,9 +84,10 @@ function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
  * voters could elect a leader. Whether they reach each other shows only when they try.
  */
 function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
-  const { now, settings, gaveWayAt = Number.NEGATIVE_INFINITY } = state;
+  const { now, settings, gaveWay } = state;
   if (now - leadership.committedAt < stallMs(state)) return false;
-  if (now - gaveWayAt < limits.retryTimeouts * settings.electionTimeoutMs) return false;
+  if (gaveWay && now - gaveWay.at < limits.retryTimeouts * settings.electionTimeoutMs) return false;
+  if (isOnlySlow(state, leadership)) return false;
   const wouldAcknowledge = (peer: Progress | undefined): boolean =>
     peer !== undefined && (isUnreached(state, peer) || peer.matchIndex > state.commitIndex);
   const wouldCommit = hasQuorum(
@@ -93,15 +99,33 @@ function hasWorseLinks(state: RaftState, leadership: Leadership): boolean {
   return wouldCommit && isAnyUnreached && areMajority(state, leadership, isIdle);
 }
 
-/** Whether the peers that could vote, and pass the test, are a majority without the leader. */
+/** Whether entries reach a majority whose disks are at work, each at about the pace of its last write. */
+function isOnlySlow(state: RaftState, { peers }: Leadership): boolean {
+  return hasQuorum(state.membership.configuration, (voter) => {
+    const peer = peers.get(voter);
+    if (peer === undefined) return voter === state.id;
+    const isReached = isResponsive(state, peer) && !isUnreached(state, peer);
+    return isReached && peer.writingMs <= limits.betterFactor * peer.lastWriteMs;
+  });
+}
+
+/**
+ * Whether the peers that could vote, and pass the test, are a majority without the leader. A voter
+ * that the leader does not reach counts if it campaigns among them.
+ */
 function areMajority(
   state: RaftState,
   leadership: Leadership,
   test: (peer: Progress) => boolean,
 ): boolean {
+  const fit = [...leadership.peers.values()].filter(
+    (peer) => isResponsive(state, peer) && test(peer),
+  );
   return hasQuorum(state.membership.configuration, (voter) => {
     const peer = leadership.peers.get(voter);
-    return peer !== undefined && isResponsive(state, peer) && test(peer);
+    if (peer === undefined) return false;
+    if (isResponsive(state, peer)) return fit.includes(peer);
+    return fit.some(({ candidates }) => candidates?.includes(voter));
   });
 }
 

@@ -107,5 +107,6 @@ export function onHeartbeatResponse(
     peer.busyAt = now;
   }
   peer.unapplied = unapplied;
+  peer.candidates = response.candidates;
   peer.lag.reached(peer.matchIndex - unapplied);
 }

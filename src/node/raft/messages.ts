@@ -80,6 +80,8 @@ export interface AppendEntriesResponse extends Response {
   readonly unapplied?: number | undefined;
   /** Set by its transport: since the last heartbeat, a part of a large request has arrived. */
   readonly isReceiving?: boolean | undefined;
+  /** With them: the voters that have lately asked it for a pre-vote. */
+  readonly candidates?: readonly ServerId[] | undefined;
 }
 
 export interface RequestVote extends Envelope {

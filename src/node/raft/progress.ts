@@ -63,6 +63,8 @@ export interface Progress {
   readonly lag: Lag;
   /** How many of the entries that it holds it said it has yet to apply. */
   unapplied: number;
+  /** The voters that it said have lately asked it for a pre-vote. */
+  candidates: readonly ServerId[] | undefined;
   /** The newest request of this leader to which the peer responded with success. */
   confirmedRpcId: number;
   /**
@@ -117,6 +119,7 @@ export function newProgress(
     servedAt: now,
     lag: new Lag(),
     unapplied: 0,
+    candidates: undefined,
     confirmedRpcId: 0,
     clusterVersion: undefined,
     removedBy: undefined,

@@ -60,7 +60,7 @@ export function followLeader(state: RaftState, request: AppendEntries | InstallS
   }
   const follower = becomeFollower(state, term, { id, address }, `${id} leads`);
   state.leaderContactAt = state.now;
-  state.gaveWayAt = undefined;
+  state.gaveWay = undefined;
   state.isReportedRemoved = false;
   return follower;
 }

@@ -74,8 +74,11 @@ export interface RaftState {
   paceMs: number;
   /** How long the last writes to this node's disk took together, as far as all were slow. */
   slowWritesMs: number;
-  /** When this node gave up leadership for lack of progress, if no other has led since. */
-  gaveWayAt: number | undefined;
+  /**
+   * When this node gave up leadership for lack of progress, if no other has led since, and how long
+   * the last write of the slowest peer had taken.
+   */
+  gaveWay: { readonly at: number; readonly term: number; readonly peerWriteMs: number } | undefined;
   /** The time of the newest input. */
   now: number;
   /** After a pause, until this time no other node counts as silent (clock.ts). */
@@ -91,6 +94,8 @@ export interface RaftState {
   memberContactAt: number;
   /** The candidate that this node last granted a pre-vote. */
   preVotedFor: ServerId | undefined;
+  /** When each voter last asked this node for a pre-vote, while that is recent. */
+  readonly preVotesAskedAt: Map<ServerId, number>;
   /**
    * A member refused a request because this node was removed, and this node has heard from no
    * leader since.

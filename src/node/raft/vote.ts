@@ -1,6 +1,6 @@
 import { isInGrace } from './clock.ts';
 import { mayVote } from './membership/blank.ts';
-import { isVoter, serverOf } from './membership/configuration.ts';
+import { isVoter, type ServerId, serverOf } from './membership/configuration.ts';
 import type { PreVote, PreVoteResponse, RequestVote } from './messages.ts';
 import { rejectionTo, responseTo } from './responses.ts';
 import { becomeFollower, resetElectionTimer } from './role.ts';
@@ -54,8 +54,23 @@ export function onPreVote(state: RaftState, request: PreVote): void {
     isUpToDate(state, request);
   const term = Math.max(request.term, persistence.term);
   if (granted) state.preVotedFor = request.from;
+  if (isVoter(state.membership.configuration, request.from)) {
+    state.preVotesAskedAt.set(request.from, state.now);
+  }
   const leader = leaderToReport(state);
   outbox.send({ ...responseTo(state, request), term, type: 'preVoteResponse', granted, leader });
+}
+
+/**
+ * Returns the voters that reach this node and no leader, if there are any. They ask again within two
+ * election timeouts.
+ */
+export function recentCandidates(state: RaftState): readonly ServerId[] | undefined {
+  const { preVotesAskedAt, now, settings } = state;
+  for (const [id, askedAt] of preVotesAskedAt) {
+    if (now - askedAt > 2 * settings.electionTimeoutMs) preVotesAskedAt.delete(id);
+  }
+  return preVotesAskedAt.size === 0 ? undefined : [...preVotesAskedAt.keys()];
 }
 
 /**

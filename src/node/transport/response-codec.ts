@@ -1,4 +1,4 @@
-import { type Codec, decode, decodePrefix, text } from '../../shared/msgpack/codec.ts';
+import { type Codec, decode, decodePrefix, encode, text } from '../../shared/msgpack/codec.ts';
 import { Writer } from '../../shared/msgpack/writer.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { noBytes } from '../raft/entry.ts';
@@ -6,6 +6,7 @@ import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 import {
   appendEntriesResponseRecord,
   installSnapshotResponseRecord,
+  names,
   preVoteResponseRecord,
   protocolVersion,
   readIndexResponseRecord,
@@ -40,6 +41,7 @@ export function encodeResponse(response: RaftResponse): Buffer {
         LastWriteMs: response.lastWriteMs ?? 0,
         Unapplied: response.unapplied ?? 0,
         Receiving: response.isReceiving ?? false,
+        Candidates: response.candidates ? encode(names, response.candidates) : noBytes,
       });
     case 'requestVoteResponse':
       return answered(requestVoteResponseRecord, {
@@ -111,6 +113,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
         lastWriteMs: record.LastWriteMs || undefined,
         unapplied: record.Unapplied || undefined,
         isReceiving: record.Receiving || undefined,
+        candidates: namesOf(record.Candidates),
       };
     }
     case 'requestVote': {
@@ -221,4 +224,8 @@ function envelopeOf(header: Header, request: RaftRequest) {
 /** Versions of hashicorp/raft up to 1.7.3 use error texts as format strings (raft-wire §8.18). */
 function errorText(reason: string): string {
   return reason.replaceAll('%', ' percent').slice(0, limits.errorTextMax);
+}
+
+function namesOf(bytes: Uint8Array): readonly string[] | undefined {
+  return bytes.length === 0 ? undefined : (decode(names, bytes) ?? undefined);
 }

@@ -119,6 +119,8 @@ export const appendEntriesResponseRecord = struct({
   LastWriteMs: omitEmpty(uint),
   Unapplied: omitEmpty(uint),
   Receiving: omitEmpty(bool),
+  /** Encoded `names`. */
+  Candidates: omitEmpty(blob),
 });
 
 export const requestVoteRecord = struct({
