@@ -2,7 +2,12 @@ import { defaultRaftSettings, type RaftSettings } from '../../src/node/raft/sett
 import { clusterVersions } from '../../src/shared/cluster-identity.ts';
 import { type Dice, diceOf } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
-import { type FaultClassName, faultClasses, faultClassNames } from './faults/fault-classes.ts';
+import {
+  type FaultClassName,
+  faultClasses,
+  faultClassNames,
+  lastingFault,
+} from './faults/fault-classes.ts';
 
 /** Everything that a seed decides before a run starts. */
 export interface Profile {
@@ -33,6 +38,8 @@ export interface Profile {
   readonly intensity: ReadonlyMap<FaultClassName, number>;
   /** The duration of the phase with faults. */
   readonly safetyMs: number;
+  /** How often the healed cluster gets faults that last. */
+  readonly trials: number;
 }
 
 export interface WorkloadProfile {
@@ -62,6 +69,7 @@ export function profileOf(seed: number, minutes: number): Profile {
   const tickMs = dice.magnitude(15, 50);
   const latencyMeanMs = dice.chance(0.3) ? dice.magnitude(1, 30) : 0.5;
   const singleCommands = dice.chance(0.15);
+  const preVote = diceOf(seed, 'preVote').chance(0.9);
   const sessions = sessionsOf(diceOf(seed, 'sessions'), singleCommands);
   return {
     seed,
@@ -70,7 +78,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     bootstrapAll: dice.chance(0.5),
     settings: {
       ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }),
-      preVote: diceOf(seed, 'preVote').chance(0.9),
+      preVote,
     },
     // Each snapshot of a large store takes as long as hundreds of entries.
     snapshotEntriesMax: Math.round(dice.magnitude(sessions.bulk > 0 ? 150 : 5, 500)),
@@ -84,13 +92,27 @@ export function profileOf(seed: number, minutes: number): Profile {
     sessions,
     intensity: swarmOf(diceOf(seed, 'swarm')),
     safetyMs: minutes * 60_000,
+    // No node runs without pre-votes. A candidate with a fast disk would never wait for a voter with a slow one.
+    trials: preVote ? Math.ceil(minutes * 4) : 0,
   };
 }
 
 /** Returns the time and kind of every fault. Each kind has its own stream of random numbers. */
 export function scheduleOf(profile: Profile): readonly ScheduledFault[] {
   const drawn = faultClassNames.flatMap((name) => faultsOf(name, profile));
-  return drawn.sort((a, b) => a.timeMs - b.timeMs).map((scheduled, id) => ({ ...scheduled, id }));
+  const trials = Array.from({ length: profile.trials }, (_, trial) => trialOf(trial, profile));
+  const all = [...drawn.sort((a, b) => a.timeMs - b.timeMs), ...trials.flat()];
+  return all.map((scheduled, id) => ({ ...scheduled, id }));
+}
+
+/** A later fault may strike while the cluster is still dealing with the one before. */
+function trialOf(trial: number, { seed, settings }: Profile): readonly ScheduledFault[] {
+  const faultClass = `trial ${trial}`;
+  const dice = diceOf(seed, faultClass);
+  return Array.from({ length: dice.pick([1, 1, 2, 2, 3]) }, (_, position) => {
+    const timeMs = position * dice.magnitude(0.01, 4) * settings.electionTimeoutMs;
+    return { id: 0, faultClass, trial, timeMs, fault: lastingFault(dice) };
+  });
 }
 
 function faultsOf(faultClass: FaultClassName, profile: Profile): readonly ScheduledFault[] {

@@ -24,6 +24,7 @@ import { type Profile, scheduleOf } from './profile.ts';
 import { Scheduler } from './scheduler.ts';
 import { divertNode } from './system/divert-node.ts';
 import { Trace } from './trace.ts';
+import { runTrial, settle } from './trial.ts';
 import type { World } from './world.ts';
 
 export interface RunResult {
@@ -39,7 +40,7 @@ export interface RunResult {
 }
 
 export interface Failure {
-  /** I1 to I23, or 'code' for an invariant of the code itself or any other exception. */
+  /** I1 to I28, or 'code' for an invariant of the code itself or any other exception. */
   readonly invariant: string;
   readonly message: string;
   readonly stack: string;
@@ -76,6 +77,8 @@ export async function run(
   try {
     await simulation.disturb(faults);
     await simulation.calmDown();
+    await simulation.holdTrials(faults);
+    await simulation.comeToRest();
     simulation.checkEnd();
   } catch (error) {
     violation = simulation.failureOf(error);
@@ -162,21 +165,14 @@ class Simulation {
 
   /** The safety phase: no invariant may be violated, whatever happens. */
   async disturb(faults: readonly ScheduledFault[]): Promise<void> {
-    for (const { timeMs, fault, id } of faults) {
-      this.#scheduler.after(timeMs, () => {
-        this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
-        this.#nemesis.strike(fault);
-      });
-    }
+    this.#schedule(faults.filter(({ trial }) => trial === undefined));
     await this.#scheduler.runUntil(this.#profile.safetyMs);
   }
 
-  /** The liveness phase (I19): all faults have ended, so the cluster must work. */
+  /** I19: all faults have ended, so the cluster must work. */
   async calmDown(): Promise<void> {
     this.#nemesis.stop();
-    this.#network.heal();
-    this.#world.knownAddresses.heal();
-    for (const machine of this.#machines) machine.heal();
+    this.#heal();
     const { electionTimeoutMs } = this.#profile.settings;
     const before = this.#acknowledged;
     await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToCommit + this.#writingMs());
@@ -190,6 +186,24 @@ class Simulation {
     await this.#waitFor(() => this.#operator.isIdle, limits.repairMs);
     this.#operator.stop();
     for (const client of [...this.#clients, ...this.#sessions]) client.stop();
+  }
+
+  /** The liveness phase: each trial begins with a cluster that is well, and its faults last to its end. */
+  async holdTrials(faults: readonly ScheduledFault[]): Promise<void> {
+    const dice = diceOf(this.#profile.seed, 'trials');
+    const parts = { world: this.#world, watch: this.#watch, machines: this.#machines, dice };
+    for (const [trial, lasting] of Map.groupBy(faults, (fault) => fault.trial)) {
+      if (trial === undefined) continue;
+      const leader = await settle(parts);
+      this.#schedule(lasting);
+      await this.#runFor(Math.max(...lasting.map(({ timeMs }) => timeMs)) + 1);
+      await runTrial(parts, leader);
+      this.#heal();
+    }
+  }
+
+  async comeToRest(): Promise<void> {
+    const { electionTimeoutMs } = this.#profile.settings;
     await this.#runFor(electionTimeoutMs * limits.electionTimeoutsToConverge);
     await this.#stayCalm(electionTimeoutMs * limits.electionTimeoutsUndisturbed);
   }
@@ -253,6 +267,21 @@ class Simulation {
       marks: this.#marks.counts,
       undecidedKeys: this.#undecided,
     };
+  }
+
+  #schedule(faults: readonly ScheduledFault[]): void {
+    for (const { timeMs, fault, id } of faults) {
+      this.#scheduler.after(timeMs, () => {
+        this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
+        this.#nemesis.strike(fault);
+      });
+    }
+  }
+
+  #heal(): void {
+    this.#network.heal();
+    this.#world.knownAddresses.heal();
+    for (const machine of this.#machines) machine.heal();
   }
 
   #bootstrap(): void {

@@ -70,7 +70,9 @@ async function simulate(): Promise<number> {
 async function report(result: RunResult): Promise<number> {
   const profile = profileOf(result.seed, range.minutes);
   const atMs = result.violation?.atMs ?? 0;
-  const struck = scheduleOf(profile).filter(({ timeMs }) => timeMs <= atMs);
+  const struck = scheduleOf(profile).filter(
+    ({ trial, timeMs }) => (trial === undefined ? timeMs : profile.safetyMs) <= atMs,
+  );
   const { invariant } = result.violation ?? { invariant: '' };
   const faults = values.shrink ? await shrink(profile, struck, invariant) : struck;
   print(explain(await run(profile, faults), profile, faults));

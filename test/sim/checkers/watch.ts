@@ -333,6 +333,7 @@ export class Watch implements Observer {
     if (view.leaderTerm > 0 && role !== 'leader') this.#hit('leaderSteppedDown');
     if (view.isCandidate && role === 'follower') this.#hit('candidateLost');
     if (event.cause.startsWith('its disk')) this.#hit('leaderSteppedDownForDisk');
+    if (event.cause.startsWith('its entries')) this.#hit('leaderSteppedDownForLinks');
     if (role === 'candidate' && this.#isRemoved(node)) this.#hit('removedNodeCampaigned');
     const led = view.leaderTerm > 0;
     view.changesRole(role, term);

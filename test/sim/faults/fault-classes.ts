@@ -128,23 +128,9 @@ export const faultClasses = {
       byMs: dice.between(-288_000, 288_000),
     }),
   },
-  slowDisk: {
-    everyMs: 8000,
-    draw: (dice) => ({
-      type: 'slowDisk',
-      victim: anyone(dice),
-      syncMs: dice.magnitude(5, 5000),
-      forMs: dice.magnitude(500, 10_000),
-    }),
-  },
-  stalledDisk: {
-    everyMs: 12_000,
-    draw: (dice) => ({
-      type: 'stalledDisk',
-      victim: anyone(dice),
-      forMs: dice.magnitude(200, 15_000),
-    }),
-  },
+  slowDisk: { everyMs: 8000, draw: (dice) => slowDisk(dice.magnitude(500, 10_000), dice) },
+  stalledDisk: { everyMs: 12_000, draw: (dice) => stalledDisk(dice.magnitude(200, 15_000), dice) },
+  dropLarge: { everyMs: 8000, draw: (dice) => dropLarge(dice.magnitude(200, 15_000), dice) },
   noSpace: { everyMs: 12_000, draw: (dice) => diskError('noSpace', dice) },
   readWriteError: { everyMs: 12_000, draw: (dice) => diskError('readWriteError', dice) },
   syncError: { everyMs: 12_000, draw: (dice) => diskError('syncError', dice) },
@@ -230,6 +216,14 @@ export type FaultClassName = keyof typeof faultClasses;
 
 export const faultClassNames = Object.keys(faultClasses) as readonly FaultClassName[];
 
+/** Returns a fault for a trial, which lasts until the cluster is healed. */
+export function lastingFault(dice: Dice): Fault {
+  const forMs = Number.MAX_SAFE_INTEGER;
+  if (dice.chance(0.15)) return { type: 'crash', victim: leaderOrFollower(dice), downMs: forMs };
+  if (dice.chance(0.25)) return { ...cut(dice.pick(shapes), dice), forMs };
+  return dice.pick([slowDisk, slowDisk, stalledDisk, dropLarge])(forMs, dice);
+}
+
 const shapes: readonly PartitionShape[] = [
   'halves',
   'oneWay',
@@ -291,6 +285,23 @@ function diskError(error: DiskFailure['error'], dice: Dice): Fault {
   return { type: 'diskError', victim: anyone(dice), error, of };
 }
 
+function slowDisk(forMs: number, dice: Dice): Fault {
+  const syncMs = Math.min(dice.magnitude(20, 8000), 5000);
+  const spread = dice.pick(['one', 'one', 'some', 'all', 'all'] as const);
+  return { type: 'slowDisk', victim: leaderOrFollower(dice), spread, syncMs, forMs };
+}
+
+function stalledDisk(forMs: number, dice: Dice): Fault {
+  const spread = dice.pick(['one', 'one', 'one', 'one', 'some', 'all'] as const);
+  return { type: 'stalledDisk', victim: leaderOrFollower(dice), spread, forMs };
+}
+
+function dropLarge(forMs: number, dice: Dice): Fault {
+  const other = dice.chance(0.6) ? 'all' : follower(dice);
+  const direction = dice.pick(['out', 'out', 'in', 'both'] as const);
+  return { type: 'dropLarge', victim: leaderOrFollower(dice), other, direction, forMs };
+}
+
 function down(dice: Dice): number {
   return dice.magnitude(1, 10_000);
 }
@@ -299,6 +310,14 @@ function anyone(dice: Dice): Victim {
   if (dice.chance(0.25)) return leader(dice);
   if (dice.chance(0.2)) return { by: 'role', role: 'candidate', place: dice.random() };
   return { by: 'place', place: dice.random() };
+}
+
+function leaderOrFollower(dice: Dice): Victim {
+  return dice.chance(0.6) ? leader(dice) : follower(dice);
+}
+
+function follower(dice: Dice): Victim {
+  return { by: 'role', role: 'follower', place: dice.random() };
 }
 
 function leader(dice: Dice): Victim {

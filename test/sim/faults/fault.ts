@@ -10,6 +10,9 @@ export type Victim =
     }
   | { readonly by: 'place'; readonly place: number };
 
+/** Whether a fault hits its victim alone, half of the machines with it, or all. */
+export type Spread = 'one' | 'some' | 'all';
+
 export type PartitionShape =
   /** Two halves that cannot reach each other. */
   | 'halves'
@@ -50,6 +53,14 @@ export type Fault =
       readonly forMs: number;
     }
   | { readonly type: 'dropConnections'; readonly victim: Victim }
+  /** Links of the victim drop large packets: those to or from one other machine, or all of them. */
+  | {
+      readonly type: 'dropLarge';
+      readonly victim: Victim;
+      readonly other: Victim | 'all';
+      readonly direction: 'out' | 'in' | 'both';
+      readonly forMs: number;
+    }
   | { readonly type: 'crash'; readonly victim: Victim; readonly downMs: number }
   | {
       readonly type: 'crashLoop';
@@ -87,10 +98,16 @@ export type Fault =
   | {
       readonly type: 'slowDisk';
       readonly victim: Victim;
+      readonly spread: Spread;
       readonly syncMs: number;
       readonly forMs: number;
     }
-  | { readonly type: 'stalledDisk'; readonly victim: Victim; readonly forMs: number }
+  | {
+      readonly type: 'stalledDisk';
+      readonly victim: Victim;
+      readonly spread: Spread;
+      readonly forMs: number;
+    }
   | ({ readonly type: 'diskError'; readonly victim: Victim } & DiskFailure)
   | ({ readonly type: 'rot'; readonly victim: Victim } & Damage)
   | { readonly type: 'loseDisk'; readonly victim: Victim }
@@ -185,10 +202,13 @@ export interface ScheduledFault {
   /** The position in the schedule of the seed. It stays the same when other faults are left out. */
   readonly id: number;
   readonly faultClass: string;
+  /** The trial that it belongs to. Its time counts from the start of that trial. */
+  readonly trial?: number;
   readonly timeMs: number;
   readonly fault: Fault;
 }
 
-export function describeFault({ id, timeMs, fault }: ScheduledFault): string {
-  return `#${id} at ${(timeMs / 1000).toFixed(3)} s: ${JSON.stringify(fault)}`;
+export function describeFault({ id, trial, timeMs, fault }: ScheduledFault): string {
+  const phase = trial === undefined ? '' : ` of trial ${trial}`;
+  return `#${id} at ${(timeMs / 1000).toFixed(3)} s${phase}: ${JSON.stringify(fault)}`;
 }

@@ -9,7 +9,7 @@ import type { Outsiders } from './outsiders.ts';
 /** The faults that affect one machine. */
 export type MachineFault = Exclude<
   Extract<Fault, { readonly victim: unknown }>,
-  { readonly type: 'dropConnections' }
+  { readonly type: 'dropConnections' | 'dropLarge' }
 >;
 
 export interface MachineFaultContext {

@@ -1,6 +1,7 @@
 import type { Watch } from '../checkers/watch.ts';
 import type { Client } from '../clients/client.ts';
 import type { Machine } from '../machine/machine.ts';
+import { packetBytesMax, type Way } from '../network/links.ts';
 import type { Network } from '../network/network.ts';
 import { blockedWays } from '../network/partitions.ts';
 import type { World } from '../world.ts';
@@ -46,6 +47,9 @@ export class Nemesis {
         break;
       case 'dropConnections':
         this.#on(fault.victim, (machine) => network.dropConnections(machine));
+        break;
+      case 'dropLarge':
+        this.#on(fault.victim, (machine) => this.#dropLarge(fault, machine));
         break;
       case 'crashAll':
         this.#crashAll(fault.downMs);
@@ -128,6 +132,19 @@ export class Nemesis {
     this.#later(forMs, network.links.block([[source.number, target.number]]));
   }
 
+  #dropLarge({ other, direction, forMs }: Fault & { type: 'dropLarge' }, victim: Machine): void {
+    const { network, machines } = this.#options;
+    const others = other === 'all' ? machines : [this.#find(other) ?? victim];
+    const ways = others.flatMap(({ number }): Way[] => {
+      const [out, back] = [
+        [victim.number, number],
+        [number, victim.number],
+      ] as const;
+      return { out: [out], in: [back], both: [out, back] }[direction];
+    });
+    this.#later(forMs, network.links.block(ways, packetBytesMax));
+  }
+
   #degrade({ quality, forMs }: Fault & { type: 'badNetwork' }): void {
     const { links } = this.#options.network;
     links.quality = { ...links.quality, ...quality };
@@ -184,8 +201,12 @@ export class Nemesis {
 
   #strikeVictim(fault: MachineFault): void {
     const isOver = (): boolean => this.#isOver;
-    this.#on(fault.victim, (machine) => {
-      strikeMachine(fault, { ...this.#options, machine, isOver });
+    this.#on(fault.victim, (victim) => {
+      const hit = [victim, ...this.#up().filter((machine) => machine !== victim)];
+      const counts = { one: 1, some: Math.ceil(hit.length / 2), all: hit.length };
+      for (const machine of hit.slice(0, 'spread' in fault ? counts[fault.spread] : 1)) {
+        strikeMachine(fault, { ...this.#options, machine, isOver });
+      }
     });
   }
 
@@ -196,13 +217,14 @@ export class Nemesis {
 
   #find(victim: Victim): Machine | undefined {
     const { watch, machines } = this.#options;
-    if (victim.by === 'role' && victim.role === 'leader') {
-      const leader = watch.leaderOf()?.machine;
-      if (leader !== undefined) return machines[leader.number];
-    }
+    const role = victim.by === 'role' ? victim.role : undefined;
+    const leader = watch.leaderOf()?.machine;
+    if (role === 'leader' && leader !== undefined) return machines[leader.number];
     const up = this.#up();
-    const wanted = victim.by === 'role' && victim.role === 'candidate' ? watch.candidates() : [];
-    const some = up.filter(({ id }) => wanted.includes(id));
+    const wanted = role === 'candidate' ? watch.candidates() : [];
+    const some = up.filter((one) =>
+      role === 'follower' ? one !== leader : wanted.includes(one.id),
+    );
     const all = some.length > 0 ? some : up;
     return all[Math.floor(victim.place * all.length)];
   }

@@ -273,15 +273,26 @@ export const mutants: readonly Mutant[] = [
   one("another leader's entry answers a proposal", `${replica}/proposals.ts`, {
     'if (pending.term === term)': 'if (pending.term === term || term > 0)',
   }),
-  one(
-    'a hung disk does not depose the leader',
-    `${raft}/give-way.ts`,
-    {
-      'if (hasWorseDisk(state, leadership)) {':
-        'if (hasWorseDisk(state, leadership) && state.now < 0) {',
-    },
-    'costs availability while the disk hangs; after the quiet begins nothing of it is left',
-  ),
+  one('a hung disk does not depose the leader', `${raft}/give-way.ts`, {
+    'if (hasWorseDisk(state, leadership)) {': 'if (state.now < 0) {',
+  }),
+  one('a slow disk deposes the leader although the others are as slow', `${raft}/give-way.ts`, {
+    '(peer) => peerMs(peer) * limits.betterFactor <= diskMs(own),': '() => true,',
+  }),
+  one('a candidate does not wait for slow disks', `${raft}/election.ts`, {
+    'if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;': '',
+    ' && writingMs < state.settings.electionTimeoutMs;': ';',
+  }),
+  one('a leader waits for a slow follower', `${raft}/commit.ts`, {
+    'if (index <= state.commitIndex || index < leadership.startIndex) return;':
+      'if (index <= state.commitIndex || index < leadership.startIndex) return;\n  for (const peer of leadership.peers.values()) if (peer.writingMs > 200 && peer.writingMs < 900) return;',
+  }),
+  one('a leader whose large messages are dropped stays', `${raft}/give-way.ts`, {
+    '} else if (hasWorseLinks(state, leadership)) {': '} else if (state.now < 0) {',
+  }),
+  one('a leader that gave way campaigns at once', `${raft}/election.ts`, {
+    'if (mayCampaign(state) && !abstains(state)) {': 'if (mayCampaign(state)) {',
+  }),
   one('a request that comes again is applied again', `${kv}/store.ts`, {
     'if (answer !== undefined) return answer;':
       "if (answer?.type === 'requestForgotten') return answer;",

@@ -1,48 +1,47 @@
 import { goodNetwork, type NetworkQuality } from '../faults/fault.ts';
 
+/** A link that drops large packets passes no longer message. */
+export const packetBytesMax = 1400;
+
 /** The path from one machine to another. The path back is another link. */
-interface Link {
-  /** How many faults block the link. They may overlap. */
-  blocks: number;
+export type Way = readonly [from: number, to: number];
+
+/** One fault of some links. Faults may overlap. */
+interface Block {
+  readonly keys: ReadonlySet<number>;
+  /** Messages up to this length pass. */
+  readonly bytesMax: number;
 }
 
 /** Which machines can reach each other. Machines are numbered from 0. */
 export class Links {
   quality: NetworkQuality = goodNetwork;
-  readonly #links = new Map<number, Link>();
+  readonly #blocks = new Set<Block>();
   readonly #onOpened: () => void;
 
   constructor(onOpened: () => void) {
     this.#onOpened = onOpened;
   }
 
-  isBlocked(from: number, to: number): boolean {
-    return (this.#links.get(keyOf(from, to))?.blocks ?? 0) > 0;
+  passes(from: number, to: number, bytes: number): boolean {
+    for (const { keys, bytesMax } of this.#blocks) {
+      if (bytes > bytesMax && keys.has(keyOf(from, to))) return false;
+    }
+    return true;
   }
 
-  /** Blocks these paths until the returned function is called. */
-  block(ways: readonly (readonly [number, number])[]): () => void {
-    for (const [from, to] of ways) {
-      const key = keyOf(from, to);
-      const link = this.#links.get(key) ?? { blocks: 0 };
-      link.blocks += 1;
-      this.#links.set(key, link);
-    }
-    let isOpen = false;
+  /** Blocks these paths, for all messages or for the longer ones, until the returned function is called. */
+  block(ways: readonly Way[], bytesMax = -1): () => void {
+    const block = { keys: new Set(ways.map(([from, to]) => keyOf(from, to))), bytesMax };
+    this.#blocks.add(block);
     return () => {
-      if (isOpen) return;
-      isOpen = true;
-      for (const [from, to] of ways) {
-        const link = this.#links.get(keyOf(from, to));
-        if (link !== undefined) link.blocks = Math.max(0, link.blocks - 1);
-      }
-      this.#onOpened();
+      if (this.#blocks.delete(block)) this.#onOpened();
     };
   }
 
   heal(): void {
     this.quality = goodNetwork;
-    for (const link of this.#links.values()) link.blocks = 0;
+    this.#blocks.clear();
     this.#onOpened();
   }
 }

@@ -122,10 +122,11 @@ export class Network implements SimNetwork {
     peers ??= new Map<string, Peer>();
     this.#peers.set(process, peers);
     const look = this.#lookFrom(process);
+    const log = new Outbound(process, this.#world, look);
     const peer: Peer = {
       look,
-      heartbeats: new Outbound(process, this.#world, look),
-      log: new Outbound(process, this.#world, look),
+      heartbeats: new Outbound(process, this.#world, look, log),
+      log,
       transfer: undefined,
     };
     peers.set(address, peer);

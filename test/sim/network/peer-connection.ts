@@ -1,4 +1,4 @@
-import type { RaftRequest } from '../../../src/node/raft/messages.ts';
+import { isBusy, type RaftRequest, type RaftResponse } from '../../../src/node/raft/messages.ts';
 import { ResponseQueue } from '../../../src/node/transport/inbound-connection.ts';
 import { ReconnectBackoff } from '../../../src/node/transport/peer-connection.ts';
 import { decodeRequest, encodeRequest } from '../../../src/node/transport/request-codec.ts';
@@ -16,7 +16,7 @@ const limits = {
 
 interface Pending {
   readonly request: RaftRequest;
-  readonly deadline: number;
+  deadline: number;
 }
 
 interface Open {
@@ -35,15 +35,21 @@ export class Outbound {
   readonly #look: (request: RaftRequest) => SimMachine | undefined;
   readonly #delay: ReconnectBackoff;
   readonly #pending: Pending[] = [];
+  readonly #log: Outbound | undefined;
   #open: Open | undefined;
   #timerIsSet = false;
 
-  /** @param look finds the machine of the peer */
+  /**
+   * @param look finds the machine of the peer
+   * @param log the connection for entries, if this is the one for heartbeats
+   */
   constructor(
     process: RunningProcess,
     world: World,
     look: (request: RaftRequest) => SimMachine | undefined,
+    log?: Outbound,
   ) {
+    this.#log = log;
     this.#process = process;
     this.#look = look;
     this.#world = world;
@@ -99,13 +105,23 @@ export class Outbound {
         if (head === undefined) throw new MokvError('INVALID_ARGUMENT', 'an answer to no request');
         const decoded = decodeResponse(frame, head.request);
         this.#delay.reset();
-        if (decoded.type === 'answered') this.#process.receive(decoded.message);
+        if (decoded.type === 'answered') this.#answered(decoded.message);
         else this.#process.replica.rpcFailed(head.request.to, head.request.rpcId);
       }
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
       this.#fail();
     }
+  }
+
+  /** As in src/node/transport/peer-client.ts, entries wait for a peer that says that its disk is writing. */
+  #answered(response: RaftResponse): void {
+    if (this.#log && isBusy(response)) {
+      const { scheduler, profile } = this.#world;
+      const deadline = scheduler.now + profile.settings.rpcTimeoutMs;
+      for (const pending of this.#log.#pending) pending.deadline = deadline;
+    }
+    this.#process.receive(response);
   }
 
   #fail(): void {
@@ -256,7 +272,8 @@ function mayReplay(request: RaftRequest, bytes: Buffer, world: World): void {
     const sender = world.machineAt(request.fromAddress);
     const target = world.machineAt(request.toAddress);
     if (sender === undefined || target === undefined) return;
-    if (!world.network.links.isBlocked(sender.number, target.number)) deliver(bytes, target, world);
+    if (world.network.links.passes(sender.number, target.number, bytes.length))
+      deliver(bytes, target, world);
   });
 }
 

@@ -1,11 +1,19 @@
 import type { SimMachine, World } from '../world.ts';
 
-/** One direction of a stream. Bytes that arrive while its link is blocked wait until it opens. */
+/**
+ * One direction of a stream. A message that its link does not pass waits until it does, as TCP sends it again and again.
+ * All later ones wait behind it.
+ */
 interface Way {
   readonly from: SimMachine;
   readonly to: SimMachine;
   lastArrival: number;
-  held: (() => void)[];
+  readonly held: Message[];
+}
+
+interface Message {
+  readonly bytes: number;
+  arrive(): void;
 }
 
 /**
@@ -72,15 +80,11 @@ export class Stream {
   /** The link may have opened. Everything that waited for it continues, in its order. */
   resumeHeld(): void {
     for (const way of [this.#forward, this.#back]) {
-      if (way.held.length === 0) continue;
-      if (this.#isBlocked(way)) {
-        this.#world.network.hold(this);
-        continue;
-      }
-      this.#world.marks.hit('heldMessagesAfterPartition');
-      const held = way.held;
-      way.held = [];
-      for (const arrive of held) this.#world.scheduler.after(0, arrive);
+      const stuck = way.held.findIndex(({ bytes }) => !this.#passes(way, bytes));
+      const passing = way.held.splice(0, stuck === -1 ? way.held.length : stuck);
+      if (stuck !== -1) this.#world.network.hold(this);
+      if (passing.length > 0) this.#world.marks.hit('heldMessagesAfterPartition');
+      for (const { arrive } of passing) this.#world.scheduler.after(0, arrive);
     }
   }
 
@@ -100,26 +104,28 @@ export class Stream {
     if (truncateChance > 0 && net.chance(truncateChance)) {
       this.#world.marks.hit('truncatedFrame');
       const part = bytes.subarray(0, net.integer(0, bytes.length - 1));
-      this.#schedule(way, () => arrive(part));
+      this.#schedule(way, () => arrive(part), part.length);
       this.reset();
       return;
     }
-    this.#schedule(way, () => arrive(bytes));
+    this.#schedule(way, () => arrive(bytes), bytes.length);
   }
 
-  #schedule(way: Way, arrive: () => void): void {
+  #schedule(way: Way, arrive: () => void, bytes = 0): void {
     const { scheduler, network } = this.#world;
     way.lastArrival = Math.max(way.lastArrival, scheduler.now + network.latencyMs());
     scheduler.after(way.lastArrival - scheduler.now, () => {
       if (this.#isSilent) return;
-      if (way.held.length > 0 || this.#isBlocked(way)) {
-        way.held.push(arrive);
+      if (way.held.length > 0 || !this.#passes(way, bytes)) {
+        if (way.held.length === 0 && this.#passes(way, 0))
+          this.#world.marks.hit('largeMessageDropped');
+        way.held.push({ bytes, arrive });
         this.#world.network.hold(this);
       } else arrive();
     });
   }
 
-  #isBlocked({ from, to }: Way): boolean {
-    return this.#world.network.links.isBlocked(from.number, to.number);
+  #passes({ from, to }: Way, bytes: number): boolean {
+    return this.#world.network.links.passes(from.number, to.number, bytes);
   }
 }

@@ -157,6 +157,7 @@ function responseWith(
         lastLogIndex: ownIndex,
         success: yes,
         noRetryBackoff: also,
+        ...(yes && also && { writingMs: 1, lastWriteMs: 2, candidates: ['n2', 'n3'] }),
       };
     case 'requestVote':
       return { ...base, type: 'requestVoteResponse', granted: yes };

@@ -1,0 +1,68 @@
+import { unrecordedPrefix } from '../history.ts';
+import { packetBytesMax } from '../network/links.ts';
+import type { RunningProcess } from '../world.ts';
+import { keyOf } from './answers.ts';
+import type { ClientOptions } from './client.ts';
+
+type PatientWriterOptions = Pick<ClientOptions, 'dice' | 'world' | 'watch'>;
+
+/** Makes one write after the other, small or large, and tries each on the newest leader until it succeeds. */
+export class PatientWriter {
+  successes = 0;
+  /** The process that acknowledged the last write. */
+  servedBy: RunningProcess | undefined;
+  readonly #options: PatientWriterOptions;
+  #open:
+    | { readonly value: Buffer; readonly sinceMs: number; sentTo?: RunningProcess | undefined }
+    | undefined;
+  #longestMs = 0;
+  #successesMax: number;
+
+  constructor(options: PatientWriterOptions, successesMax = Number.POSITIVE_INFINITY) {
+    this.#successesMax = successesMax;
+    this.#options = options;
+    this.#thinkThenWrite();
+  }
+
+  /** The longest time that a write has taken, or has taken so far. */
+  get longestMs(): number {
+    const { now } = this.#options.world.scheduler;
+    return Math.max(this.#longestMs, now - (this.#open?.sinceMs ?? now));
+  }
+
+  stop(): void {
+    this.#successesMax = 0;
+  }
+
+  /** Sends the open write, unless the newest leader is at work on it. */
+  retry(): void {
+    const open = this.#open;
+    const process = this.#options.watch.leaderOf();
+    if (open === undefined || process === undefined || open.sentTo === process) return;
+    open.sentTo = process;
+    const command = { type: 'set', key: keyOf(`${unrecordedPrefix}-`), value: open.value } as const;
+    process.replica.propose(command, (error) => {
+      if (this.#open !== open) return;
+      if (error !== undefined) {
+        if (open.sentTo === process) open.sentTo = undefined;
+        return;
+      }
+      this.#longestMs = this.longestMs;
+      this.#open = undefined;
+      this.successes += 1;
+      this.servedBy = process;
+      this.#thinkThenWrite();
+    });
+  }
+
+  #thinkThenWrite(): void {
+    const { world, dice } = this.#options;
+    const { scheduler, profile } = world;
+    scheduler.after(dice.exponential(profile.settings.electionTimeoutMs / 2), () => {
+      if (this.successes >= this.#successesMax) return;
+      const value = Buffer.alloc(dice.chance(0.5) ? packetBytesMax : 10);
+      this.#open = { value, sinceMs: scheduler.now };
+      this.retry();
+    });
+  }
+}

@@ -1,0 +1,102 @@
+import { serverOf, votersOf } from '../../src/node/raft/membership/configuration.ts';
+import { Liveness, type Situation } from './checkers/liveness.ts';
+import { Violation } from './checkers/violation.ts';
+import type { Watch } from './checkers/watch.ts';
+import { PatientWriter } from './clients/patient-writer.ts';
+import type { Dice } from './dice.ts';
+import type { Machine } from './machine/machine.ts';
+import type { RunningProcess, World } from './world.ts';
+
+const limits = {
+  /** A trial lasts so many election timeouts at least, and until each writer has had so many successes. */
+  electionTimeouts: 12,
+  successes: 4,
+  looksPerTimeout: 4,
+  electionTimeoutsToSettle: 30,
+} as const;
+
+export interface TrialOptions {
+  readonly world: World;
+  readonly watch: Watch;
+  readonly machines: readonly Machine[];
+  readonly dice: Dice;
+}
+
+/**
+ * I19: waits until the healed cluster is well, and returns its leader. Until a node writes again, it takes its disk for
+ * what it was in the last trial.
+ */
+export async function settle(options: TrialOptions): Promise<RunningProcess> {
+  const { scheduler, profile } = options.world;
+  const { electionTimeoutMs } = profile.settings;
+  const endMs = scheduler.now + limits.electionTimeoutsToSettle * electionTimeoutMs;
+  const writer = new PatientWriter(options, 2);
+  while (scheduler.now < endMs) {
+    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.looksPerTimeout);
+    writer.retry();
+    const leader = options.watch.leaderOf();
+    if (writer.successes === 2 && leader !== undefined && areLevel(leader, options)) return leader;
+  }
+  throw new Violation('I19', `the healed cluster is not well after ${writer.successes} writes`);
+}
+
+/** Whether the leader knows that all members with a disk have its log, and they have applied it. */
+function areLevel(leader: RunningProcess, { machines }: TrialOptions): boolean {
+  const { lastIndex, peers, configuration } = leader.replica.status();
+  return machines.every(({ id, condition, process }) => {
+    if (condition === 'damaged' || serverOf(configuration, id) === undefined) return true;
+    const isMatched = peers.every((peer) => peer.id !== id || peer.matchIndex === lastIndex);
+    return isMatched && process?.replica.store.appliedIndex === lastIndex;
+  });
+}
+
+/** Writes to a cluster whose faults last, and holds it to what `Liveness` expects of it. `leader` led before them. */
+export async function runTrial(options: TrialOptions, leader: RunningProcess): Promise<void> {
+  const { world, watch, dice } = options;
+  const { scheduler, profile, marks } = world;
+  const { electionTimeoutMs, uncommittedBytesMax } = profile.settings;
+  const liveness = new Liveness(situationOf(options, leader), profile);
+  // A leader with little room would refuse a second writer, and rightly so.
+  const count = uncommittedBytesMax < 100_000 ? 1 : dice.integer(1, 3);
+  const writers = Array.from({ length: count }, () => new PatientWriter(options));
+  const endMs = scheduler.now + limits.electionTimeouts * electionTimeoutMs;
+  const isOwed = ({ successes }: PatientWriter) =>
+    liveness.canCommit && successes < limits.successes;
+  while (scheduler.now < endMs || writers.some(isOwed)) {
+    await scheduler.runUntil(scheduler.now + electionTimeoutMs / limits.looksPerTimeout);
+    for (const writer of writers) {
+      liveness.waited(writer.longestMs);
+      const { servedBy } = writer;
+      if (servedBy && servedBy !== watch.leaderOf()) liveness.leaderChanged(servedBy.machine.id);
+      writer.retry();
+    }
+  }
+  for (const writer of writers) writer.stop();
+  if (!liveness.canCommit) marks.hit('trialWithoutMajority');
+  else if (liveness.isLeaderSpared) marks.hit('trialSparedLeader');
+  else if (liveness.areEquallySlow) marks.hit('trialOfEquallySlowDisks');
+  else if (watch.leaderOf() !== leader) marks.hit('trialReplacedLeader');
+}
+
+function situationOf({ world, watch, machines }: TrialOptions, leader: RunningProcess): Situation {
+  const { scheduler, network } = world;
+  const voters = votersOf(watch.committedLog.latestConfiguration ?? { servers: [] });
+  const up = machines.filter(
+    (machine) => machine.isUp && !machine.isBlank && voters.some(({ id }) => id === machine.id),
+  );
+  return {
+    voters: voters.length,
+    leader: leader.machine.id,
+    up: up.map(({ id, number, faults }) => {
+      const slowMs = scheduler.now < faults.slowUntil ? faults.slowMs : 0;
+      const reached = up.filter((to) =>
+        network.links.passes(number, to.number, Number.POSITIVE_INFINITY),
+      );
+      return {
+        id,
+        slowMs: scheduler.now < faults.stalledUntil ? Number.POSITIVE_INFINITY : slowMs,
+        reaches: new Set(reached.map((to) => to.id)),
+      };
+    }),
+  };
+}
