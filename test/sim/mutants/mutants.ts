@@ -237,7 +237,7 @@ export const mutants: readonly Mutant[] = [
     'highestIndex > index)': 'highestIndex > index + 1)',
   }),
   one('a torn frame is taken for damage', `${storage}/read-segments.ts`, {
-    'hasRest && (!isNewest || hasFrameBehind(segment, end))': 'hasRest',
+    'isTorn && (!isNewest || hasFrameBehind(segment, end))': 'isTorn',
   }),
   one('a frame counts without its head', `${storage}/read-segments.ts`, {
     'return lacksHead ? frames.slice(0, -1) : frames;': 'return frames;',
