@@ -1,8 +1,13 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { configurationFileInUse, onSpareThread, withConfigurationFile } from './spare-threads.ts';
+import {
+  configurationFileInUse,
+  onLogThread,
+  onSpareThread,
+  withConfigurationFile,
+} from './spare-threads.ts';
 
-it('gives configuration files that hang one thread, and all that hangs three', async () => {
+it('gives configuration files that hang one thread, the log one, and all others one more', async () => {
   const mount = Promise.withResolvers<void>();
   const begun: string[] = [];
   const hanging = (name: string) => () => {
@@ -11,11 +16,12 @@ it('gives configuration files that hang one thread, and all that hangs three', a
   };
   const calls = ['a.pem', 'b.pem'].map((file) => withConfigurationFile(file, hanging(file)));
   await setImmediate();
-  calls.push(...['log', 'audit', 'backup'].map((name) => onSpareThread(hanging(name))));
+  calls.push(...['audit', 'backup'].map((name) => onSpareThread(hanging(name))));
+  calls.push(onLogThread(hanging('log')));
   await setImmediate();
   const before = [[...begun], configurationFileInUse()?.file];
   mount.reject(new Error('unmounted'));
   await Promise.allSettled(calls);
-  expect(before).toEqual([['a.pem', 'log', 'audit'], 'a.pem']);
+  expect(before).toEqual([['a.pem', 'audit', 'log'], 'a.pem']);
   expect(begun.slice(3).sort()).toEqual(['b.pem', 'backup']);
 });

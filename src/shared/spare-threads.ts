@@ -4,14 +4,19 @@ import { serialQueue } from './serial-queue.ts';
 // hangs. So the state of this module is that of the process, whichever number of nodes it runs.
 
 const limits = {
-  /** The fourth is left to the data directory. */
-  threads: 3,
+  /** The third is left to the log, which must tell what hangs, and the fourth to the data directory. */
+  threads: 2,
 } as const;
+
+/** Runs work on files when a thread may be taken for it. The work must make one call at a time, and not ask again. */
+export type OnThread = <Result>(work: () => Promise<Result>) => Promise<Result>;
+
+export const onLogThread: OnThread = serialQueue();
 
 let taken = 0;
 const waiting: (() => void)[] = [];
 
-/** Runs work on files beside the data directory. It must make one call at a time, and not come here again. */
+/** For other files beside the data directory. */
 export async function onSpareThread<Result>(work: () => Promise<Result>): Promise<Result> {
   if (taken < limits.threads) taken += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
@@ -35,7 +40,7 @@ let inUse: FileInUse | undefined;
 
 /**
  * The same for the configuration, certificates, rules and keys, of which `file` is one. They take turns on one thread,
- * so that the logs and the backups go on when these files hang.
+ * so that the audit log and the backups go on when these files hang.
  */
 export function withConfigurationFile<Result>(
   file: string,

@@ -120,6 +120,12 @@ describe.skipIf(!isPossible)('the executable in a root file system with only its
     expect(run(installed, env, 'get', 'a')).toMatchObject({ status: 0, stdout: '1' });
   });
 
+  it('exits with the code of its failure, although a thread may be busy', async () => {
+    const node = await serve(installed, ['HOME=/failing'], (await serveFlags()).flags);
+    rmSync(join(root, 'failing/.mokv/data/high-water'));
+    expect(await once(node, 'close')).toEqual([74, null]);
+  });
+
   it('serves when it was copied alone, and leaves no file behind', async () => {
     await serve('/alone/mokv', ['HOME=/second', 'TMPDIR=/scratch'], (await serveFlags()).flags);
     expect(readdirSync(join(root, 'scratch'))).toEqual([]);

@@ -1,6 +1,8 @@
+import { dirname } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { onSpareThread } from '../../shared/spare-threads.ts';
 import { version } from '../../shared/version.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { Alarms } from '../observability/alarms.ts';
@@ -43,6 +45,8 @@ export async function openAudit(
   const alarm = (text: string): void => journal.record({ type: 'alarm', text });
   const writer = new LineWriter({
     file,
+    // In the data directory it hangs only with the node, and need not wait for files that hang elsewhere.
+    onThread: dirname(settings.file) === dataDir ? (work) => work() : onSpareThread,
     lostLine: (count) => audit.lineOfLost(count),
     onLost: () => metrics.auditRecordLost(),
     onFailed: (reason) => {

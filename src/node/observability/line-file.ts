@@ -2,6 +2,7 @@ import { close, constants, fstat, open, type Stats, write } from 'node:fs';
 import { open as openHandle, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { errnoCodeOf } from '../../shared/file-error.ts';
+import { serialQueue } from '../../shared/serial-queue.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
 const openFile = promisify(open);
@@ -18,6 +19,8 @@ const streams: Readonly<Record<number, () => number>> = {
   1: () => process.stdout.fd,
   2: () => process.stderr.fd,
 };
+
+const turnAtDescriptor = serialQueue();
 
 interface OpenFile {
   readonly fd: number;
@@ -54,6 +57,11 @@ export class LineFile {
     if (before !== undefined) await closeFile(before.fd);
     if (await endsMidLine(place, state)) await writeBytes(fd, '\n');
     return true;
+  }
+
+  /** Keeps other writers of the descriptor out meanwhile: a pipe may take a part of a line, and the rest later. */
+  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    return typeof this.#place === 'number' ? turnAtDescriptor(work, `${this.#place}`) : work();
   }
 
   /** Rejects with RESOURCE_EXHAUSTED if so many bytes would take the room of the data directory. */

@@ -1,4 +1,16 @@
-import { mkdir, mkdtemp, readFile, rename, rm, stat, truncate, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { constants } from 'node:fs';
+import {
+  mkdir,
+  mkdtemp,
+  open,
+  readFile,
+  rename,
+  rm,
+  stat,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -12,9 +24,10 @@ let file: string;
 let told: string[];
 let writer: LineWriter;
 
-const writerTo = (place: string): LineWriter =>
+const writerTo = (place: string | number): LineWriter =>
   new LineWriter({
     file: new LineFile(place, new Reserve()),
+    onThread: (work) => work(),
     lostLine: (count) => `lost ${count}\n`,
     onLost: () => undefined,
     onFailed: (reason) => told.push(reason.replace(/:.*/, '')),
@@ -98,4 +111,16 @@ it('tells in the file how many are missing there', async () => {
     return /\nlost \d+\n$/.exec(text)?.[0];
   });
   expect(last).toBe('\nlost 3\n');
+});
+
+it('keeps the lines of two writers of one pipe apart', async () => {
+  execFileSync('mkfifo', [file]);
+  const pipe = await open(file, constants.O_RDWR | constants.O_NONBLOCK);
+  await using reader = await open(file);
+  const read = reader.readFile('utf8');
+  const lines = ['a', 'b'].map((letter) => letter.repeat(200_000));
+  const closed = lines.map((line) => writerTo(pipe.fd).close(`${line}\n`));
+  expect(await Promise.all(closed)).toEqual([0, 0]);
+  await pipe.close();
+  expect((await read).replaceAll(/(.)\1+/g, '$1')).toBe('a\nb\n');
 });

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
-import { onSpareThread } from '../../shared/spare-threads.ts';
+import type { OnThread } from '../../shared/spare-threads.ts';
 import { within } from '../../shared/within.ts';
 import type { LineFile } from './line-file.ts';
 
@@ -24,6 +24,7 @@ const limits = {
 
 export interface LineWriterOptions {
   readonly file: LineFile;
+  readonly onThread: OnThread;
   /** Returns the line that reports how many were dropped. */
   readonly lostLine: (count: number) => string;
   readonly onLost: () => void;
@@ -90,9 +91,9 @@ export class LineWriter {
   }
 
   async #finish(lastLines: string): Promise<void> {
-    const { file } = this.#options;
+    const { file, onThread } = this.#options;
     await this.#work;
-    await onSpareThread(async () => {
+    await onThread(async () => {
       if (this.#lacksRoom && lastLines !== '') await file.write(Buffer.from(lastLines));
       await file.close();
     }).catch(() => undefined);
@@ -128,11 +129,25 @@ export class LineWriter {
     const slow = setTimeout(() => {
       if (this.#failure === undefined) this.#fail('nobody takes what is written');
     }, limits.slowMs).unref();
+    const isWritten = await this.#options.file.inTurn(() => this.#appendAll(batch));
+    clearTimeout(slow);
+    if (
+      isWritten &&
+      this.#failure !== undefined &&
+      this.#waiting.bytes < limits.waitingBytesMax / 2
+    ) {
+      this.#failure = undefined;
+      this.#options.onWorksAgain?.();
+    }
+    return isWritten;
+  }
+
+  async #appendAll(batch: Buffer): Promise<boolean> {
     let done = 0;
     while (done < batch.length && !this.#isOver) {
+      const before = done;
       try {
-        const before = done;
-        done = await onSpareThread(() => this.#append(batch, before));
+        done = await this.#options.onThread(() => this.#append(batch, before));
         if (done === before) await delay(limits.fullMs);
       } catch (error) {
         this.#fail(messageOf(error));
@@ -140,13 +155,7 @@ export class LineWriter {
         await this.#pause(limits.retryMs);
       }
     }
-    clearTimeout(slow);
-    if (done < batch.length) return false;
-    if (this.#failure !== undefined && this.#waiting.bytes < limits.waitingBytesMax / 2) {
-      this.#failure = undefined;
-      this.#options.onWorksAgain?.();
-    }
-    return true;
+    return done === batch.length;
   }
 
   /**

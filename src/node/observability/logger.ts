@@ -1,6 +1,7 @@
 import pino, { type DestinationStream } from 'pino';
 import { prettyFactory } from 'pino-pretty';
 import type { Logger } from '../../shared/logger.ts';
+import { onLogThread } from '../../shared/spare-threads.ts';
 import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Reserve } from '../storage/reserve.ts';
@@ -111,6 +112,7 @@ function openWriter(
   };
   const writer = new LineWriter({
     file: new LineFile(fileDescriptor, reserve),
+    onThread: onLogThread,
     onLost,
     lostLine: (lines) => warning({ lines }, 'log lines were dropped'),
     noRoomLine: (reason) => warning({ reason }, 'the log is held back'),

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { status } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { FakeNode } from '../../../test/support/server/fake-node.ts';
 import { version } from '../../shared/version.ts';
@@ -93,6 +94,17 @@ describe('the metrics server', () => {
     ['DELETE', '/nothing', 405],
   ])('answers %s %s with %i', async (method, path, code) => {
     expect((await get(path, method)).code).toBe(code);
+  });
+
+  it('collects once for the requests that a connection sends together', async () => {
+    const read = vi.spyOn(node, 'status');
+    await get('/metrics');
+    const callsOfOne = read.mock.calls.length;
+    const request = 'GET /metrics HTTP/1.1\r\nHost: x\r\n';
+    const socket = connect(server.port, '127.0.0.1');
+    socket.write(`${`${request}\r\n`.repeat(9)}${request}Connection: close\r\n\r\n`);
+    expect((await text(socket)).match(/HTTP\/1.1 200/g)).toHaveLength(10);
+    expect(read).toHaveBeenCalledTimes(2 * callsOfOne);
   });
 
   it('closes a connection that never sends a request', async () => {

@@ -35,7 +35,11 @@ export interface MetricsServer {
 interface Answer {
   readonly code: number;
   readonly type: string;
-  readonly body: string;
+  readonly body: string | Buffer;
+}
+
+interface Served extends MetricsServerOptions {
+  scrape(): Promise<Answer>;
 }
 
 /**
@@ -45,6 +49,7 @@ interface Answer {
  */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<MetricsServer> {
   processMetrics(); // it measures the event loop from now on
+  const served = { ...options, scrape: scraperOf(options.registry) };
   const server = createServer(
     {
       headersTimeout: limits.requestMs,
@@ -53,7 +58,7 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
       keepAliveTimeout: limits.idleMs,
       maxHeaderSize: limits.headerBytesMax,
     },
-    (request, response) => void respond(options, request, response),
+    (request, response) => void respond(served, request, response),
   );
   server.timeout = limits.idleMs;
   server.maxConnections = limits.connectionsMax;
@@ -65,8 +70,24 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
   return { port, close: () => close(server) };
 }
 
+/** Requests that come together share one answer, so that a thousand on one connection cost no more than one. */
+function scraperOf(registry: Registry): () => Promise<Answer> {
+  let running: Promise<Answer> | undefined;
+  const collect = async (): Promise<Answer> => {
+    // Merged each time, because parts that start later add metrics.
+    const all = Registry.merge([processMetrics(), registry]);
+    return { code: 200, type: all.contentType, body: Buffer.from(await all.metrics()) };
+  };
+  return () => {
+    running ??= collect().finally(() => {
+      running = undefined;
+    });
+    return running;
+  };
+}
+
 async function respond(
-  options: MetricsServerOptions,
+  options: Served,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -86,16 +107,13 @@ async function respond(
 }
 
 async function answerTo(
-  { registry, failure, readiness }: MetricsServerOptions,
+  { scrape, failure, readiness }: Served,
   { method, url }: IncomingMessage,
 ): Promise<Answer> {
   if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
   switch (url?.split('?', 1)[0]) {
-    case '/metrics': {
-      // Merged each time, because parts that start later add metrics.
-      const all = Registry.merge([processMetrics(), registry]);
-      return { code: 200, type: all.contentType, body: await all.metrics() };
-    }
+    case '/metrics':
+      return scrape();
     case '/livez': {
       const reason = failure();
       return reason === undefined ? plain(200, 'ok') : plain(503, reason);

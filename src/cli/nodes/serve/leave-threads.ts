@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { variablesOfChild } from '../../environment.ts';
 
 const limits = {
   /** Where it can only be killed, the process gets the time of one sync of a slow disk. */
   killAfterMs: 6000,
+  lineMs: 100,
 } as const;
-
-/** The very program that runs, even if an upgrade has replaced its file. */
-const ownProgram = '/proc/self/exe';
 
 let isStorageOpen = false;
 
@@ -28,16 +27,23 @@ export function leaveThreadsAtExit(): void {
 
 /** Turns the process into one that does nothing but exit with this code. Where Node cannot do that, a child kills it. */
 function leaveThreads(exitCode: number): void {
-  if ('execve' in process && typeof process.execve === 'function' && existsSync(ownProgram)) {
+  const env = variablesOfChild({ NODE_OPTIONS: '' });
+  // The first is the very program that runs, even if an upgrade has replaced its file.
+  const program = ['/proc/self/exe', process.execPath].find((path) => existsSync(path));
+  if (program === undefined) return;
+  if ('execve' in process && typeof process.execve === 'function') {
     // The single executable takes no flags of Node, and goes by the name (src/cli/bundle/executable.ts).
-    process.execve(
-      ownProgram,
-      [`mokv-exit-${exitCode}`, '--eval', `process.exit(${exitCode})`],
-      {},
-    );
+    process.execve(program, [`mokv-exit-${exitCode}`, '--eval', `process.exit(${exitCode})`], env);
   }
-  // The child's input ends with this process.
-  const script = `process.stdin.on('end', () => process.exit()).resume();
-setTimeout(() => process.kill(${process.pid}, 'SIGKILL'), ${limits.killAfterMs});`;
-  spawn(process.execPath, ['--eval', script], { stdio: ['pipe', 'ignore', 'ignore'], env: {} });
+  spawn(program, ['--eval', killer(exitCode)], { stdio: ['pipe', 'ignore', 'inherit'], env });
+}
+
+/** Its input ends with this process. Its line may hang like the others, so it does not wait for that. */
+function killer(exitCode: number): string {
+  const line = `mokv: a call to a file has not returned, so SIGKILL takes the place of exit code ${exitCode}\\n`;
+  return `process.stdin.on('end', () => process.kill(process.pid, 'SIGKILL')).resume();
+setTimeout(() => {
+  fs.write(2, '${line}', () => {});
+  setTimeout(() => process.kill(${process.pid}, 'SIGKILL'), ${limits.lineMs});
+}, ${limits.killAfterMs});`;
 }
