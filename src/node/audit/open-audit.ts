@@ -69,7 +69,10 @@ export async function openAudit(
   for (const record of records) audit.add(record);
   audit.ran('Start', { version });
   if (records.length > 0) {
-    void writer.whenWritten().then((isWritten) => (isWritten ? left.remove() : undefined));
+    // If the file stays, the next start repeats its records.
+    void writer
+      .whenWritten()
+      .then((isWritten) => (isWritten ? left.remove().catch(() => undefined) : undefined));
   }
   return { audit, journal, alarms };
 }
