@@ -1,11 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import { readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { issueCertificate } from '../../../src/pki/authority.ts';
 import { parseSubjectAltNames } from '../../../src/pki/certificate-names.ts';
 import { flipBit } from '../../support/data-directory.ts';
+import { until } from '../../support/poll.ts';
 import { canMount, hasProgram } from '../../support/prerequisites.ts';
 import { type Fault, noLoad } from './fault.ts';
 import { dayMs, type WatchedCluster } from './watched-cluster.ts';
@@ -37,6 +39,29 @@ export const nodeFaults: readonly Fault[] = [
         firing: ['MokvNodeDown n1', 'MokvQuorumLost'],
       },
       { act: (cluster) => cluster.node('n1').start(), minutes: 1, firing: [] },
+    ],
+  },
+  {
+    name: 'one node, whose log has lost its reader',
+    cluster: {
+      size: 1,
+      prefix: (home) => [
+        'sh',
+        '-c',
+        'mkfifo "$0" && exec "$@" 3<>"$0" 2>"$0" 3<&-',
+        join(home, 'log'),
+      ],
+    },
+    stages: [
+      { act: (cluster) => logAlarms(cluster, 1), minutes: 6, firing: ['MokvFileFails n1'] },
+      {
+        act: (cluster) => {
+          createReadStream(join(cluster.home, 'log')).resume();
+          return logAlarms(cluster, 0);
+        },
+        minutes: 1,
+        firing: [],
+      },
     ],
   },
   {
@@ -206,6 +231,14 @@ function isPast(seconds: number): boolean {
 
 function withHeap(mebibytes: number): string[] {
   return ['env', `NODE_OPTIONS=--max-old-space-size=${mebibytes}`];
+}
+
+function logAlarms(cluster: WatchedCluster, count: number): Promise<true> {
+  const series = 'mokv_alarms{kind="log-not-written",severity="warning"}';
+  return until(
+    `${count} of ${series}`,
+    async () => (await cluster.scrape('n1'))?.get(series) === count || undefined,
+  );
 }
 
 /** 16 MiB that only the node sees, and that vanish with it. A file of ballast takes so many of them. */

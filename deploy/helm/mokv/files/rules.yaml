@@ -263,6 +263,14 @@ groups:
           summary: '{{ $labels.instance }} lost about {{ $value | printf "%.0f" }} audit records in 15 minutes.'
           runbook: docs/running/alerts.md#mokvauditrecordslost
 
+      # The severity is that of the alarm.
+      - alert: MokvFileFails
+        expr: mokv_alarms{kind=~"file-hangs|log-not-written"} > 0
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has the alarm {{ $labels.kind }}."
+          runbook: docs/running/alerts.md#mokvfilefails
+
   # Any node may make the next backup, so the cluster is judged by the newest one.
   - name: mokv-backups
     rules:
