@@ -53,6 +53,7 @@ export const markNames = [
   'leaderSteppedDownForLinks',
   'leafSplit',
   'leavesJoined',
+  'logRenewed',
   'lostWrite',
   'nonvoterAdded',
   'nonvoterPromoted',

@@ -144,6 +144,7 @@ export const faultClasses = {
       place: dice.random(),
     }),
   },
+  renewLog: { everyMs: 1500, draw: (dice) => ({ type: 'renewLog', victim: anyone(dice) }) },
   loseDisk: { everyMs: 25_000, draw: (dice) => ({ type: 'loseDisk', victim: anyone(dice) }) },
   wipeDisk: { everyMs: 10_000, draw: (dice) => ({ type: 'wipeDisk', victim: anyone(dice) }) },
   membership: {

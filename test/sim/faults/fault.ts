@@ -110,6 +110,8 @@ export type Fault =
     }
   | ({ readonly type: 'diskError'; readonly victim: Victim } & DiskFailure)
   | ({ readonly type: 'rot'; readonly victim: Victim } & Damage)
+  /** The node replaces the files of its log while it runs. */
+  | { readonly type: 'renewLog'; readonly victim: Victim }
   | { readonly type: 'loseDisk'; readonly victim: Victim }
   /** The node starts again at once, under its name, with an empty directory. */
   | { readonly type: 'wipeDisk'; readonly victim: Victim }

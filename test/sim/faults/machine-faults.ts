@@ -58,6 +58,9 @@ export function strikeMachine(fault: MachineFault, context: MachineFaultContext)
     case 'install':
       machine.install(fault.clusterVersion);
       break;
+    case 'renewLog':
+      machine.process?.run(() => machine.process?.disk.renewLog());
+      break;
     case 'copyDisk':
       context.outsiders.copy(machine, fault.forMs);
       break;

@@ -110,6 +110,7 @@ export class Machine implements SimMachine {
     }
     this.#open(async ({ storage, durable }, system) => {
       const store = await loadStore(storage, durable.snapshot);
+      await storage.watchFiles();
       this.#condition = 'up';
       this.#world.watch.started(this, { durable, store });
       this.#process = new SimProcess(this, { system, storage, durable, store }, this.#world);

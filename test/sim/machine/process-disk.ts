@@ -20,6 +20,7 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   readonly #storage: Storage;
   readonly #received: ReceivedStores = new WeakMap();
   readonly #disk: ReplicaDisk;
+  #isRenewing = false;
 
   constructor(process: RunningProcess, storage: Storage, world: World) {
     this.#process = process;
@@ -84,6 +85,23 @@ export class ProcessDisk implements SnapshotReceivingDisk {
         if (!this.#process.machine.reached('snapshotReceived')) done(error, undefined);
       },
     );
+  }
+
+  /** As src/node/verification/file-scrub.ts does when it has found damage. */
+  renewLog(): void {
+    const process = this.#process;
+    if (this.#isRenewing) return;
+    this.#isRenewing = true;
+    process.replica.takeSnapshot((_, index) => {
+      if (index === undefined) this.#isRenewing = false;
+      else {
+        process.call(() => this.#storage.renewLog(index), (error) => {
+          this.#isRenewing = false;
+          if (error === undefined) this.#world.marks.hit('logRenewed');
+          else process.machine.failed(process, error);
+        });
+      }
+    });
   }
 
   #call<Result>(start: (done: Done<Result>) => void, done: Done<Result>): void {

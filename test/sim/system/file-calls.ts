@@ -180,6 +180,9 @@ function directoryAt(system: System, path: string): Directory {
 function statOf(inode: Inode) {
   const isFile = inode instanceof File;
   return {
+    dev: 1,
+    // It is only compared.
+    ino: inode,
     size: isFile ? inode.bytes.length : 0,
     nlink: isFile && !inode.isLinked ? 0 : 1,
     uid: process.getuid?.(),

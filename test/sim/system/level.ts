@@ -40,10 +40,17 @@ export class Level {
       }
     }
     this.#lastNumber = Number.parseInt(names.at(-1) ?? '0', 10);
+    await this.compactRange();
+    this.status = 'open';
+  }
+
+  /** Replaces all files by one table. */
+  async compactRange(): Promise<void> {
+    const names = (await readdir(this.location)).filter(isDatabaseFile);
     const rows = [...this.iterator()].map(([key, value]) => ({ type: 'put', key, value }) as const);
     await writeFileAtomically(this.#nextPath('table'), encodeBatch(rows));
     for (const name of names) await rm(join(this.location, name));
-    this.status = 'open';
+    this.#journal = undefined;
   }
 
   async close(): Promise<void> {

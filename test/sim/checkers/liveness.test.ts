@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
+import { Liveness } from './liveness.ts';
+
+const hangs = Number.POSITIVE_INFINITY;
+
+/** Three voters, of which a led. `lost` are the links that drop large messages, such as 'ab'. */
+function livenessOf(disks: Readonly<Record<string, number>>, lost: readonly string[] = []) {
+  const up = Object.entries(disks).map(([id, slowMs]) => {
+    const reached = Object.keys(disks).filter((to) => !lost.includes(id + to));
+    return { id, slowMs, reaches: new Set(reached) };
+  });
+  const profile = { settings: defaultRaftSettings, latencyMeanMs: 1, syncMeanMs: 0 };
+  return new Liveness({ voters: 3, up, leader: 'a' }, profile);
+}
+
+describe('Liveness (I26 to I28)', () => {
+  it.each([
+    ['the disk of the leader hangs', livenessOf({ a: hangs, b: 0, c: 0 }), 30_000],
+    ['the leader reaches nobody', livenessOf({ a: 0, b: 0, c: 0 }, ['ab', 'ac']), 30_000],
+    ['the only majority has a slow disk', livenessOf({ b: 0, c: 1000 }), 70_000],
+  ])('bounds a write when %s', (_, liveness, boundMs) => {
+    expect(() => liveness.waited(boundMs)).not.toThrow();
+    expect(() => liveness.waited(boundMs + 1)).toThrow(/I26/);
+    expect(() => liveness.leaderChanged('b')).not.toThrow();
+  });
+
+  it.each([
+    ['two disks hang', livenessOf({ a: 0, b: hangs, c: hangs })],
+    ['the link between the last two drops in one direction', livenessOf({ a: 0, b: 0 }, ['ba'])],
+  ])('expects nothing when %s', (_, liveness) => {
+    expect(() => liveness.waited(1e9)).not.toThrow();
+  });
+
+  it('lets a slow follower cost nothing', () => {
+    const liveness = livenessOf({ a: 0, b: 0, c: 5000 });
+    expect(() => liveness.waited(100)).toThrow(/I27/);
+    expect(() => liveness.leaderChanged('a')).toThrow(/I27/);
+  });
+
+  it('notices a change of leaders among equally slow disks', () => {
+    expect(() => livenessOf({ a: 900, b: 900, c: 900 }).leaderChanged('a')).toThrow(/I28/);
+  });
+});
