@@ -44,7 +44,9 @@ export async function finishFirstStart(start: FirstStart, head: Head): Promise<v
   if (head.generation !== firstGeneration || start.snapshots > 0) {
     throw corrupt(start.nodePath, 'is gone, though the directory holds the state of a node');
   }
-  if (!start.highWaterExists) await HighWaterMark.create(start.highWaterPath, markOf(head));
+  // A killed process may not have synced its name.
+  if (start.highWaterExists) await syncDirectory(dirname(start.highWaterPath));
+  else await HighWaterMark.create(start.highWaterPath, markOf(head));
   await writeNodeFile(start.nodePath, start.nodeId);
 }
 

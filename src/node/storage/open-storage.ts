@@ -104,8 +104,7 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   // Segments prove the format, whatever became of node.json.
   if (found.segments.length > 0) await format.raise(clusterVersions.segments);
   // A killed process may not have synced the names of its files.
-  await syncDirectory(paths.log);
-  await syncDirectory(paths.dir);
+  for (const path of [paths.log, paths.snapshots, paths.dir]) await syncDirectory(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
   const entries = await joinLogToSnapshot(paths, { log, found, snapshot });
