@@ -93,7 +93,7 @@ export function profileOf(seed: number, minutes: number): Profile {
     intensity: swarmOf(diceOf(seed, 'swarm')),
     safetyMs: minutes * 60_000,
     // No node runs without pre-votes. A candidate with a fast disk would never wait for a voter with a slow one.
-    trials: preVote ? Math.ceil(minutes * 4) : 0,
+    trials: preVote ? Math.ceil(minutes * 8) : 0,
   };
 }
 

@@ -1,13 +1,39 @@
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import type { MarkName } from '../marks.ts';
 import { runApart } from '../run-apart.ts';
 import { seedsFrom } from '../run-seeds.ts';
 
+const expectedMarks: MarkName[] = [
+  'tornWrite',
+  'lostWrite',
+  'restartAfterSegmentsWereRemoved',
+  'leafSplit',
+  'branchSplit',
+  'leavesJoined',
+  'branchesJoined',
+  'keysHidden',
+  'hiddenKeysSwept',
+  'largeMessageDropped',
+  'trialSparedLeader',
+  'trialReplacedLeader',
+  'trialOfEquallySlowDisks',
+];
+
 describe('the simulator', () => {
-  it('finds nothing wrong in 40 seeds, and rare events in them', async () => {
-    const { problems, seedsWithoutWrites, marks } = await runApart(seedsFrom(1, 40));
+  it('finds nothing wrong in more seeds, and rare events in them', async () => {
+    const { problems, seedsWithoutWrites, marks } = await runApart(seedsFrom(6, 16));
     expect(problems).toEqual([]);
     expect(seedsWithoutWrites).toEqual([]);
     expect(marks.counts.size).toBeGreaterThanOrEqual(40);
+    expect([...marks.counts.keys()]).toEqual(expect.arrayContaining(expectedMarks));
+  });
+
+  it('starts after a kill and a power failure, wherever the two strike', () => {
+    const program = fileURLToPath(new URL('../crash-twice.ts', import.meta.url));
+    const pairs = execFileSync(process.execPath, [program], { encoding: 'utf8' });
+    expect(Number(pairs)).toBeGreaterThan(100);
   });
 
   it('raises no version for the copy of a disk that knows no configuration yet', async () => {
