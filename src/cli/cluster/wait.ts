@@ -22,7 +22,12 @@ import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { canVote } from './quorum.ts';
 
-const limits = { pollMs: 200, attemptMs: 2000 } as const;
+const limits = {
+  pollMs: 200,
+  /** The time for an attempt doubles whenever one runs out of it, as all do with distant nodes. */
+  attemptMsMin: 2000,
+  attemptMsMax: 8000,
+} as const;
 
 interface WaitOptions extends ClientCommandOptions {
   readonly leader?: boolean;
@@ -198,10 +203,13 @@ async function repeat(
   passing: readonly ErrorCode[],
   probe: (call: CallLimits) => Promise<unknown>,
 ): Promise<void> {
+  let attemptMs: number = limits.attemptMsMin;
   for (;;) {
-    const attempt = { deadline: Math.min(deadline, Date.now() + limits.attemptMs), signal };
+    const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
     const failure = await failureOf(probe(attempt), passing);
     if (failure === undefined) return;
+    const isLate = failure.code === 'DEADLINE_EXCEEDED';
+    if (isLate) attemptMs = Math.min(2 * attemptMs, limits.attemptMsMax);
     if (Date.now() + limits.pollMs >= deadline) {
       throw new MokvError('UNHEALTHY', `gave up after ${text}: ${failure.message}`, {
         hint: failure.hint,
