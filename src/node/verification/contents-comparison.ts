@@ -194,7 +194,9 @@ export class ContentsComparison {
   #handOver(): void {
     const { replica } = this.#options;
     const { peers, configuration } = replica.status();
-    const fit = peers.filter((peer) => isVoter(configuration, peer.id) && isReachable(peer));
+    const fit = peers.filter(
+      (peer) => isVoter(configuration, peer.id) && isReachable(peer) && peer.isCurrent,
+    );
     const successor = fit[Math.floor(Math.random() * fit.length)];
     if (successor !== undefined) replica.transferLeadership(successor.id);
   }
