@@ -135,12 +135,13 @@ export const faultClasses = {
   readWriteError: { everyMs: 12_000, draw: (dice) => diskError('readWriteError', dice) },
   syncError: { everyMs: 12_000, draw: (dice) => diskError('syncError', dice) },
   rot: {
-    everyMs: 20_000,
+    everyMs: 10_000,
     draw: (dice) => ({
       type: 'rot',
       victim: anyone(dice),
       what: dice.pick(['segment', 'segment', 'database', 'snapshot', 'highWaterMark']),
-      how: dice.pick(['flip', 'flip', 'cut', 'remove']),
+      how: dice.pick(['flip', 'cut', 'remove']),
+      isNewest: dice.chance(0.6),
       place: dice.random(),
     }),
   },

@@ -157,7 +157,9 @@ export interface Damage {
   readonly what: 'segment' | 'database' | 'snapshot' | 'highWaterMark';
   /** One bit changes, the end of the file is lost, or all of it. */
   readonly how: 'flip' | 'cut' | 'remove';
-  /** Which file of the kind, and where in it, in [0, 1). */
+  /** Only the high-water mark tells that the newest file of the log has lost its end. */
+  readonly isNewest: boolean;
+  /** Otherwise which file of the kind, and where in it, in [0, 1). */
   readonly place: number;
 }
 

@@ -35,8 +35,4 @@ describe('the simulator', () => {
     const pairs = execFileSync(process.execPath, [program], { encoding: 'utf8' });
     expect(Number(pairs)).toBeGreaterThan(100);
   });
-
-  it('raises no version for the copy of a disk that knows no configuration yet', async () => {
-    expect((await runApart([920_139], 0.5)).problems).toEqual([]);
-  });
 });

@@ -29,11 +29,11 @@ export function segmentNumbersOf(root: Directory): readonly number[] {
 }
 
 /** Damages a file of this kind, if there is one. */
-export function damageFile(root: Directory, { what, how, place }: Damage): void {
+export function damageFile(root: Directory, { what, how, isNewest, place }: Damage): void {
   const [path, isOfKind] = kinds[what];
   const directory = root.find(path);
   if (!(directory instanceof Directory)) return;
-  const names = [...directory.entries.keys()].filter(isOfKind);
+  const names = [...directory.entries.keys()].filter(isOfKind).slice(isNewest ? -1 : 0);
   const position = place * names.length;
   const name = names[Math.floor(position)];
   const file = name === undefined ? undefined : directory.entries.get(name);

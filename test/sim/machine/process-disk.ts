@@ -95,11 +95,14 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     process.replica.takeSnapshot((_, index) => {
       if (index === undefined) this.#isRenewing = false;
       else {
-        process.call(() => this.#storage.renewLog(index), (error) => {
-          this.#isRenewing = false;
-          if (error === undefined) this.#world.marks.hit('logRenewed');
-          else process.machine.failed(process, error);
-        });
+        process.call(
+          () => this.#storage.renewLog(index),
+          (error) => {
+            this.#isRenewing = false;
+            if (error === undefined) this.#world.marks.hit('logRenewed');
+            else process.machine.failed(process, error);
+          },
+        );
       }
     });
   }

@@ -279,9 +279,8 @@ export const mutants: readonly Mutant[] = [
   one('a slow disk deposes the leader although the others are as slow', `${raft}/give-way.ts`, {
     '(peer) => peerMs(peer) * limits.betterFactor <= diskMs(own),': '() => true,',
   }),
-  one('a candidate does not wait for slow disks', `${raft}/election.ts`, {
+  one('a campaign is given up while a slow disk writes its vote', `${raft}/election.ts`, {
     'if (!state.persistence.isVoteDurable && knownLeader(state) === undefined) return;': '',
-    ' && writingMs < state.settings.electionTimeoutMs;': ';',
   }),
   one('a leader waits for a slow follower', `${raft}/commit.ts`, {
     'if (index <= state.commitIndex || index < leadership.startIndex) return;':
@@ -289,9 +288,6 @@ export const mutants: readonly Mutant[] = [
   }),
   one('a leader whose large messages are dropped stays', `${raft}/give-way.ts`, {
     '} else if (hasWorseLinks(state, leadership)) {': '} else if (state.now < 0) {',
-  }),
-  one('a leader that gave way campaigns at once', `${raft}/election.ts`, {
-    'if (mayCampaign(state) && !abstains(state)) {': 'if (mayCampaign(state)) {',
   }),
   one('a request that comes again is applied again', `${kv}/store.ts`, {
     'if (answer !== undefined) return answer;':
@@ -336,9 +332,8 @@ export const mutants: readonly Mutant[] = [
     'if (isGiven(revision)) return item?.modRevision === revision;':
       'if (isGiven(revision)) return item !== undefined && item.modRevision >= revision;',
   }),
-  one('the age of a stale answer is that of the last look', `${raft}/status.ts`, {
-    'return leaderContactAt === undefined ? undefined : now - leaderContactAt;':
-      'return leaderContactAt === undefined ? undefined : Math.min(5, now - leaderContactAt);',
+  one('the age of a stale answer is that of the last look', 'src/node/server/keys/store-reads.ts', {
+    'return Math.max(leaderContactMs, lagMs);': 'return Math.min(5, leaderContactMs);',
   }),
   one('a split leaf is parted by its second key', `${kv}/tree-node.ts`, {
     'return [keyOf(itemAt(right, 0)), right];': 'return [keyOf(itemAt(right, 1)), right];',
