@@ -37,7 +37,7 @@ export class World {
   readonly #cut = new Set<string>();
   /** Links, as 'a b' and 'b a'. */
   readonly #severed = new Set<string>();
-  /** Nodes whose links lose every message with a command in it. */
+  /** Nodes whose links lose every snapshot, and every message with a command in it. */
   readonly #narrow = new Set<string>();
   /** The cluster version that each program can follow. The default is the first one. */
   readonly #versions = new Map<string, number>();
@@ -276,7 +276,7 @@ export class World {
       return;
     }
     if (message.type === 'installSnapshot') node.disk.snapshot = message.snapshot;
-    this.run(message.to, (raft, now) => raft.step(message, now));
+    this.run(message.to, (raft, now) => raft.step(asSent(message), now));
   }
 
   #pump(node: Node, raft: Raft): void {
@@ -316,8 +316,14 @@ export class World {
   }
 }
 
+/** A node whose name begins with "old" runs a release that says nothing of its disk. */
+function asSent(message: RaftMessage): RaftMessage {
+  if (message.type !== 'appendEntriesResponse' || !message.from.startsWith('old')) return message;
+  return { ...message, writingMs: undefined, lastWriteMs: undefined };
+}
+
 function isLarge(message: RaftMessage): boolean {
-  if (message.type !== 'appendEntries') return false;
+  if (message.type !== 'appendEntries') return message.type === 'installSnapshot';
   return message.entries.some(({ type }) => type === entryTypes.command);
 }
 

@@ -55,10 +55,12 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, now } = state;
   state.lag.committed(request.commitBound ?? commitIndex, now);
   state.paceMs = request.paceMs ?? 0;
+  const { writingMs, lastWriteMs } = persistence.writeTimes(now);
   followLeaderTimeout(state, request);
   return {
     success: !withholdsSuccess(state, request),
-    ...persistence.writeTimes(now),
+    writingMs,
+    lastWriteMs: Math.max(lastWriteMs, 1),
     candidates: recentCandidates(state),
     unapplied: (restore?.snapshot.index ?? state.applyingIndex) - appliedIndex,
   };

@@ -11,7 +11,7 @@ const limits = {
    * an entry came, and one that also changes the head of the log has three syncs.
    */
   lagWrites: 3,
-  /** In election timeouts: a majority that is slower than this excuses no further lag. */
+  /** In election timeouts: a majority that is slower than this counts as this slow. */
   paceTimeoutsMax: 5,
   /** In election timeouts: a follower whose writes take this long, and ... */
   heldUpTimeouts: 0.25,
@@ -26,8 +26,7 @@ const limits = {
  */
 export function isCurrent({ settings, paceMs }: RaftState, lagMs: number | undefined): boolean {
   const { electionTimeoutMs } = settings;
-  const excusedMs = Math.min(paceMs, limits.paceTimeoutsMax * electionTimeoutMs);
-  const lagMsMax = limits.lagTimeouts * electionTimeoutMs + limits.lagWrites * excusedMs;
+  const lagMsMax = limits.lagTimeouts * electionTimeoutMs + limits.lagWrites * paceMs;
   return lagMs !== undefined && lagMs <= lagMsMax;
 }
 
@@ -36,8 +35,9 @@ export function isHeldUp(state: RaftState): boolean {
   const { role, settings, persistence, lag, paceMs, now } = state;
   if (role.type !== 'follower' || role.leader === undefined) return false;
   const slowMs = limits.heldUpTimeouts * settings.electionTimeoutMs;
+  const times = persistence.writeTimes(now);
   const isSlow =
-    diskMs(persistence.writeTimes(now)) >= Math.max(slowMs, limits.heldUpFactor * paceMs);
+    times.writingMs > 0 && diskMs(times) >= Math.max(slowMs, limits.heldUpFactor * paceMs);
   return isSlow || !isCurrent(state, lag.msAt(now) ?? 0);
 }
 
@@ -62,7 +62,9 @@ export function measureLag(state: RaftState, leadership: Leadership): void {
       ? -diskMs(peer)
       : Number.NEGATIVE_INFINITY;
   });
-  if (Number.isFinite(negativeMs)) state.paceMs = Math.abs(negativeMs);
+  if (!Number.isFinite(negativeMs)) return;
+  const paceMsMax = limits.paceTimeoutsMax * state.settings.electionTimeoutMs;
+  state.paceMs = Math.round(Math.min(Math.abs(negativeMs), paceMsMax));
 }
 
 /** Whether the peer accepts heartbeats within the lease, so that its vote can be had. */

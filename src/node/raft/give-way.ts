@@ -24,6 +24,7 @@ const limits = {
  */
 export function tickProgress(state: RaftState, leadership: Leadership): void {
   for (const peer of leadership.peers.values()) {
+    if (isSilent(state, peer)) peer.hasLostSnapshot = false;
     if (isInGrace(state) || !awaitsEntries(state, peer)) peer.servedAt = state.now;
   }
   if (isInGrace(state) || state.commitIndex === state.log.lastIndex) {
@@ -44,12 +45,15 @@ function noteGivingWay(state: RaftState, { peers }: Leadership): void {
   state.gaveWay = { at: state.now, term: state.persistence.term, peerWriteMs };
 }
 
+function isSilent({ now, settings }: RaftState, { contactAt }: Progress): boolean {
+  return contactAt === undefined || now - contactAt >= settings.leaderLeaseTimeoutMs;
+}
+
 /** Whether a peer that answers heartbeats lacks entries that it should be getting. */
 function awaitsEntries(state: RaftState, peer: Progress): boolean {
-  const isSilent = state.now - (peer.contactAt ?? 0) >= state.settings.leaderLeaseTimeoutMs;
-  // A large snapshot takes any time. Only one that was lost tells of the link.
-  const getsSnapshot = peer.state === 'snapshot' && peer.failures === 0;
-  const isExcused = isSilent || getsSnapshot || peer.snapshotFrom !== undefined;
+  // A large snapshot takes any time. Only one that was lost while the peer answered tells of the link.
+  const getsSnapshot = peer.state === 'snapshot' && !peer.hasLostSnapshot;
+  const isExcused = isSilent(state, peer) || getsSnapshot || peer.snapshotFrom !== undefined;
   return peer.matchIndex < state.log.lastIndex && !isExcused;
 }
 
@@ -71,7 +75,9 @@ function hasWorseDisk(state: RaftState, leadership: Leadership): boolean {
   if (own.writingMs < state.settings.electionTimeoutMs && !hasSlowDisk(state)) return false;
   // What an older program or mökv does not report shows in how long it has owed an answer.
   const peerMs = (peer: Progress): number =>
-    isUnreached(state, peer) ? diskMs(peer) : Math.max(diskMs(peer), state.now - peer.servedAt);
+    peer.tellsOfDisk && isUnreached(state, peer)
+      ? diskMs(peer)
+      : Math.max(diskMs(peer), state.now - peer.servedAt);
   return areMajority(
     state,
     leadership,
@@ -137,6 +143,7 @@ export function noteWrite(state: RaftState): void {
 }
 
 /** Whether the last writes were all slow, for some seconds. */
-export function hasSlowDisk({ slowWritesMs, settings }: RaftState): boolean {
+export function hasSlowDisk({ slowWritesMs, settings, persistence, now }: RaftState): boolean {
+  if (persistence.writeTimes(now).lastWriteMs === 0) return false;
   return slowWritesMs >= limits.slowDiskTimeouts * settings.electionTimeoutMs;
 }

@@ -92,7 +92,7 @@ export function onHeartbeatResponse(
   peer: Progress,
   response: AppendEntriesResponse,
 ): void {
-  const { rpcId, success, writingMs = 0, lastWriteMs = 0, unapplied = 0 } = response;
+  const { rpcId, success, writingMs = 0, lastWriteMs, unapplied = 0 } = response;
   const sentAt = peer.heartbeats.get(rpcId) ?? now;
   peer.heartbeats.delete(rpcId);
   peer.heartbeatMs = success ? now - sentAt : Number.POSITIVE_INFINITY;
@@ -100,7 +100,8 @@ export function onHeartbeatResponse(
   // The peer is blank. The commit index tells it when it is not blank any more.
   if (!success) peer.sentCommit = 0;
   peer.writingMs = writingMs;
-  peer.lastWriteMs = lastWriteMs;
+  peer.tellsOfDisk = lastWriteMs !== undefined;
+  peer.lastWriteMs = lastWriteMs ?? peer.lastWriteMs;
   if (isBusy(response)) {
     // One report alone proves nothing: the first bytes of each attempt may pass a link that loses the rest.
     if (writingMs > 0 || now - peer.busyAt < settings.rpcTimeoutMs / 2) peer.servedAt = now;

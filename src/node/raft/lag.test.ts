@@ -25,3 +25,11 @@ it('is never underestimated when more is committed than it remembers', () => {
   lag.reached(1000);
   expect(lag.msAt(1000)).toBe(0);
 });
+
+it('does not wait for an index that a deposed leader never committed', () => {
+  const lag = new Lag();
+  lag.committed(8, 100);
+  lag.committed(3, 200);
+  lag.reached(3);
+  expect(lag.msAt(250)).toBe(50);
+});

@@ -13,7 +13,9 @@ export class Lag {
   /** At this time nothing was committed after this index. */
   committed(index: number, at: number): void {
     const commits = this.#commits;
-    if (commits.length >= limits.commitsMax || commits.at(-1)?.index === index) commits.pop();
+    // The index falls when a leader's noop is replaced by that of the next.
+    while ((commits.at(-1)?.index ?? -1) >= index) commits.pop();
+    if (commits.length >= limits.commitsMax) commits.pop();
     commits.push({ index, at });
     this.reached(this.#reachedIndex);
   }

@@ -73,7 +73,7 @@ export interface AppendEntriesResponse extends Response {
   readonly success: boolean;
   /** The logs did not match: the leader tries again at once with an earlier entry. */
   readonly noRetryBackoff: boolean;
-  /** Only from mokv, to a heartbeat: how long its disk takes (`WriteTimes`). Undefined means 0. */
+  /** Only from mokv, to a heartbeat: how long its disk takes (`WriteTimes`). The second is at least 1. */
   readonly writingMs?: number | undefined;
   readonly lastWriteMs?: number | undefined;
   /** With them: how many entries it could apply, and has not yet. */

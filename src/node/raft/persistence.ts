@@ -3,6 +3,11 @@ import { invariant } from '../../shared/invariant.ts';
 import type { Entry, SnapshotMeta } from './entry.ts';
 import type { Log } from './log.ts';
 
+const limits = {
+  /** An older write says nothing of the disk as it is now. */
+  lastWriteAgeMs: 60_000,
+} as const;
+
 /**
  * The number of a write. What depends on the disk waits for the write that carries it. 0 waits for
  * nothing.
@@ -30,7 +35,7 @@ export class Persistence {
   #durableIndex: number;
   #handedOverIndex: number;
   #underWay: { readonly sequence: WriteSequence; index: number; since: number } | undefined;
-  #lastWriteMs = 0;
+  #lastWrite = { ms: 0, endedAt: 0 };
   #pending: Pending = {};
 
   constructor(hardState: HardState, log: Log) {
@@ -56,7 +61,8 @@ export class Persistence {
   writeTimes(now: number): WriteTimes {
     const since = this.#underWay?.since;
     const writingMs = since === undefined ? 0 : Math.max(Math.round(now - since), 1);
-    return { writingMs, lastWriteMs: this.#lastWriteMs };
+    const { ms, endedAt } = this.#lastWrite;
+    return { writingMs, lastWriteMs: (since ?? now) - endedAt < limits.lastWriteAgeMs ? ms : 0 };
   }
 
   /** The process did not run for this time. The write under way may have ended at its start. */
@@ -169,7 +175,7 @@ export class Persistence {
     invariant(this.#underWay?.sequence === sequence, `write ${sequence} is not the one under way`);
     this.#durableIndex = Math.max(this.#durableIndex, this.#underWay.index);
     this.#writtenSequence = sequence;
-    this.#lastWriteMs = Math.round(now - this.#underWay.since);
+    this.#lastWrite = { ms: Math.round(now - this.#underWay.since), endedAt: now };
     this.#underWay = undefined;
     invariant(this.#durableIndex <= this.log.lastIndex, 'what is durable is in the log');
   }
@@ -195,6 +201,7 @@ export class Persistence {
 export interface WriteTimes {
   /** The write under way so far: at least 1, and 0 when there is none. */
   readonly writingMs: number;
+  /** 0 when the disk has been idle for a minute since. */
   readonly lastWriteMs: number;
 }
 

@@ -52,13 +52,17 @@ export interface Progress {
   electionTimeoutMs: number | undefined;
   /** When the peer last responded to this leader. */
   contactAt: number | undefined;
-  /** How long its disk takes (`WriteTimes`), as it last said. An older program does not say. */
+  /** An older program does not. Its last write is then taken to be as long as it owed an answer. */
+  tellsOfDisk: boolean;
+  /** How long its disk takes (`WriteTimes`), as it last said. */
   writingMs: number;
   lastWriteMs: number;
   /** When it last said that it receives or writes. Its acknowledgements may wait for that. */
   busyAt: number;
   /** When entries last reached it, or it needed none (give-way.ts). */
   servedAt: number;
+  /** A snapshot for it was lost, and it has answered heartbeats ever since. */
+  hasLostSnapshot: boolean;
   /** How far it is from what a majority has committed. */
   readonly lag: Lag;
   /** How many of the entries that it holds it said it has yet to apply. */
@@ -113,10 +117,12 @@ export function newProgress(
     acceptsHeartbeats: false,
     electionTimeoutMs: undefined,
     contactAt: undefined,
+    tellsOfDisk: false,
     writingMs: 0,
     lastWriteMs: 0,
     busyAt: Number.NEGATIVE_INFINITY,
     servedAt: now,
+    hasLostSnapshot: false,
     lag: new Lag(),
     unapplied: 0,
     candidates: undefined,

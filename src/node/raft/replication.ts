@@ -114,6 +114,9 @@ export function onAppendResponse(
   }
   const request = takeInflight(peer, response.rpcId);
   if (request === undefined) return;
+  if (!peer.tellsOfDisk && response.success && request.lastIndex > request.prevLogIndex) {
+    peer.lastWriteMs = Math.round(state.now - Math.min(peer.servedAt, request.sentAt));
+  }
   peer.servedAt = state.now;
   if (response.success) accepted(state, peer, request);
   else rejected(state, peer, request, response);
@@ -166,6 +169,7 @@ export function onSnapshotResponse(
   const request = takeInflight(peer, response.rpcId);
   if (request === undefined) return;
   peer.servedAt = state.now;
+  peer.hasLostSnapshot = false;
   if (response.success) {
     matched(peer, request.lastIndex);
     peer.snapshotFrom = undefined;
@@ -181,6 +185,7 @@ export function onRequestLost(state: RaftState, peer: Progress, rpcId: number): 
     peer.heartbeatMs = Number.POSITIVE_INFINITY;
     peer.sentCommit = 0;
   } else if (takeInflight(peer, rpcId) !== undefined) {
+    peer.hasLostSnapshot = peer.state === 'snapshot';
     if (peer.state === 'pipeline') probeFrom(state, peer, peer.matchIndex + 1);
     backOff(state, peer);
   }

@@ -23,7 +23,7 @@ import { UnlinkedFile } from './unlinked-file.ts';
  *
  * Trailer: payload length u64, CRC-32 of the payload u32, magic "MOKVDONE".
  */
-export function encodeHeader(meta: SnapshotMeta): Buffer {
+function encodeHeader(meta: SnapshotMeta): Buffer {
   const json = Buffer.from(JSON.stringify(storedMeta(meta)));
   const bytes = Buffer.allocUnsafe(headerPrefixBytes + json.length + checksumBytes);
   bytes.write(headerMagic, 0, 'latin1');
@@ -46,7 +46,7 @@ export function headerLength(prefix: Buffer): number | undefined {
 }
 
 /** Returns undefined for bytes that encodeHeader did not make. */
-export function decodeHeader(bytes: Buffer): SnapshotMeta | undefined {
+function decodeHeader(bytes: Buffer): SnapshotMeta | undefined {
   if (headerLength(bytes) !== bytes.length) return undefined;
   const bodyEnd = bytes.length - checksumBytes;
   if (crc32(bytes.subarray(0, bodyEnd)) !== bytes.readUInt32BE(bodyEnd)) return undefined;
@@ -69,7 +69,7 @@ export function encodeTrailer(trailer: Trailer): Buffer {
   return bytes;
 }
 
-export function decodeTrailer(bytes: Buffer): Trailer | undefined {
+function decodeTrailer(bytes: Buffer): Trailer | undefined {
   if (bytes.length !== trailerBytes) return undefined;
   if (bytes.toString('latin1', 12) !== trailerMagic) return undefined;
   return {

@@ -181,7 +181,7 @@ export class Storage {
 }
 
 /** Returns the cluster version that a program must know to understand this write. */
-export function versionOf({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
+function versionOf({ hardState, resetTo, entries }: Omit<Write, 'sequence'>): number {
   let version: number = clusterVersions.first;
   for (const cluster of [hardState?.cluster, resetTo?.cluster]) {
     // A founder has a cluster id before the log holds one, and an older program would lose it.

@@ -34,7 +34,7 @@ export interface InboundOptions {
   /** Returns a request id that is unique in this process, and the id and address of this node. */
   nextReceiver(): Receiver;
   onRequest(request: RaftRequest, connection: InboundConnection): void;
-  /** Bytes have arrived that do not complete a request. */
+  /** A part of a request or of a snapshot has arrived. */
   onPart(): void;
   /** Whether the core will refuse this snapshot. If so, it must not be stored. */
   willRefuse(request: InstallSnapshot): boolean;
@@ -226,6 +226,7 @@ export class InboundConnection {
       await this.#waitForBytes(Math.min(limits.requestMs, waitMsLeft));
       waitMsLeft -= performance.now() - start;
       const bytes = this.#parser.takeRaw(count);
+      this.#options.onPart();
       return bytes.length > 0 ? bytes : undefined;
     };
     return new SnapshotBody(read, sizeBytes);

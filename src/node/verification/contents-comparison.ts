@@ -1,8 +1,9 @@
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
+import { readSmallText } from '../../shared/small-file.ts';
 import type { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
@@ -74,7 +75,7 @@ export class ContentsComparison {
   /** Takes up the verdict of an earlier run. To be called before the node serves. */
   async recall(): Promise<void> {
     const { self, replica } = this.#options;
-    const text = await readFile(this.#path, 'utf8').catch(() => undefined);
+    const text = await readSmallText(this.#path).catch(() => undefined);
     if (text === undefined) return;
     // The node was emptied or recovered since.
     if (text !== this.#fileText(replica.clusterId)) return rm(this.#path, { force: true });

@@ -50,7 +50,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: kvMethods.range,
       ...{ onLeader: 'ifNeeded', relay, ...usesKeys('list') },
-      isLinearizable: (requestRange) => !isSerializable(requestRange),
+      awaitsLog: (requestRange) => !isSerializable(requestRange) || member.lacksRelayed,
       handle: (requestRange, _, call) =>
         answer(context, call, { requestRange }, rangeOf(requestRange)),
     }),
@@ -73,7 +73,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: kvMethods.txn,
       onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
-      isLinearizable: (requestTxn) => !readsOnly({ requestTxn }, isSerializable),
+      awaitsLog: (requestTxn) => !readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed,
       ...{ relay, ...usesKeys('txn') },
       handle: (requestTxn, _, call) =>
         answer(context, call, { requestTxn }, transactionOf(requestTxn)),

@@ -55,6 +55,11 @@ export class Member {
     return revision > 0 && clusterVersion >= clusterVersions.etcd;
   }
 
+  /** Whether this node has passed on a response that is newer than its store. */
+  get lacksRelayed(): boolean {
+    return this.#relayedRevision > this.#context.node.revision;
+  }
+
   /** Brings about `isReady`. Rejects without a leader, and while a member runs an older program. */
   async ready({ caller }: ServedCall): Promise<void> {
     const { node, reads, leaderCalls } = this.#context;
@@ -71,7 +76,7 @@ export class Member {
     const { node, reads } = this.#context;
     if (revision > node.revision) return reads.barrier();
     // A member of etcd has applied the writes that it has answered.
-    if (this.#relayedRevision > node.revision) await this.catchUp();
+    if (this.lacksRelayed) await this.catchUp();
     await reads.readable({ consistency: api.Consistency.CONSISTENCY_STALE }, []);
   }
 

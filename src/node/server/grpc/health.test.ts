@@ -119,6 +119,8 @@ describe('mokv.v1.Cluster', () => {
       nodeId: 'n1',
       auditFailure: '',
       behind: false,
+      electionTimeoutMs: 1000,
+      ownElectionTimeoutMs: 1000,
       lagMs: 0,
       alarms: [],
       version,

@@ -67,8 +67,8 @@ interface UnaryRpc<Request, Response> {
    * A function tells the requests that only the leader can do from those that it does if needed.
    */
   readonly onLeader?: true | 'ifNeeded' | ((request: Request) => boolean);
-  /** Tells the reads that wait for this node's disk. A node that is held up leaves them to the leader. */
-  readonly isLinearizable?: (request: Request) => boolean;
+  /** Tells the reads that wait until this node has applied the log. A node that is held up leaves them to the leader. */
+  readonly awaitsLog?: (request: Request) => boolean;
   /** Makes the response of this node from that of the leader. */
   readonly relay?: (response: Buffer) => Buffer;
   handle(request: Request, user: string, call: ServedCall): Promise<Response> | Response;
@@ -96,7 +96,7 @@ interface ServerStreamRpc<Request, Response> {
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
   /** As for a unary method. A stream is not passed on, so only a caller that finds the leader itself is sent there. */
-  readonly isLinearizable?: (request: Request) => boolean;
+  readonly awaitsLog?: (request: Request) => boolean;
   /** Resolves when everything has been written. */
   handle(
     request: Request,
@@ -207,7 +207,7 @@ type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Res
 
 /** What each call needs, in an object of the same shape for all methods: V8 reads that faster. */
 function servedUnary<Request, Response>(gate: Gate, rpc: UnaryRpc<Request, Response>) {
-  const { method, requires, onLeader, isLinearizable, relay, handle } = rpc;
+  const { method, requires, onLeader, awaitsLog, relay, handle } = rpc;
   const audit = callAudit(gate.audit, method.path, rpc.audit);
   const codec = codecOf(method);
   return {
@@ -216,7 +216,7 @@ function servedUnary<Request, Response>(gate: Gate, rpc: UnaryRpc<Request, Respo
     codec,
     requires,
     onLeader,
-    isLinearizable,
+    awaitsLog,
     relay,
     handle,
     audit,
@@ -233,9 +233,9 @@ async function serveUnary<Request, Response>(
   noteCall();
   const isRead = message instanceof Uint8Array;
   if (isRead && codec.isHeavy?.(message)) await heavyStep(context.peer);
-  const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.isLinearizable, codec, message);
+  const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.awaitsLog, codec, message);
   const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
-  if (isElsewhere && (await isForwarded({ context, call, message, relay }))) return;
+  if (isElsewhere && (await isForwarded({ context, call, message, relay, isHeldUp }))) return;
   const received = isRead ? codec.deserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received);
@@ -272,10 +272,13 @@ interface ForwardedExchange {
   readonly context: CallContext;
   readonly call: UnaryCall;
   readonly message: Buffer | MokvError;
+  /** It is a read, which this node can also answer itself, if later. */
+  readonly isHeldUp?: boolean;
 }
 
 /** Answers the call with what the leader says. Returns false if it is not passed on, or the leader takes none. */
-async function isForwarded({ context, call, message, relay }: ForwardedExchange): Promise<boolean> {
+async function isForwarded(exchange: ForwardedExchange): Promise<boolean> {
+  const { context, call, message, relay } = exchange;
   const { leaderCalls } = context;
   if (leaderCalls === undefined) return false;
   try {
@@ -297,6 +300,7 @@ async function isForwarded({ context, call, message, relay }: ForwardedExchange)
       ending.response.length > relayedBytesMax &&
       context.hasTooMuchUnread
     ) {
+      if (exchange.isHeldUp) return false;
       throw new MokvError(
         'OUTCOME_UNKNOWN',
         'the call is done, but this user does not read its answers',
@@ -325,7 +329,7 @@ async function serveStream<Request, Response>(
   const context = new CallContext(gate, rpc.method.path, call);
   try {
     const request = context.admit(rpc.requires, received);
-    if (gate.node.isHeldUp && rpc.isLinearizable?.(request)) context.referToLeader();
+    if (gate.node.isHeldUp && rpc.awaitsLog?.(request)) context.referToLeader();
     // An endless stream may last for days, so it is recorded when it begins.
     if (rpc.isEndless) audit?.(context, received, {});
     await rpc.handle(request, new ResponseStream(call), context.user, context);

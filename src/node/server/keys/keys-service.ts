@@ -51,7 +51,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
     unary({
       method: kvService.get,
       onLeader: 'ifNeeded',
-      isLinearizable: isPlainRead,
+      awaitsLog: isPlainRead,
       requires: { type: 'key', action: 'consume', keyOf: (request) => request.key },
       audit: { type: 'operation', operationOf: (get) => ({ get }), resultOf: (get) => ({ get }) },
       handle: (request, _user, call) => reads.get(request, call.peer),
@@ -84,7 +84,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
     }),
     serverStream({
       method: kvService.list,
-      isLinearizable: isPlainRead,
+      awaitsLog: isPlainRead,
       requires: { type: 'someKey', actions: ['consume'] },
       audit: { type: 'range', operation: 'list', rangeOf: () => undefined },
       handle: async (request, stream, user) => {
@@ -140,7 +140,7 @@ export function keysRpcs(context: KeyContext): Rpc[] {
 function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
   return serverStream({
     method: { ...keysService.range, responseSerialize: (message: Buffer) => message },
-    isLinearizable: isPlainRead,
+    awaitsLog: isPlainRead,
     requires: {
       type: 'asked',
       check: ({ range }, user, policy) => checkSomeOfRange({ user, policy }, 'consume', range),
