@@ -7,7 +7,7 @@ import { KvClient } from '../../src/client/kv-client.ts';
 import { parseEndpoint } from '../../src/shared/host-port.ts';
 import { until } from '../support/poll.ts';
 import type { CommandResult, NodeProcess } from '../support/processes/mokv-process.ts';
-import { createFurtherNode, startThreeNodes } from '../support/processes/node-clusters.ts';
+import { createFurtherNode, rolesOf, startThreeNodes } from '../support/processes/node-clusters.ts';
 
 type Three = readonly [NodeProcess, NodeProcess, NodeProcess];
 
@@ -223,12 +223,6 @@ async function leaderOf(node: NodeProcess): Promise<string> {
 }
 
 /** Name and role of each member. */
-async function rolesOf(node: NodeProcess): Promise<Record<string, string>> {
-  const { stdout } = await node.run(['member', 'list', '-j']);
-  const { members } = JSON.parse(stdout) as { members: { id: string; raft: string }[] };
-  return Object.fromEntries(members.map(({ id, raft }) => [id, raft]));
-}
-
 async function someFollower(node: NodeProcess): Promise<string> {
   const roles = Object.entries(await rolesOf(node));
   const follower = roles.findLast(([, role]) => role === 'voter');
