@@ -330,9 +330,8 @@ export class Watch implements Observer {
     const { role, term } = event;
     const { node } = view;
     this.#record(`becomes ${role}`, node, [term, 0]);
-    if (view.leaderTerm > 0 && role !== 'leader') this.#hit('leaderSteppedDown');
+    if (view.leaderTerm > 0 && role !== 'leader') this.#steppedDown(process);
     if (view.isCandidate && role === 'follower') this.#hit('candidateLost');
-    if (event.cause.startsWith('its disk')) this.#hit('leaderSteppedDownForDisk');
     if (event.cause.startsWith('its entries')) this.#hit('leaderSteppedDownForLinks');
     if (role === 'candidate' && this.#isRemoved(node)) this.#hit('removedNodeCampaigned');
     const led = view.leaderTerm > 0;
@@ -348,6 +347,13 @@ export class Watch implements Observer {
     const hasVoted = hardState.term === term && hardState.votedFor === node;
     check(hasVoted, 'I8', () => `${node} leads in term ${term} before its own vote is on disk`);
     this.elections.won(node, term, configuration);
+  }
+
+  /** After a handover, the cause of the event is the new term, and not the disk. */
+  #steppedDown({ replica }: RunningProcess): void {
+    this.#hit('leaderSteppedDown');
+    const { electionTimeoutMs } = this.#world().profile.settings;
+    if (replica.status().disk.writingMs >= electionTimeoutMs) this.#hit('leaderSteppedDownForDisk');
   }
 
   #repeats(view: ProcessView, index: number): void {
