@@ -201,10 +201,10 @@ it('gives programs the same numbers', () => {
         },
       ],
       "cluster": {
-        "election_timeout_ms": 1000,
         "id": null,
         "version": 1,
       },
+      "election_timeout_ms": 1000,
       "leader": {
         "addr": "10.0.0.1:8400",
         "id": "n1",

@@ -52,9 +52,9 @@ export const schemas: SchemasOf = (parts) => {
         .nullable()
         .describe('the same on all members for ever; null until all of them know it'),
       version: z.int().describe('which rules the log follows'),
-      election_timeout_ms: z.number().describe('in force: the longest of all members'),
     }),
     term: z.number(),
+    election_timeout_ms: z.number().describe('in force: the longest of all members'),
     quorum: quorumSchema.extend({
       in_contact: z
         .int()
@@ -210,9 +210,9 @@ export function statusRecord({ status, leader }: StatusView): object {
     cluster: {
       id: status.clusterId === '' ? null : status.clusterId,
       version: status.clusterVersion || 1,
-      election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
     },
     term: status.term,
+    election_timeout_ms: status.electionTimeoutMs || electionTimeouts.defaultMs,
     quorum: contactRecord(status, leader),
     log: {
       commit_index: status.commitIndex,
