@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { ChangeFeed, localNodeOf } from './local-node.ts';
+
+it('an outvoted leader proposes nothing, because the outcome would come from its store', async () => {
+  const harness = new ReplicaHarness(['n1']);
+  harness.lead();
+  let isOutvoted = true;
+  const node = localNodeOf('n1', harness.replica, new ChangeFeed(), {
+    clientAddressOf: ({ address }) => address,
+    isOutvoted: () => isOutvoted,
+  });
+  const command = { type: 'set', key: byteStringOfText('a'), value: Buffer.from('1') } as const;
+  await expect(node.propose(command)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  harness.settle();
+  expect(node.revision).toBe(0);
+
+  isOutvoted = false;
+  const outcome = node.propose(command);
+  harness.settle();
+  await expect(outcome).resolves.toMatchObject({ revision: 1 });
+});
