@@ -3,6 +3,7 @@ import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import type { Build } from '../../shared/version.ts';
+import { within } from '../../shared/within.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 
 /** Both grow with the election timeout of the cluster. */
@@ -152,16 +153,8 @@ async function statusesOf(
 }
 
 /** Undefined when the answer is an error or comes later. */
-async function inTime<Answer>(answer: Promise<Answer>, ms: number): Promise<Answer | undefined> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, ms, undefined);
-  });
-  try {
-    return await Promise.race([answer.catch(ignoreMokvError), late]);
-  } finally {
-    clearTimeout(timer);
-  }
+function inTime<Answer>(answer: Promise<Answer>, ms: number): Promise<Answer | undefined> {
+  return within(ms, answer.catch(ignoreMokvError));
 }
 
 function ignoreMokvError(error: unknown): undefined {

@@ -3,7 +3,7 @@ import type { Alarm, Alarms } from './alarms.ts';
 
 const limits = {
   pollMs: 500,
-  /** A write that waits this long hangs. One on a slow disk has at most three syncs of 5 s. */
+  /** A write that waits this long hangs. One on a slow disk has three syncs of 5 s, but for a node's first. */
   hangMs: 20_000,
   /** A write that waits this long, or a commit, is worth a word before it has ended. */
   waitMs: 3000,
@@ -12,11 +12,7 @@ const limits = {
 } as const;
 
 /** Keeps the alarms that say why this node, or its cluster, makes no progress. @returns a function that ends this. */
-export function watchProgress(
-  alarms: Alarms,
-  status: () => RaftStatus,
-  pollMs: number = limits.pollMs,
-): () => void {
+export function watchProgress(alarms: Alarms, status: () => RaftStatus): () => void {
   const seenAt = new Map<string, number>();
   const timer = setInterval(() => {
     const now = performance.now();
@@ -30,7 +26,7 @@ export function watchProgress(
       seenAt.delete(keyOf(alarm));
       alarms.clear(alarm.kind, alarm.subject);
     }
-  }, pollMs).unref();
+  }, limits.pollMs).unref();
   return () => clearInterval(timer);
 }
 
