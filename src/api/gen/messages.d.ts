@@ -2333,6 +2333,9 @@ export namespace mokv {
 
             /** WatchResponse partial */
             partial?: (boolean|null);
+
+            /** WatchResponse behind */
+            behind?: (boolean|null);
         }
 
         /** Represents a WatchResponse. */
@@ -2355,6 +2358,9 @@ export namespace mokv {
 
             /** WatchResponse partial. */
             public partial: boolean;
+
+            /** WatchResponse behind. */
+            public behind: boolean;
 
             /**
              * Creates a new WatchResponse instance using the specified properties.

@@ -6222,6 +6222,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [revision] WatchResponse revision
              * @property {Array.<mokv.v1.IWatchEvent>|null} [events] WatchResponse events
              * @property {boolean|null} [partial] WatchResponse partial
+             * @property {boolean|null} [behind] WatchResponse behind
              */
 
             /**
@@ -6273,6 +6274,14 @@ export const mokv = $root.mokv = (() => {
             WatchResponse.prototype.partial = false;
 
             /**
+             * WatchResponse behind.
+             * @member {boolean} behind
+             * @memberof mokv.v1.WatchResponse
+             * @instance
+             */
+            WatchResponse.prototype.behind = false;
+
+            /**
              * Creates a new WatchResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.WatchResponse
@@ -6309,6 +6318,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.WatchEvent.encode(message.events[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 if (message.partial != null && Object.hasOwnProperty.call(message, "partial"))
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.partial);
+                if (message.behind != null && Object.hasOwnProperty.call(message, "behind"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.behind);
                 return writer;
             };
 
@@ -6362,6 +6373,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 4: {
                             message.partial = reader.bool();
+                            break;
+                        }
+                    case 5: {
+                            message.behind = reader.bool();
                             break;
                         }
                     default:
