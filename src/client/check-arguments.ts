@@ -22,6 +22,7 @@ import type {
   Bytes,
   CallOptions,
   Condition,
+  ContactListeners,
   ImportOptions,
   KeyRange,
   Operation,
@@ -101,7 +102,9 @@ const ofRange: ChecksOf<RangeOptions> = {
   ...{ ...ofRead, limit: isLimit, reverse: isBoolean, keysOnly: isBoolean },
   ...{ delimiter: isText, match: isText, ignoreCase: isBoolean },
 };
+const ofContact: ChecksOf<ContactListeners> = { onOutOfTouch: isFunction, onInTouch: isFunction };
 const ofWatch: ChecksOf<WatchOptions> = {
+  ...ofContact,
   ...{ signal: isSignal, fromRevision: isWholeNumber, initial: isBoolean },
   ...{ keysOnly: isBoolean, previous: isBoolean, progressIntervalMs: isDuration },
 };
@@ -165,7 +168,8 @@ const methods = {
   keepLease: optionsOf(ofCall),
   revokeLease: optionsOf(ofRequest, restraints),
   leases: optionsOf({ ...ofCall, limit: isLimit, leaseId: isWholeNumber }),
-  lock: optionsOf({ ...ofCall, ttlMs: isMilliseconds }),
+  lock: optionsOf({ ...ofCall, ...ofContact, ttlMs: isMilliseconds }),
+  observe: optionsOf({ ...ofContact, signal: isSignal }),
   getServers: optionsOf(ofCall),
   /** Every call of `cluster`, `access` and `gossip`. */
   node: optionsOf({ ...ofCall, at: isObject }),

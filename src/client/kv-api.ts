@@ -202,7 +202,17 @@ export interface TxnResult {
   readonly results: readonly OperationResult[];
 }
 
-export interface WatchOptions {
+/**
+ * A watch is out of touch while it finds no server that is current. It waits then, and misses nothing. One that moves
+ * to another server at once calls neither of these.
+ */
+export interface ContactListeners {
+  readonly onOutOfTouch?: ((reason: MokvError) => void) | undefined;
+  /** Is called after `onOutOfTouch`, when a server was found. The changes of the meantime follow. */
+  readonly onInTouch?: (() => void) | undefined;
+}
+
+export interface WatchOptions extends ContactListeners {
   /** The first revision whose changes are wanted; by default the next one. */
   readonly fromRevision?: number | undefined;
   /** Whether the present items come before the changes. */

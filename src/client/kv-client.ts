@@ -51,7 +51,7 @@ import type { KeyOperation } from './keys/pipelined-job.ts';
 import { countRange, readAll, readRange } from './keys/read-range.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { jsonCodec, textCodec } from './keys/value-codec.ts';
-import { watchRange } from './keys/watch-range.ts';
+import { Watches } from './keys/watch-range.ts';
 import { Writes } from './keys/writes.ts';
 import type {
   Bytes,
@@ -116,6 +116,7 @@ export class KvClient implements AsyncDisposable {
   readonly #calls: RoutedCalls;
   readonly #writes: Writes;
   readonly #pipeline: Pipeline;
+  readonly #watches: Watches;
   readonly #isPipelined: boolean;
   /** The updates of views take turns for each key. */
   readonly #updates = serialQueue();
@@ -128,6 +129,7 @@ export class KvClient implements AsyncDisposable {
     this.#calls = new RoutedCalls(endpoints, security, options);
     this.#writes = new Writes(this.#calls, clientId);
     this.#pipeline = new Pipeline(this.#calls, this.#writes);
+    this.#watches = new Watches(this.#calls);
     this.#isPipelined = pipeline;
     const nodeCalls = new NodeCalls(this.#calls, endpoints);
     this.gossip = new GossipClient(nodeCalls);
@@ -135,7 +137,7 @@ export class KvClient implements AsyncDisposable {
     this.access = new AccessClient(nodeCalls);
   }
 
-  /** Whether the cluster answers, by the latest calls of this client. */
+  /** Whether the cluster answers, by the latest calls of this client and by its watches. */
   get state(): ClientState {
     return this.#calls.state.current;
   }
@@ -280,7 +282,7 @@ export class KvClient implements AsyncDisposable {
   ): AsyncGenerator<WatchMessage, void, void> {
     const bounds = checkedRange(range);
     const call = checkedOptions('watch', options);
-    return stoppable(call.signal, (signal) => watchRange(this.#calls, bounds, { ...call, signal }));
+    return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
   }
 
   /** The outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
@@ -380,6 +382,7 @@ export class KvClient implements AsyncDisposable {
   /** Ends all calls. */
   close(): void {
     this.#calls.close();
+    this.#watches.close();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

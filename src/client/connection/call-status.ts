@@ -49,8 +49,8 @@ export function silentCall(ms: number): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, `no answer for ${ms / 1000} s`, 'caller');
 }
 
-export function lostCall(): FailedCall {
-  return new FailedCall(statusCodes.UNAVAILABLE, 'the connection was lost', 'connection');
+export function lostCall(details = 'the connection was lost'): FailedCall {
+  return new FailedCall(statusCodes.UNAVAILABLE, details, 'connection');
 }
 
 export function malformedAnswer(reason: string): FailedCall {

@@ -146,6 +146,45 @@ describe('a call', () => {
   });
 });
 
+describe('a call whose reader pauses', () => {
+  const keys = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(1000));
+
+  /** Resolves when the client has all of the answer, and its reader the first message. */
+  async function paused(status: string) {
+    const arrived = Promise.withResolvers<ServerHttp2Stream['session']>();
+    answer = (stream) => {
+      const { session } = stream;
+      stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': status }));
+      stream.resume().on('close', () => session?.ping(() => arrived.resolve(session)));
+      stream.end(Buffer.concat(keys.map(messageOf)));
+    };
+    const call = { deadline: Number.POSITIVE_INFINITY };
+    await connection.ready(call);
+    const messages = connection.stream(kvService.list, {}, call);
+    await messages.next();
+    return { messages, session: await arrived.promise };
+  }
+
+  it('gives the messages that came before an error', async () => {
+    const { messages } = await paused('14');
+    const seen: string[] = [];
+    const reading = async () => {
+      for await (const { key } of messages) seen.push(key);
+    };
+    await expect(reading()).rejects.toMatchObject({ code: 14, source: 'server' });
+    expect(seen).toEqual(keys.slice(1));
+  });
+
+  it('holds no stream after the reader has left', async () => {
+    const { messages, session } = await paused('0');
+    await messages.return();
+    // The session closes with its last stream.
+    connection.redial();
+    await expect.poll(() => session?.destroyed).toBe(true);
+  });
+});
+
 describe('a call with patience', () => {
   const endless = { deadline: Number.POSITIVE_INFINITY };
 

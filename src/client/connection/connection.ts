@@ -1,6 +1,7 @@
+import { setMaxListeners } from 'node:events';
 import type { OutgoingHttpHeaders } from 'node:http2';
 import { clusterHeader } from '../../api/cluster-header.ts';
-import type { Method } from '../../api/services.ts';
+import { keysService, type Method } from '../../api/services.ts';
 import { isAnswerOfMokv } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
@@ -45,6 +46,8 @@ export class Connection {
   readonly #subchannel: Subchannel;
   readonly #calls = new Set<{ cancel(): void }>();
   readonly #closing = new AbortController();
+  /** The search for the cause of a failed attempt. It makes a connection, so all calls that wait share one. */
+  #diagnosis: Promise<MokvError | undefined> | undefined;
   #isMokv = false;
 
   constructor(endpoint: HostPort, security: ClientSecurity, pin: ClusterPin) {
@@ -53,6 +56,7 @@ export class Connection {
     this.#security = security;
     this.#target = targetOf(endpoint, security);
     this.#subchannel = new Subchannel(endpoint, security);
+    setMaxListeners(0, this.#closing.signal);
   }
 
   /** host:port */
@@ -71,7 +75,7 @@ export class Connection {
   }
 
   /** Undefined unless the connection stands. Through a load balancer, each session may lead to another server. */
-  get session(): Pick<Http2Session, 'forwards' | 'begunMs' | 'retire'> | undefined {
+  get session(): Pick<Http2Session, 'forwards' | 'begunMs'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
   }
 
@@ -91,7 +95,10 @@ export class Connection {
       this.#isMokv = false;
       if ((await within(this.#subchannel.connect(), giveUpAt, signal)) !== 'failed') continue;
       if (this.#closing.signal.aborted) continue;
-      const failure = await connectionFailure(this.#endpoint, this.#security);
+      this.#diagnosis ??= connectionFailure(this.#endpoint, this.#security).finally(() => {
+        this.#diagnosis = undefined;
+      });
+      const failure = await this.#diagnosis;
       if (failure !== undefined) throw failure;
       await pause(limits.reconnectMs, signal, this.#closing.signal);
     }
@@ -152,6 +159,11 @@ export class Connection {
     return this.#open(method, { deadline: Number.POSITIVE_INFINITY }, listener);
   }
 
+  /** Has the next calls connect anew. Open ones go on. */
+  redial(): void {
+    this.#subchannel.retire();
+  }
+
   /** Ends its calls with CANCELLED. */
   close(): void {
     this.#closing.abort();
@@ -179,7 +191,10 @@ export class Connection {
     const headers = callHeaders(this.#target, method.path, callLimits.deadline);
     headers[forwards ? clusterHeader.forwardName : clusterHeader.name] =
       clusterId ?? clusterHeader.unknown;
-    const stream = mayLast ? this.#subchannel.openLasting(headers) : this.#subchannel.open(headers);
+    const kind = method.path === keysService.watch.path ? 'watch' : 'lasting';
+    const stream = mayLast
+      ? this.#subchannel.openLasting(headers, kind)
+      : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
       message: (response) => listener.message(response),

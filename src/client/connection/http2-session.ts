@@ -6,22 +6,27 @@ import {
 } from 'node:http2';
 import { connect as connectPlain, type Socket } from 'node:net';
 import { connect as connectTls, type SecureContext } from 'node:tls';
-import type { HostPort } from '../../shared/host-port.ts';
+import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
+import { lostCall } from './call-status.ts';
 import { type ClientSecurity, tlsOptions } from './credentials.ts';
 
 const limits = {
-  /** Longer than a call waits before it tries other servers: on a slow line, it finds the session when it returns. */
-  connectMs: 10_000,
   /**
    * How much a server may send before the client reads it, of one call and of all together. With the 64 KiB that
    * HTTP/2 begins with, a list comes at 2 MB/s when the round trip takes 20 ms.
    */
   streamWindowBytes: 1024 * 1024,
   connectionWindowBytes: 2 * 1024 * 1024,
-  /** A connection whose server is gone is given up after the sum of both. */
-  keepaliveMs: 10_000,
-  keepaliveAnswerMs: 5000,
+  /** How often a session looks whether its server has sent anything. */
+  lookMs: 1000,
+  /** After so much silence a session with open calls sends a ping, and is given up. grpc-go punishes frequent pings. */
+  silence: { pingMs: 10_000, msMax: 15_000 },
+  /** The same for its watches, which have no deadline to end them. Only mokv serves them, and it does not count pings. */
+  watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
+
+/** A stream is `lasting` if it may be open for any time, and so is a `watch`. */
+export type StreamKind = 'brief' | 'lasting' | 'watch';
 
 /** How an attempt to connect ended. */
 export type Attempt = 'ready' | 'failed' | 'late';
@@ -49,11 +54,18 @@ export class Http2Session {
    * call, so this is set only after the server has checked one on this session: the next may lead to another server.
    */
   forwards = false;
+  /** Whether it has ended its watches because the server was silent. */
+  wasSilent = false;
   #streams = 0;
+  readonly #watches = new Set<ClientHttp2Stream>();
+  #silentMs = 0;
+  #bytesRead = 0;
+  readonly #endpoint: HostPort;
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
 
-  constructor(endpoint: HostPort, security: ClientSecurity) {
+  constructor(endpoint: HostPort, security: ClientSecurity, connectMs: number) {
+    this.#endpoint = endpoint;
     const tls = security === 'insecure' ? undefined : tlsOptions(endpoint, security);
     this.secureContext = tls?.secureContext;
     this.#socket = tls ? connectTls(tls) : connectPlain({ ...endpoint, noDelay: true });
@@ -67,16 +79,21 @@ export class Http2Session {
     this.#session.once('goaway', () => this.retire());
     // An error is always followed by 'close'.
     this.#session.on('error', () => undefined);
-    this.attempt = this.#connect();
+    this.attempt = this.#connect(connectMs);
   }
 
   /** While it connects, the stream waits. Undefined when the session is over. */
-  open(headers: OutgoingHttpHeaders, duration: 'brief' | 'lasting'): ClientHttp2Stream | undefined {
+  open(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     // Node tells of the end of a session only when its socket has closed. Node 20 marks it as closed before that.
     if (this.#session.destroyed || this.#session.closed) this.retire();
     if (this.state === 'retired') return undefined;
     const stream = this.#session.request(headers);
-    const lasting = duration === 'lasting' ? 1 : 0;
+    if (kind === 'watch') {
+      // The silence so far says nothing, because no ping has asked for an answer.
+      if (this.#watches.size === 0) this.#silentMs = 0;
+      this.#watches.add(stream);
+    }
+    const lasting = kind === 'brief' ? 0 : 1;
     this.lastingStreams += lasting;
     this.#streams += 1;
     if (this.#streams === 1) this.#socket.ref();
@@ -84,11 +101,13 @@ export class Http2Session {
       if (error.code === 'ERR_HTTP2_OUT_OF_STREAMS') this.retire();
     });
     stream.once('close', () => {
+      this.#watches.delete(stream);
       this.lastingStreams -= lasting;
       this.#streams -= 1;
       if (this.#streams > 0) return;
       this.#socket.unref();
-      if (this.state === 'retired') this.#session.close();
+      if (this.wasSilent) this.#destroy();
+      else if (this.state === 'retired') this.#session.close();
     });
     return stream;
   }
@@ -101,17 +120,17 @@ export class Http2Session {
     else if (this.#streams === 0) this.#session.close();
   }
 
-  #connect(): Promise<Attempt> {
+  #connect(connectMs: number): Promise<Attempt> {
     return new Promise((resolve) => {
       let timer = setTimeout(() => {
         this.retire();
         resolve('late');
-      }, limits.connectMs).unref();
+      }, connectMs).unref();
       // In TLS 1.3 a server may still refuse a certificate after the handshake; then no settings come.
       this.#session.once('remoteSettings', ({ maxConcurrentStreams }) => {
         if (this.state !== 'connecting') return;
         clearTimeout(timer);
-        timer = setInterval(() => this.#probe(), limits.keepaliveMs).unref();
+        timer = setInterval(() => this.#look(), limits.lookMs).unref();
         this.state = 'ready';
         this.streamsMax = maxConcurrentStreams ?? this.streamsMax;
         this.#session.setLocalWindowSize(limits.connectionWindowBytes);
@@ -125,12 +144,31 @@ export class Http2Session {
     });
   }
 
-  /** Ends a session whose server does not answer a ping. */
-  #probe(): void {
-    if (this.#streams === 0 || this.#session.destroyed) return;
-    const timer = setTimeout(() => this.#destroy(), limits.keepaliveAnswerMs);
-    const isSent = this.#session.ping(() => clearTimeout(timer));
-    if (!isSent) clearTimeout(timer);
+  /**
+   * Finds a server that is frozen or out of reach. Any byte is a sign of life, because on a slow line the answer to a
+   * ping waits for what was sent before. Silence is counted in looks and not by the clock: a process that was held up
+   * reads what has arrived before it looks again.
+   */
+  #look(): void {
+    if (this.#session.destroyed) return;
+    const { bytesRead } = this.#socket;
+    const isSilent = this.#streams > 0 && bytesRead === this.#bytesRead;
+    this.#bytesRead = bytesRead;
+    this.#silentMs = isSilent ? this.#silentMs + limits.lookMs : 0;
+    const hasWatches = this.#watches.size > 0;
+    const { pingMs, msMax } = hasWatches ? limits.watchSilence : limits.silence;
+    if (this.#silentMs === pingMs) this.#session.ping(() => undefined);
+    if (this.#silentMs < msMax) return;
+    if (hasWatches) this.#endWatches();
+    else this.#destroy();
+  }
+
+  /** Other calls stay: a large write on a slow line may be the cause of the silence. */
+  #endWatches(): void {
+    this.wasSilent = true;
+    this.retire();
+    const failure = lostCall(`${formatHostPort(this.#endpoint)} does not answer`);
+    for (const stream of this.#watches) stream.destroy(failure);
   }
 
   /** The session alone would wait until its socket has sent everything. */

@@ -5,7 +5,7 @@ import { messageOf } from '../../shared/errors.ts';
 import type { CallLimits } from '../routing/call-limits.ts';
 import {
   cancelledCall,
-  type FailedCall,
+  FailedCall,
   foreignAnswer,
   lateCall,
   lostCall,
@@ -72,8 +72,11 @@ export class OpenCall<RequestShape, Response> {
       this.#progressTimer = new ProgressTimer(patienceMs, () => this.#end(silentCall(patienceMs)));
     }
     stream.on('response', (headers) => {
-      this.#status = foreignAnswer(headers) ?? statusOfHeaders(headers);
+      const foreign = foreignAnswer(headers);
+      if (foreign !== undefined) this.#end(foreign);
+      this.#status = statusOfHeaders(headers);
     });
+    // The trailers overtake the messages of a paused stream.
     stream.on('trailers', (headers: IncomingHttpHeaders) => {
       this.#status ??= statusOfHeaders(headers);
     });
@@ -86,8 +89,13 @@ export class OpenCall<RequestShape, Response> {
       this.#onRoom?.();
     });
     // An error is always followed by 'close', which ends the call.
-    stream.on('error', () => undefined);
-    stream.on('close', () => this.#end(this.#outcome(this.#status ?? lostCall())));
+    stream.on('error', (error) => {
+      if (error instanceof FailedCall) this.#status ??= error;
+    });
+    stream.on('close', () => {
+      const hasLostMessages = this.#status === 'OK' && stream.readableLength > 0;
+      this.#end(hasLostMessages ? lostCall() : this.#outcome(this.#status ?? lostCall()));
+    });
   }
 
   get isOver(): boolean {
@@ -146,7 +154,7 @@ export class OpenCall<RequestShape, Response> {
   readonly #onAbort = (): void => this.cancel();
 
   #receive(piece: Buffer): void {
-    if (this.#isOver || (this.#status !== undefined && this.#status !== 'OK')) return;
+    if (this.#isOver) return;
     this.#progressTimer?.restart();
     try {
       this.#splitter.push(piece);
@@ -183,6 +191,8 @@ export class OpenCall<RequestShape, Response> {
     this.#signal?.removeEventListener('abort', this.#onAbort);
     // A complete answer ends the call, even when this side has more to send.
     if (!this.#stream.closed) this.#stream.close(constants.NGHTTP2_CANCEL);
+    // Node keeps a stream that the server has ended until all of it is read.
+    this.#stream.resume();
     this.#onRoom?.();
     this.#listener.ended(failure);
   }

@@ -1,9 +1,16 @@
 import type { ClientHttp2Stream, OutgoingHttpHeaders } from 'node:http2';
 import type { HostPort } from '../../shared/host-port.ts';
 import type { ClientSecurity } from './credentials.ts';
-import { type Attempt, Http2Session } from './http2-session.ts';
+import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts';
 
 const limits = {
+  /** Longer than a call waits before it tries other servers: on a slow line, it finds the session when it returns. */
+  connectMs: 10_000,
+  /**
+   * The same after the server was silent. A load balancer may lead the next attempt to that server again, and the one
+   * after it to another. It doubles with each attempt that is late.
+   */
+  connectAfterSilenceMs: 2000,
   /** How often, at most, calls look whether the certificates were renewed. */
   renewalMs: 1000,
 } as const;
@@ -22,6 +29,7 @@ export class Subchannel {
   #main: Http2Session | undefined;
   readonly #further = new Set<Http2Session>();
   #lookedAtMs = performance.now();
+  #connectMs: number = limits.connectMs;
   #isClosed = false;
 
   constructor(endpoint: HostPort, security: ClientSecurity) {
@@ -42,8 +50,13 @@ export class Subchannel {
 
   /** Begins an attempt to connect, or joins the one that is under way. */
   async connect(): Promise<Attempt> {
-    if (this.state === 'idle') this.#main = new Http2Session(this.#endpoint, this.#security);
+    if (this.state === 'idle') this.#main = this.#replace(this.#main);
     return this.#main?.attempt ?? 'failed';
+  }
+
+  /** Has the next calls make new sessions. Open ones go on. */
+  retire(): void {
+    for (const session of [this.#main, ...this.#further]) session?.retire();
   }
 
   /** Becomes idle if the certificates were renewed: a server refuses the calls of a session whose certificate expired. */
@@ -63,22 +76,34 @@ export class Subchannel {
   }
 
   /** For a call that may last. It must be one that can be repeated, since its session may fail to connect. */
-  openLasting(headers: OutgoingHttpHeaders): ClientHttp2Stream | undefined {
+  openLasting(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     const main = this.#main;
     if (main?.state !== 'ready') return undefined;
-    if (main.lastingStreams < Math.floor(main.streamsMax / 2)) return main.open(headers, 'lasting');
+    if (main.lastingStreams < Math.floor(main.streamsMax / 2)) return main.open(headers, kind);
+    let retired: Http2Session | undefined;
     for (const session of this.#further) {
-      if (session.state === 'retired') this.#further.delete(session);
-      else if (session.lastingStreams < main.streamsMax) return session.open(headers, 'lasting');
+      if (session.state === 'retired') {
+        this.#further.delete(session);
+        retired = session;
+      } else if (session.lastingStreams < main.streamsMax) return session.open(headers, kind);
     }
-    const session = new Http2Session(this.#endpoint, this.#security);
+    const session = this.#replace(retired);
     this.#further.add(session);
-    return session.open(headers, 'lasting');
+    return session.open(headers, kind);
   }
 
   /** Open streams are not ended: that is for their calls. */
   close(): void {
     this.#isClosed = true;
-    for (const session of [this.#main, ...this.#further]) session?.retire();
+    this.retire();
+  }
+
+  #replace(retired: Http2Session | undefined): Http2Session {
+    if (retired?.wasSilent) this.#connectMs = limits.connectAfterSilenceMs;
+    const session = new Http2Session(this.#endpoint, this.#security, this.#connectMs);
+    void session.attempt.then((attempt) => {
+      if (attempt === 'late') this.#connectMs = Math.min(2 * this.#connectMs, limits.connectMs);
+    });
+    return session;
   }
 }

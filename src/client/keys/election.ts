@@ -1,6 +1,7 @@
-import { checkKey } from '../check-arguments.ts';
-import type { Bytes, Item, WatchMessage } from '../kv-api.ts';
+import { checkedOptions, checkKey } from '../check-arguments.ts';
+import type { Bytes, ContactListeners, Item, WatchMessage } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import { followRange } from './follow-range.ts';
 import { LockKey, type PlaceOptions } from './lock.ts';
 import { stoppable } from './stoppable.ts';
 
@@ -46,33 +47,37 @@ export async function campaign(
 export function observe(
   client: KvClient,
   name: string,
-  options: { readonly signal?: AbortSignal | undefined } = {},
+  options: ContactListeners & { readonly signal?: AbortSignal | undefined } = {},
 ): AsyncGenerator<ElectedLeader | undefined, void, void> {
   checkKey(name);
-  return stoppable(options.signal, (signal) => leadersOf(client, name, signal));
+  const checked = checkedOptions('observe', options);
+  return stoppable(checked.signal, (signal) => leadersOf(client, name, { ...checked, signal }));
 }
 
 async function* leadersOf(
   client: KvClient,
   name: string,
-  signal: AbortSignal,
+  options: ContactListeners & { readonly signal: AbortSignal },
 ): AsyncGenerator<ElectedLeader | undefined, void, void> {
   const candidates = new Map<string, Item>();
   let isComplete = false;
+  let hasShown = false;
   let shown: Item | undefined;
-  for await (const message of client.watch({ prefix: `${name}/` }, { signal, initial: true })) {
+  for await (const message of followRange(client, { prefix: `${name}/` }, options)) {
     note(candidates, message);
-    const isFirst = message.type === 'initialEnd';
-    isComplete ||= isFirst;
+    if (message.type === 'created') isComplete = false;
+    isComplete ||= message.type === 'initialEnd';
     const leader = firstOf(candidates.values());
-    const isKnown = leader?.modRevision === shown?.modRevision && !isFirst;
+    const isKnown = hasShown && leader?.modRevision === shown?.modRevision;
     if (!isComplete || isKnown) continue;
+    hasShown = true;
     shown = leader;
     yield leader && { value: leader.value, fencingToken: leader.createRevision };
   }
 }
 
 function note(candidates: Map<string, Item>, message: WatchMessage): void {
+  if (message.type === 'created') candidates.clear();
   if (message.type === 'initial') {
     for (const item of message.items) candidates.set(item.key, item);
   }

@@ -1,8 +1,9 @@
 import { EventEmitter } from 'node:events';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
-import type { Item, KeyCalls, KeyRange, WatchMessage } from '../kv-api.ts';
+import type { Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { lateHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
+import { followRange } from './follow-range.ts';
 import type { Codec } from './value-codec.ts';
 
 interface FollowedEvents<Value> {
@@ -10,6 +11,10 @@ interface FollowedEvents<Value> {
   change: [key: string, value: Value | undefined, old: Value | undefined];
   /** Somebody stored a value that cannot be decoded. The map keeps the last one that could. */
   invalid: [error: MokvError];
+  /** It finds no server that is current. It keeps its values, which may be outdated, and waits. */
+  outOfTouch: [reason: MokvError];
+  /** It has found one again, and takes the changes of the meantime. */
+  inTouch: [];
   /** The map is no longer updated, for instance because the caller lost the right to read these keys. */
   error: [error: unknown];
 }
@@ -39,10 +44,15 @@ export class FollowedMap<Value>
   /** The mod revision of each key in `#values`. */
   readonly #revisions = new Map<string, number>();
   readonly #ending = new AbortController();
+  readonly #end: AbortSignal;
+  readonly #client: KeyCalls;
   #initial = new Map<string, Item>();
+  #isInTouch = true;
 
-  private constructor(prefix: string, codec: Codec<Value>) {
+  private constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, signal?: AbortSignal) {
     super();
+    this.#end = signal ? AbortSignal.any([signal, this.#ending.signal]) : this.#ending.signal;
+    this.#client = client;
     this.#prefix = prefix;
     this.#codec = codec;
   }
@@ -54,18 +64,17 @@ export class FollowedMap<Value>
     codec: Codec<Value>,
     { signal, timeoutMs = limits.timeoutMs }: FollowOptions,
   ): Promise<FollowedMap<Value>> {
-    const map = new FollowedMap(prefix, codec);
-    const range = prefix === '' ? {} : { prefix };
+    const map = new FollowedMap(client, prefix, codec, signal);
     const { promise: whole, resolve, reject } = Promise.withResolvers<void>();
     let isWhole = false;
     const ready = (): void => {
       isWhole = true;
       resolve();
     };
-    const end = signal ? AbortSignal.any([signal, map.#ending.signal]) : map.#ending.signal;
-    map.#follow(client, range, { signal: end, ready }).catch((error: unknown) => {
+    map.#follow(ready).catch((error: unknown) => {
+      map.#isInTouch = false;
       if (!isWhole) reject(error);
-      else if (!end.aborted && client.state !== 'closed') map.emit('error', error);
+      else if (!map.#isClosed) map.emit('error', error);
     });
     const timer = setTimeout(() => {
       reject(notInTime(client.state));
@@ -77,6 +86,11 @@ export class FollowedMap<Value>
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  /** False from `outOfTouch` to `inTouch`, and after the map has stopped following. */
+  get isInTouch(): boolean {
+    return this.#isInTouch && !this.#isClosed;
   }
 
   get size(): number {
@@ -120,31 +134,34 @@ export class FollowedMap<Value>
     this.close();
   }
 
-  async #follow(
-    client: KeyCalls,
-    range: KeyRange,
-    { signal, ready }: { readonly signal: AbortSignal; ready(): void },
-  ): Promise<void> {
-    for (;;) {
-      let hasMessages = false;
-      try {
-        for await (const message of client.watch(range, { initial: true, signal })) {
-          hasMessages = true;
-          this.#take(message);
-          if (message.type === 'initialEnd') ready();
-        }
-      } catch (error) {
-        // No server has the missed changes any more, so all keys are read again.
-        const hasMissed = error instanceof MokvError && error.code === 'COMPACTED' && hasMessages;
-        if (!hasMissed) throw error;
-        this.#initial.clear();
-      }
+  get #isClosed(): boolean {
+    return this.#end.aborted || this.#client.state === 'closed';
+  }
+
+  async #follow(ready: () => void): Promise<void> {
+    const range = this.#prefix === '' ? {} : { prefix: this.#prefix };
+    const messages = followRange(this.#client, range, {
+      signal: this.#end,
+      onOutOfTouch: (reason) => {
+        this.#isInTouch = false;
+        this.emit('outOfTouch', reason);
+      },
+      onInTouch: () => {
+        this.#isInTouch = true;
+        this.emit('inTouch');
+      },
+    });
+    for await (const message of messages) {
+      this.#isInTouch ||= message.type === 'initialEnd';
+      this.#take(message);
+      if (message.type === 'initialEnd') ready();
     }
   }
 
   /** Keys that are not UTF-8 are left out: several of them would have one name. */
   #take(message: WatchMessage): void {
-    if (message.type === 'initial') {
+    if (message.type === 'created') this.#initial.clear();
+    else if (message.type === 'initial') {
       for (const item of message.items) if (!item.rawKey) this.#initial.set(item.key, item);
     } else if (message.type === 'initialEnd') {
       const items = this.#initial;

@@ -2,9 +2,10 @@ import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
-import type { Bytes, CallOptions } from '../kv-api.ts';
+import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { deadlineOf } from '../routing/call-limits.ts';
+import { Contact } from './watch-search.ts';
 
 const limits = {
   defaultTtlMs: 10_000,
@@ -27,7 +28,8 @@ export interface HeldLock extends AsyncDisposable {
   release(): Promise<void>;
 }
 
-export interface PlaceOptions extends Pick<CallOptions, 'deadline'> {
+/** The listeners are for the time of waiting. A holder relies on `lost`. */
+export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactListeners {
   /** How long others wait when the holder crashes; 1 s to 1 year, by default 10 s. */
   readonly ttlMs?: number | undefined;
   /** How long to wait for the turn; by default as long as it takes. */
@@ -111,7 +113,7 @@ export class LockKey {
       const condition = { type: 'absent' } as const;
       const { revision } = await client.set(key, value, { leaseId, condition, ...call });
       const own = new LockKey(client, `${name}/`, { key, revision, lease });
-      await own.#untilFirst(signal);
+      await own.#untilFirst(signal, new Contact(options));
       return own;
     } catch (error) {
       if (lease !== undefined) await revokeLease(client, lease);
@@ -137,12 +139,16 @@ export class LockKey {
     return revokeLease(this.#client, this.#lease);
   }
 
-  async #untilFirst(signal: AbortSignal): Promise<void> {
+  async #untilFirst(signal: AbortSignal, contact: Contact): Promise<void> {
     const end = AbortSignal.any([signal, this.lost]);
     for (;;) {
       const before = await this.#keyBefore(end);
+      contact.onInTouch();
       if (before === undefined) return;
-      await this.#untilDeleted(before, end);
+      await this.#untilDeleted(before, end, contact).catch((error: unknown) => {
+        // No server remembers whether the key was deleted, so the queue is read again.
+        if (!(error instanceof MokvError && error.code === 'COMPACTED')) throw error;
+      });
     }
   }
 
@@ -162,9 +168,10 @@ export class LockKey {
   async #untilDeleted(
     { key, at }: { readonly key: string; readonly at: number },
     signal: AbortSignal,
+    { onOutOfTouch, onInTouch }: Contact,
   ): Promise<void> {
     const range = { start: key, end: `${key}\0` };
-    const options = { fromRevision: at + 1, keysOnly: true, signal };
+    const options = { fromRevision: at + 1, keysOnly: true, signal, onOutOfTouch, onInTouch };
     for await (const message of this.#client.watch(range, options)) {
       const isDeleted =
         message.type === 'changes' && message.events.some((event) => event.type === 'delete');

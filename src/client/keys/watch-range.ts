@@ -7,38 +7,83 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { itemOf, watchRequest } from './kv-messages.ts';
 import { readAll } from './read-range.ts';
+import { WatchSearch, WatchTurns } from './watch-search.ts';
 
-const limits = { initialItemsMax: 256, pauseMs: 50 } as const;
+const limits = {
+  initialItemsMax: 256,
+  /** How long the rest of the initial items may make no progress, before it is asked for again. */
+  initialPatienceMs: 5000,
+} as const;
 
 const { Kind } = mokv.v1.WatchResponse;
 
-/**
- * Every change of a range, without a gap and without a duplicate. When a server fails, another one goes on after the
- * last revision that was given; the rest of the initial items is read at their revision.
- */
-export async function* watchRange(
-  calls: RoutedCalls,
-  range: KeyRange,
-  options: WatchOptions,
-): AsyncGenerator<WatchMessage, void, void> {
-  const position = new WatchPosition(options);
-  const call = { deadline: Number.POSITIVE_INFINITY, signal: options.signal };
-  for (;;) {
-    let hasMessages = false;
-    try {
-      if (position.isAmidInitial) yield* restOfInitial(calls, range, options, position);
-      const request = watchRequest(range, options, position.from);
-      for await (const message of calls.stream(keysService.watch, request, callKinds.read, call)) {
-        hasMessages = true;
-        yield* position.take(message);
-      }
-      if (!hasMessages) throw new MokvError('INTERNAL', 'the server ended the watch');
-    } catch (error) {
-      if (!canResume(error) && !(hasMessages && wasSlow(error))) throw error;
-    }
-    position.interrupted();
-    await calls.pause(limits.pauseMs, options.signal);
+type Watch = AsyncGenerator<WatchMessage, void, void>;
+type OwnOptions = WatchOptions & { readonly signal: AbortSignal };
+
+/** The watches of one client. */
+export class Watches {
+  readonly #calls: RoutedCalls;
+  readonly #turns = new WatchTurns();
+
+  constructor(calls: RoutedCalls) {
+    this.#calls = calls;
   }
+
+  /**
+   * Every change of a range, without a gap and without a duplicate. When a server fails or is behind, another one goes
+   * on after the last revision that was given; the rest of the initial items is read at their revision.
+   */
+  async *watch(range: KeyRange, options: OwnOptions): Watch {
+    const position = new WatchPosition(options);
+    using search = new WatchSearch(this.#turns, this.#calls.state, options);
+    for (;;) {
+      try {
+        yield* this.#fromOneServer(range, options, { position, search });
+      } catch (error) {
+        if (!(error instanceof MokvError && canGoOn(error, position))) throw error;
+        position.interrupted();
+        await search.failed(error);
+      }
+    }
+  }
+
+  /** Wakes the watches that wait, so that they find the client closed. */
+  close(): void {
+    this.#turns.releaseAll();
+  }
+
+  /** Ends only by an error. */
+  async *#fromOneServer(
+    range: KeyRange,
+    options: OwnOptions,
+    { position, search }: { readonly position: WatchPosition; readonly search: WatchSearch },
+  ): Watch {
+    for await (const message of restOfInitial(this.#calls, range, options, position)) {
+      search.found();
+      yield message;
+    }
+    const request = watchRequest(range, options, position.from);
+    const call = { deadline: Number.POSITIVE_INFINITY, signal: options.signal };
+    const messages = this.#calls.stream(keysService.watch, request, callKinds.watch, call);
+    let hasMessages = false;
+    for await (const message of messages) {
+      hasMessages = true;
+      if (message.kind === Kind.CREATED && !message.behind) search.found();
+      yield* position.take(message);
+    }
+    throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server ended the watch');
+  }
+}
+
+/**
+ * RESOURCE_EXHAUSTED refuses a new watch. One that has begun was read too slowly for a node of 0.2.0, or finds no room
+ * at the servers that are left, and waits for it.
+ */
+function canGoOn(error: MokvError, { isCreated }: WatchPosition): boolean {
+  const { code } = error;
+  return (
+    canResume(error) || code === 'DEADLINE_EXCEEDED' || (code === 'RESOURCE_EXHAUSTED' && isCreated)
+  );
 }
 
 interface InitialPosition {
@@ -70,8 +115,8 @@ class WatchPosition {
     return this.#isInitialWanted ? { initial: true } : undefined;
   }
 
-  get isAmidInitial(): boolean {
-    return this.#initial !== undefined;
+  get isCreated(): boolean {
+    return this.#isCreated;
   }
 
   /** How far the initial items have come; undefined before and after them. */
@@ -163,7 +208,8 @@ async function* restOfInitial(
   if (initial === undefined) return;
   const { revision, lastKey, lastRawKey } = initial;
   const start = lastKey === '' ? {} : { start: `${lastKey}\0` };
-  const rest = readAll(calls, { ...range, ...start }, { revision, keysOnly, signal });
+  const read = { revision, keysOnly, signal, patienceMs: limits.initialPatienceMs };
+  const rest = readAll(calls, { ...range, ...start }, read);
   let items: Item[] = [];
   for await (const entry of rest) {
     if (entry.type !== 'item') continue;
@@ -192,12 +238,4 @@ function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchE
     };
   }
   return { type: 'set', item: itemOf(item ?? {}), previous: before };
-}
-
-/**
- * Whether the server ended the watch because its caller read too slowly. The code is the same when there are too many
- * watches, but such a watch gets no message at all.
- */
-function wasSlow(error: unknown): boolean {
-  return error instanceof MokvError && error.code === 'RESOURCE_EXHAUSTED';
 }

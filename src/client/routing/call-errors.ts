@@ -22,7 +22,8 @@ export function readErrorOf(error: FailedCall): MokvError {
   }
   if (isAnswerOfMokv(error)) return answer;
   if (isLostConnection(error)) {
-    return new MokvError('UNAVAILABLE', 'the connection was lost', { cause: error });
+    const message = error.source === 'connection' ? error.details : 'the connection was lost';
+    return new MokvError('UNAVAILABLE', message, { cause: error });
   }
   if (error.code === status.CANCELLED) {
     return new MokvError('CANCELLED', 'interrupted', { cause: error });

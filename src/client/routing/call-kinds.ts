@@ -17,6 +17,8 @@ export interface CallKind {
   readonly prefers: PreferredServer;
   /** Whether a call whose outcome is unknown is sent again: always, when it carries a request id, or never. */
   readonly repeat: 'always' | 'by id' | 'never';
+  /** A watch tries each server once. When it tries again is decided for all watches together (keys/watch-search.ts). */
+  readonly isWatch?: true;
   /** The error of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }
@@ -25,6 +27,7 @@ export const callKinds = {
   /** Reads of keys. */
   read: { prefers: 'follower', repeat: 'always', errorOf: readErrorOf },
   staleRead: { prefers: 'nearest', repeat: 'always', errorOf: readErrorOf },
+  watch: { prefers: 'follower', repeat: 'always', isWatch: true, errorOf: readErrorOf },
   /** Writes of keys. */
   write: { prefers: 'leader', repeat: 'by id', errorOf: writeErrorOf },
   /** Reads of anything else, for instance of the state of a node. */

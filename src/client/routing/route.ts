@@ -68,6 +68,9 @@ export class Route {
       return { type: 'try', address: next };
     }
     if (failure !== undefined && !this.#hasOwnServer) throw failure;
+    // The refusal of a server that is behind must not hide it.
+    const compacted = [...this.#failures.values()].findLast(({ code }) => code === 'COMPACTED');
+    if (compacted !== undefined) throw compacted;
     if (this.#isHopeless()) throw this.summary();
     this.#tried = [];
     this.#hasOwnServer = false;
@@ -124,10 +127,8 @@ export class Route {
 
   /** Whether a further pass would only bring the same failures. */
   #isHopeless(): boolean {
-    const failures = [...this.#failures.values()];
-    if (failures.some(({ code }) => code === 'COMPACTED')) return true;
     if (this.#options.wasReached()) return false;
-    return this.#options.failFast || failures.every(isIncompatible);
+    return this.#options.failFast || [...this.#failures.values()].every(isIncompatible);
   }
 
   #keep(failure: MokvError): void {
@@ -161,7 +162,11 @@ function isWorthAnotherServer(failure: MokvError): boolean {
  * The wait after this pass, the first being 1. It is random, so that clients that failed together do not return
  * together.
  */
-function backoffMs(pass: number, random: Random): number {
-  const ceiling = Math.min(limits.firstBackoffMs * 2 ** (pass - 1), limits.maxBackoffMs);
+export function backoffMs(
+  pass: number,
+  random: Random,
+  msMax: number = limits.maxBackoffMs,
+): number {
+  const ceiling = Math.min(limits.firstBackoffMs * 2 ** (pass - 1), msMax);
   return ceiling / 2 + (ceiling / 2) * random();
 }

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { Method } from '../../api/services.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
@@ -115,6 +116,7 @@ export class RoutedCalls {
     this.#table = new ServerTable(endpoints, Date.now);
     this.#discovery = new ServerDiscovery(this.#table, this.#connections, this.state);
     this.#options = options;
+    setMaxListeners(0, this.#closing.signal);
   }
 
   /** Has one server after another try it, as long as the last one failed without effect. */
@@ -127,7 +129,9 @@ export class RoutedCalls {
     try {
       return await this.#tryEach({ path, kind, attempt }, options);
     } catch (error) {
-      if (error instanceof MokvError && !isAnswerOfLeader(error)) this.state.failed(error);
+      const isOfCluster = error instanceof MokvError && !isAnswerOfLeader(error);
+      // A watch that moves at once shall not change the state.
+      if (isOfCluster && !(kind.isWatch && this.state.current !== 'idle')) this.state.failed(error);
       throw error;
     }
   }
@@ -171,7 +175,7 @@ export class RoutedCalls {
     } catch (error) {
       // Another server would answer from another point in time, so this stream does not go on there.
       const failure = errorOfCall(error, kind.errorOf);
-      this.#noteFailure(address, failure);
+      this.#noteFailure(address, kind, failure);
       throw failure;
     } finally {
       await responses.return();
@@ -240,7 +244,8 @@ export class RoutedCalls {
   }
 
   async #nextPass(search: Search, pauseMs: number): Promise<Step> {
-    const { call, options, route, sinceMs } = search;
+    const { kind, call, options, route, sinceMs } = search;
+    if (kind.isWatch) throw route.summary();
     const { patienceMs = Number.POSITIVE_INFINITY } = options;
     if (Date.now() + pauseMs + limits.passMs > Math.min(call.deadline, sinceMs + patienceMs)) {
       throw givenUp(search);
@@ -259,7 +264,7 @@ export class RoutedCalls {
     }
     const cutShort = this.#cutShort(server, kind, failure);
     // A server that served for a while and then failed made progress: the route begins anew.
-    if (ms > limits.attemptMs && cutShort === undefined) {
+    if (ms > limits.attemptMs && cutShort === undefined && !kind.isWatch) {
       search.route = this.#route(kind);
       search.sinceMs = Date.now();
     }
@@ -288,7 +293,7 @@ export class RoutedCalls {
       // A call that needs the leader comes here again only when it finds no shorter way.
       if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
       if (isAnswerOfLeader(failure)) this.#answered(address, kind);
-      else this.#noteFailure(address, failure);
+      else this.#noteFailure(address, kind, failure);
       this.#trace(path, address, begun, failure);
       throw failure;
     }
@@ -297,8 +302,7 @@ export class RoutedCalls {
   #answered(address: string, { prefers }: CallKind): void {
     this.lastFailure = undefined;
     this.#redials = 0;
-    this.#table.reached(address);
-    this.#table.answered = address;
+    this.#table.served(address);
     this.#discovery.start();
     // Calls of the other kinds are answered without a leader, too.
     if (prefers === 'leader' || prefers === 'follower') this.state.change('ready');
@@ -311,7 +315,7 @@ export class RoutedCalls {
     const ageMs = Math.min(limits.redialMs * 2 ** this.#redials, limits.redialMsMax);
     if (performance.now() - only.session.begunMs < ageMs) return;
     this.#redials += 1;
-    only.session.retire();
+    only.redial();
   }
 
   #isOver(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
@@ -344,7 +348,7 @@ export class RoutedCalls {
     return new MokvError('UNAVAILABLE', failure.message, { hint: failure.hint, cause: failure });
   }
 
-  #noteFailure(address: string, failure: MokvError): void {
+  #noteFailure(address: string, kind: CallKind, failure: MokvError): void {
     const leader = leaderNamedBy(failure);
     if (leader !== undefined) this.#table.setLeader(leader);
     else if (failure.code === 'NO_LEADER' || failure.code === 'NOT_LEADER') {
@@ -355,6 +359,11 @@ export class RoutedCalls {
     if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
     // A forwarded pipeline may last for ever, and only discovery finds the short way for it.
     if (leader !== undefined) this.#discovery.start();
+    if (!kind.isWatch || !canResume(failure)) return;
+    this.#table.avoid(address);
+    // The only server that the client knows may be behind, and still name the others.
+    if (this.#table.wasReached) this.#discovery.start();
+    if (this.#connections.standing[0]?.address === address) this.#redial();
   }
 
   #route({ prefers }: CallKind): Route {
@@ -364,6 +373,7 @@ export class RoutedCalls {
       const { home } = this.#options;
       if (home === undefined || prefers === 'leader') return addresses;
       const first = formatHostPort(home);
+      if (servers.some((one) => one.address === first && one.isBackingOff)) return addresses;
       return [first, ...addresses.filter((address) => address !== first)];
     };
     return new Route({
@@ -397,14 +407,14 @@ function saysLess({ failure: { code }, ms }: FailedAttempt, { kind, route }: Sea
 
 /**
  * Whether RESOURCE_EXHAUSTED ends the call. For a read it passes, as when a user has as many lists under way as a
- * server allows; but a watch, which has no deadline, would wait for ever. The limits of writes are so large that a
+ * server allows; but a stream without a deadline would wait for ever. The limits of writes are so large that a
  * caller who meets them must learn it.
  */
 function isFinalLimit(
   { code }: MokvError,
-  { repeat }: CallKind,
+  { repeat, isWatch }: CallKind,
   { deadline }: CallLimits,
 ): boolean {
-  if (code !== 'RESOURCE_EXHAUSTED') return false;
+  if (code !== 'RESOURCE_EXHAUSTED' || isWatch) return false;
   return repeat !== 'always' || deadline === Number.POSITIVE_INFINITY;
 }

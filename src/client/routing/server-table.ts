@@ -6,6 +6,8 @@ const limits = {
   /** For how long a server that failed is tried last: doubled at each failure in a row. */
   backoffMs: 100,
   backoffMaxMs: 5000,
+  /** The same for one that has failed a watch. It may well answer the query for the list of servers meanwhile. */
+  avoidMs: 5000,
   /** Servers of one cluster that a client keeps. */
   serversMax: 64,
 } as const;
@@ -34,6 +36,7 @@ interface ServerState {
   isReached: boolean;
   failures: number;
   backsOffUntil: number;
+  avoidedUntil: number;
   rttMs: number | undefined;
 }
 
@@ -81,11 +84,11 @@ export class ServerTable {
     const all = [...this.#servers].sort(
       ([, a], [, b]) => Number(b.isListed) - Number(a.isListed) || a.failures - b.failures,
     );
-    return all.map(([address, { isReached, backsOffUntil, rttMs }]) => ({
+    return all.map(([address, { isReached, backsOffUntil, avoidedUntil, rttMs }]) => ({
       address,
       isLeader: address === this.#leader,
       isReached,
-      isBackingOff: backsOffUntil > now,
+      isBackingOff: Math.max(backsOffUntil, avoidedUntil) > now,
       rttMs,
       inFlight: inFlight(address),
     }));
@@ -140,6 +143,20 @@ export class ServerTable {
     state.backsOffUntil = 0;
   }
 
+  /** Notes that this server has answered a call of the program. */
+  served(address: string): void {
+    this.reached(address);
+    this.answered = address;
+    const state = this.#servers.get(address);
+    if (state !== undefined) state.avoidedUntil = 0;
+  }
+
+  /** Has this server tried last for a while, or until it serves a call. */
+  avoid(address: string): void {
+    const state = this.#servers.get(address);
+    if (state !== undefined) state.avoidedUntil = this.#now() + limits.avoidMs;
+  }
+
   failed(address: string): void {
     this.unsetLeader(address);
     const state = this.#servers.get(address);
@@ -167,6 +184,7 @@ export class ServerTable {
       isReached: false,
       failures: 0,
       backsOffUntil: 0,
+      avoidedUntil: 0,
       rttMs: undefined,
     };
     this.#servers.set(address, state);

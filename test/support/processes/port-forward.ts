@@ -30,6 +30,11 @@ export class PortForward {
     return new PortForward(server, target);
   }
 
+  /** Lets the open connections pass nothing more, as a link that drops all packets. */
+  freeze(): void {
+    for (const socket of this.#sockets) socket.unpipe();
+  }
+
   close(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();

@@ -1,0 +1,36 @@
+import { MokvError } from '../../shared/errors.ts';
+import type { ContactListeners, KeyCalls, KeyRange, WatchMessage } from '../kv-api.ts';
+import { Contact } from './watch-search.ts';
+
+/**
+ * The items of a range, and then their changes. When no server has the changes that were missed, it begins again with
+ * `created` and all items.
+ */
+export async function* followRange(
+  client: KeyCalls,
+  range: KeyRange,
+  options: ContactListeners & { readonly signal: AbortSignal },
+): AsyncGenerator<WatchMessage, void, void> {
+  const contact = new Contact(options);
+  for (;;) {
+    let hasMessages = false;
+    let hasItems = false;
+    const messages = client.watch(range, {
+      initial: true,
+      signal: options.signal,
+      onOutOfTouch: contact.onOutOfTouch,
+      onInTouch: () => hasItems && contact.onInTouch(),
+    });
+    try {
+      for await (const message of messages) {
+        hasMessages = true;
+        hasItems ||= message.type === 'initialEnd';
+        yield message;
+        if (message.type === 'initialEnd') contact.onInTouch();
+      }
+      return;
+    } catch (error) {
+      if (!(error instanceof MokvError && error.code === 'COMPACTED' && hasMessages)) throw error;
+    }
+  }
+}

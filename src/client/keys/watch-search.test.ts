@@ -1,0 +1,172 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import type { ModelServer } from '../../../test/support/client/model-server.ts';
+import { PortForward } from '../../../test/support/processes/port-forward.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { parseEndpoint } from '../../shared/host-port.ts';
+import type { ContactListeners } from '../kv-api.ts';
+import { observe } from './election.ts';
+import { lock } from './lock.ts';
+import { WatchTurns } from './watch-search.ts';
+
+const context = clusterForEachTest(3);
+const behind = new MokvError('NO_LEADER', 'it is behind', { metadata: { reason: 'behind' } });
+const patiently = { timeout: 20_000 };
+
+describe('a watch whose server is behind', () => {
+  it('goes on at another one without a word, and does not ask that server again', async () => {
+    const home = context.server(1);
+    home.streamMessagesMax = 2;
+    const { told, listeners } = contact();
+    const onState = (state: string) => told.push(state);
+    const client = context.client([1, 2, 0], { home: parseEndpoint(home.endpoint), onState });
+    const watch = client.watch({}, listeners);
+    await watch.next();
+    for (const revision of [1, 2, 3]) {
+      context.cluster.store.put('a', '');
+      expect((await watch.next()).value).toMatchObject({ type: 'changes', revision });
+    }
+    expect(watchCalls([home])).toBe(1);
+    expect(told).toEqual(['ready']);
+  });
+
+  it('learns of the other servers from the only one that it was given', async () => {
+    refuseWatches([context.server(1)]);
+    expect((await context.client([1]).watch({}).next()).value).toMatchObject({ type: 'created' });
+  });
+
+  it('has a load balancer lead it to another one', async () => {
+    for (const server of context.cluster.servers) {
+      server.fate = (method) => (method === 'getServers' ? behind : 'answer');
+    }
+    context.server(1).fate = () => behind;
+    const targets = [1, 2].map((index) => parseEndpoint(context.server(index).endpoint));
+    const balancer = await PortForward.to(targets);
+    onTestFinished(() => balancer.close());
+    await context.clientAt(balancer.endpoint).watch({}).next();
+    expect(watchCalls([context.server(2)])).toBe(1);
+  });
+
+  it('fails with COMPACTED when the others say so', async () => {
+    context.cluster.store.compactedRevision = 9;
+    refuseWatches([context.server(2)]);
+    const watch = context.client([0, 1, 2]).watch({}, { fromRevision: 1 });
+    await expect(watch.next()).rejects.toMatchObject({ code: 'COMPACTED' });
+  });
+});
+
+describe('with no server that is current', () => {
+  it('watches, maps, observers and candidates say so, wait, and miss nothing', async () => {
+    const client = context.client([0, 1, 2]);
+    const held = await lock(client, 'lock');
+    const map = await client.text('m/').follow();
+    const [ofWatch, ofMap, ofLeaders, ofLock] = [contact(), contact(), contact(), contact()];
+    map.on('outOfTouch', ofMap.listeners.onOutOfTouch).on('inTouch', ofMap.listeners.onInTouch);
+    const watch = client.watch({ prefix: 'm/' }, ofWatch.listeners);
+    const leaders = observe(client, 'lock', ofLeaders.listeners);
+    await Promise.all([watch.next(), leaders.next()]);
+    const next = Promise.all([
+      watch.next(),
+      leaders.next(),
+      lock(client, 'lock', ofLock.listeners),
+    ]);
+    await expect.poll(() => watchCalls()).toBe(4);
+    const told = () => [ofWatch, ofMap, ofLeaders, ofLock].map((one) => one.told.join());
+
+    await endWatches();
+    await expect.poll(told, patiently).toEqual(Array(4).fill('out: it is behind'));
+    await client.set('m/a', '1');
+    expect([map.isInTouch, map.size, client.state]).toEqual([false, 0, 'leaderless']);
+
+    refuseWatches([]);
+    await expect.poll(told, patiently).toEqual(Array(4).fill('out: it is behind,in'));
+    expect([map.isInTouch, client.state]).toEqual([true, 'ready']);
+    await held.release();
+    const [change, leader, second] = await next;
+    expect(change.value).toMatchObject({ events: [{ item: { key: 'm/a' } }] });
+    expect(leader.value).toMatchObject({ fencingToken: second.fencingToken });
+    expect(map.get('a')).toBe('1');
+    await second.release();
+    client.close();
+    expect(map.isInTouch).toBe(false);
+  });
+
+  it('a map is in touch only when it has read the keys whose changes are forgotten', async () => {
+    const { store } = context.cluster;
+    const map = await context.client([0, 1, 2]).text().follow();
+    const seen: unknown[] = [];
+    map.on('inTouch', () => seen.push(map.get('a')));
+    await endWatches();
+    await expect.poll(() => map.isInTouch, patiently).toBe(false);
+    store.put('a', '1');
+    store.compactedRevision = 1;
+    refuseWatches([]);
+    await expect.poll(() => seen, patiently).toEqual(['1']);
+  });
+
+  it('a watch that is closed no longer counts for the state of its client', async () => {
+    const client = context.client();
+    await client.set('a', '1');
+    refuseWatches(context.cluster.servers);
+    const watch = client.watch({});
+    void watch.next();
+    await expect.poll(() => client.state, patiently).toBe('leaderless');
+    await watch.return();
+    await client.set('a', '2');
+    expect(client.state).toBe('ready');
+  });
+});
+
+describe('WatchTurns', () => {
+  it('lets one of many watches try in each turn, about once a second, and then all', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const turns = new WatchTurns();
+    const tries: number[] = [];
+    let isFound = false;
+    const search = async (watch: number): Promise<void> => {
+      while (!isFound) {
+        await turns.next(new AbortController().signal);
+        tries.push(watch);
+      }
+    };
+    const all = Promise.all(Array.from({ length: 1000 }, (_, watch) => search(watch)));
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(tries.slice(0, 3)).toEqual([0, 1, 2]);
+    expect(tries.length).toBeGreaterThanOrEqual(60);
+    expect(tries.length).toBeLessThan(130);
+    isFound = true;
+    turns.releaseAll();
+    await all;
+    expect(vi.getTimerCount()).toBe(0);
+  });
+});
+
+function contact() {
+  const told: string[] = [];
+  const listeners = {
+    onOutOfTouch: ({ message }: MokvError) => void told.push(`out: ${message}`),
+    onInTouch: () => void told.push('in'),
+  } satisfies ContactListeners;
+  return { told, listeners };
+}
+
+/** All other servers serve them. */
+function refuseWatches(refusing: readonly ModelServer[]): void {
+  for (const server of context.cluster.servers) {
+    server.fate = (method) => (method === 'watch' && refusing.includes(server) ? behind : 'answer');
+  }
+}
+
+/** Ends the open watches, and has all servers refuse further ones. */
+async function endWatches(): Promise<void> {
+  const { servers, leader } = context.cluster;
+  refuseWatches(servers);
+  for (const server of servers) server.stop();
+  context.cluster.leader = leader;
+  await Promise.all(servers.map((server) => server.start()));
+}
+
+function watchCalls(servers: readonly ModelServer[] = context.cluster.servers): number {
+  return servers.flatMap(({ calls }) => calls).filter((method) => method === 'watch').length;
+}
