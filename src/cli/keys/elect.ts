@@ -15,6 +15,7 @@ import { addHelp } from '../help/command-help.ts';
 import { isJson, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { renderValue, valueFields } from '../output/value-output.ts';
+import { contactNotes } from './contact-notes.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program
@@ -89,7 +90,7 @@ async function lead(
     await using leadership = await campaign(
       client,
       { name, value },
-      { ttlMs: options.ttl, signal },
+      { ttlMs: options.ttl, signal, ...contactNotes(context) },
     );
     await printLeader(context, options, { value, fencingToken: leadership.fencingToken });
     await untilOver(leadership, signal);
@@ -108,7 +109,8 @@ async function observeLeaders(
   let remaining = options.count ?? Number.POSITIVE_INFINITY;
   await withClient(context, options, async (client, call) => {
     await client.range({ prefix: `${name}/` }, { ...call, limit: 1, keysOnly: true });
-    for await (const leader of observe(client, name, { signal: context.signal })) {
+    const leaders = observe(client, name, { signal: context.signal, ...contactNotes(context) });
+    for await (const leader of leaders) {
       await printLeader(context, options, leader);
       remaining -= 1;
       if (remaining === 0) return;

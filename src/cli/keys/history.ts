@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { KeyRange } from '../../client/kv-api.ts';
+import type { ContactListeners, KeyRange } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
@@ -15,6 +15,7 @@ import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';
 import { changesOf, type KeyChange, keyOf, partsOf, renderChange } from './change-output.ts';
+import { contactNotes } from './contact-notes.ts';
 import {
   addSelectionOptions,
   keyTest,
@@ -68,7 +69,7 @@ async function history(
   const from = await withClient(context, options, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
     const { revision } = await client.range(range, { ...call, limit: 1, keysOnly: true });
-    const bounds = { until: revision, signal: context.signal };
+    const bounds = { until: revision, signal: context.signal, ...contactNotes(context) };
     const oldest = await oldestRevision(client, range, bounds);
     for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
       if (!isSelected(keyOf(change))) continue;
@@ -87,7 +88,7 @@ async function history(
   leftOut.end();
 }
 
-interface Bounds {
+interface Bounds extends ContactListeners {
   /** The last revision to print. */
   readonly until: number;
   readonly signal: AbortSignal;
@@ -108,10 +109,10 @@ async function oldestRevision(client: KvClient, range: KeyRange, bounds: Bounds)
 async function* changesFrom(
   client: KvClient,
   range: KeyRange,
-  { from, until, signal }: Bounds & { readonly from: number },
+  { from, until, ...options }: Bounds & { readonly from: number },
 ): AsyncGenerator<KeyChange, void, void> {
   if (from > until) return;
-  const watch = { fromRevision: from, progressIntervalMs: limits.progressMs, signal };
+  const watch = { fromRevision: from, progressIntervalMs: limits.progressMs, ...options };
   for await (const message of client.watch(range, watch)) {
     if (message.type === 'changes' && message.revision > until) return;
     yield* changesOf(message);

@@ -17,6 +17,7 @@ import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote } from '../output/output.ts';
 import { wordToPaste } from '../output/shell-word.ts';
+import { contactNotes } from './contact-notes.ts';
 import { runChild } from './run-child.ts';
 
 export function register(program: Command, context: CommandContext): void {
@@ -137,10 +138,12 @@ async function acquire(
   const timeout = waitMs === undefined ? undefined : setTimeout(() => timer.abort(), waitMs);
   try {
     const signal = AbortSignal.any([context.signal, timer.signal]);
-    return await lock(client, name, { ttlMs: options.ttl, signal });
+    return await lock(client, name, { ttlMs: options.ttl, signal, ...contactNotes(context) });
   } catch (error) {
     if (!timer.signal.aborted || context.signal.aborted) throw error;
-    throw alreadyHeld(name, first);
+    // The time is also over when the cluster has not answered. Then this read says so.
+    const again = { deadline: Date.now() + options.timeout, signal: context.signal };
+    throw alreadyHeld(name, (await holderOf(client, name, again)) ?? first);
   } finally {
     clearTimeout(timeout);
   }

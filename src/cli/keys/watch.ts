@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { type Command, Option } from 'commander';
+import type { WatchMessage } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
@@ -23,6 +24,8 @@ import {
   renderChange,
   revisionOf,
 } from './change-output.ts';
+import { contactNotes } from './contact-notes.ts';
+import { IdleLimit } from './idle-limit.ts';
 import {
   addSelectionOptions,
   hasKey,
@@ -96,6 +99,8 @@ interface WatchOptions extends ConnectionOptions, SelectionOptions, RecordOption
 const limits = {
   /** Size of an environment variable. Linux limits it to 128 KiB. */
   variableBytesMax: 64 * 1024,
+  /** How often a watch with --idle hears how far its node has come. It ends up to this much later. */
+  idleProgressMs: 250,
 } as const;
 
 /** Prints changes or runs a command for each, until --count, --idle or a signal ends it. */
@@ -105,22 +110,27 @@ async function watchKeys(
   options: WatchOptions,
 ): Promise<void> {
   const selection = selectionOf(argument, options);
-  const idle = new IdleTimer(options.idle);
+  const range = watchedRange(selection);
   const leftOut = new LeftOutKeys(context, options);
-  try {
-    await withClient(context, options, async (client, call) => {
-      // A watch has no deadline. This read has one, and fails if the cluster does not answer.
-      const isUsed = await hasKey(client, { range: watchedRange(selection), matching: {} }, call);
-      if (!isUsed && options.match === undefined) await checkPrefix(context, options, argument);
+  await withClient(context, options, async (client, call) => {
+    // A watch has no deadline. This read has one, and fails if the cluster does not answer.
+    const isUsed = await hasKey(client, { range, matching: {} }, call);
+    if (!isUsed && options.match === undefined) await checkPrefix(context, options, argument);
+    const idle = new IdleLimit(options.idle, async (signal) => {
+      const read = { limit: 1, keysOnly: true, timeoutMs: options.timeout, signal };
+      return (await client.range(range, read)).revision;
+    });
+    try {
       idle.restart();
       await follow(context, client, { selection, idle, leftOut, options });
-    });
-  } catch (error) {
-    if (!idle.signal.aborted || context.signal.aborted) throw error;
-    await printNote(context, options, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
-  } finally {
-    idle.stop();
-  }
+    } catch (error) {
+      if (!idle.signal.aborted || context.signal.aborted) throw error;
+      if (idle.failure !== undefined) throw idle.failure;
+      await printNote(context, options, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
+    } finally {
+      idle.stop();
+    }
+  });
   leftOut.end();
 }
 
@@ -137,7 +147,7 @@ async function checkPrefix(
 
 interface Following {
   readonly selection: Selection;
-  readonly idle: IdleTimer;
+  readonly idle: IdleLimit;
   readonly leftOut: LeftOutKeys;
   readonly options: WatchOptions;
 }
@@ -150,7 +160,9 @@ async function follow(
   const messages = client.watch(watchedRange(selection), {
     fromRevision: options.fromRev,
     initial: options.initial,
+    progressIntervalMs: options.idle === undefined ? undefined : limits.idleProgressMs,
     signal: AbortSignal.any([context.signal, idle.signal]),
+    ...contactNotes(context),
   });
   const isSelected = keyTest(selection);
   const { range, matching } = selection;
@@ -168,7 +180,12 @@ async function follow(
       if (remaining === 0) return;
       idle.restart();
     }
+    if (!hasItemsToCome(message, options)) idle.reached(message.revision);
   }
+}
+
+function hasItemsToCome({ type }: WatchMessage, { initial = false }: WatchOptions): boolean {
+  return type === 'initial' || (type === 'created' && initial);
 }
 
 async function handleChange(
@@ -207,29 +224,4 @@ function variablesOf(change: KeyChange): Record<string, string | undefined> {
 
 function fitsVariable(value: Uint8Array): boolean {
   return value.length <= limits.variableBytesMax && isUtf8(value) && !value.includes(0);
-}
-
-/** Aborts its signal if it is not restarted in time. */
-class IdleTimer {
-  readonly #controller = new AbortController();
-  readonly #idleMs: number | undefined;
-  #timer: NodeJS.Timeout | undefined;
-
-  constructor(idleMs: number | undefined) {
-    this.#idleMs = idleMs;
-  }
-
-  get signal(): AbortSignal {
-    return this.#controller.signal;
-  }
-
-  restart(): void {
-    this.stop();
-    if (this.#idleMs === undefined) return;
-    this.#timer = setTimeout(() => this.#controller.abort(), this.#idleMs);
-  }
-
-  stop(): void {
-    clearTimeout(this.#timer);
-  }
 }

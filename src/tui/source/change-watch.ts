@@ -2,7 +2,7 @@ import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
 import { previewOf, type ValuePreview } from '../value-preview.ts';
-import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { retryMs, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   rowsMax: 1000,
@@ -24,6 +24,8 @@ export class ChangeWatch {
   #forgottenUntil: number | undefined;
   #publishing: NodeJS.Timeout | undefined;
   #failures = 0;
+  /** Rows would take the failure off the screen, so none are published while the watch is out of touch. */
+  #isInTouch = true;
 
   constructor(context: SourceContext, query: WatchQuery) {
     this.#context = context;
@@ -33,14 +35,22 @@ export class ChangeWatch {
 
   /** @returns how many milliseconds to wait before the next attempt. */
   async follow(signal: AbortSignal): Promise<number> {
-    const { client, updates, intervalMs } = this.#context;
+    const { client, intervalMs } = this.#context;
     const { prefix } = this.#query;
     const options = {
       fromRevision: this.#nextRevision,
       previous: true,
       progressIntervalMs: limits.progressMs,
       signal,
+      onOutOfTouch: (reason: MokvError) => {
+        this.#isInTouch = false;
+        showFailure(this.#context, 'changes', reason);
+      },
+      onInTouch: () => {
+        this.#isInTouch = true;
+      },
     };
+    this.#isInTouch = true;
     const presentRevision = this.#context.stateOf().cluster.latest?.value.revision ?? 0;
     let isPresent = this.#nextRevision === undefined;
     try {
@@ -58,9 +68,7 @@ export class ChangeWatch {
       this.#failures += 1;
       if (error instanceof MokvError && error.code === 'COMPACTED')
         return this.#skipForgotten(error);
-      const failure = failureOf(error, Date.now());
-      updates.add({ type: 'failure', part: 'changes', failure }, 'soon');
-      return retryMs(failure, this.#failures);
+      return retryMs(showFailure(this.#context, 'changes', error), this.#failures);
     } finally {
       clearTimeout(this.#publishing);
       this.#publishing = undefined;
@@ -100,6 +108,7 @@ export class ChangeWatch {
 
   #publish(): void {
     this.#publishing = undefined;
+    if (!this.#isInTouch) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
     const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
     this.#context.updates.add({ type: 'changes', changes }, 'soon');

@@ -2,7 +2,7 @@ import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { previewOf } from '../value-preview.ts';
-import { expiryOf, failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { expiryOf, retryMs, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   historyMax: 50,
@@ -20,6 +20,9 @@ export class KeyWatch {
   #item: KeyDetail['item'];
   #history: readonly KeyVersion[] = [];
   #failures = 0;
+  #wasPublished = false;
+  /** The key would take the failure off the screen, so it is not published while the watch is out of touch. */
+  #isInTouch = true;
 
   constructor(context: SourceContext, key: string) {
     this.#context = context;
@@ -30,8 +33,21 @@ export class KeyWatch {
   async follow(signal: AbortSignal): Promise<number> {
     const key = this.#key;
     const range = { start: key, end: `${key}\0` };
+    this.#isInTouch = true;
+    const messages = this.#context.client.watch(range, {
+      initial: true,
+      signal,
+      onOutOfTouch: (reason) => {
+        this.#isInTouch = false;
+        showFailure(this.#context, 'keyDetail', reason);
+      },
+      onInTouch: () => {
+        this.#isInTouch = true;
+        if (this.#wasPublished) this.#publish('soon');
+      },
+    });
     try {
-      for await (const message of this.#context.client.watch(range, { initial: true, signal })) {
+      for await (const message of messages) {
         this.#failures = 0;
         this.#onMessage(message);
         if (message.type === 'initialEnd') await this.#readEarlier(signal);
@@ -39,10 +55,8 @@ export class KeyWatch {
       return this.#context.intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
-      const failure = failureOf(error, Date.now());
-      this.#context.updates.add({ type: 'failure', part: 'keyDetail', failure }, 'soon');
       this.#failures += 1;
-      return retryMs(failure, this.#failures);
+      return retryMs(showFailure(this.#context, 'keyDetail', error), this.#failures);
     }
   }
 
@@ -122,6 +136,8 @@ export class KeyWatch {
   }
 
   #publish(when: 'now' | 'soon'): void {
+    if (!this.#isInTouch) return;
+    this.#wasPublished = true;
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
     this.#context.updates.add({ type: 'keyDetail', detail }, when);
   }

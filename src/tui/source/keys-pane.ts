@@ -4,7 +4,14 @@ import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/k
 import { delimiter } from '../state/subscriptions.ts';
 import { previewOf } from '../value-preview.ts';
 import { Polling } from './polling.ts';
-import { expiryOf, failureOf, restMs, retryMs, type SourceContext } from './source-context.ts';
+import {
+  expiryOf,
+  failureOf,
+  restMs,
+  retryMs,
+  type SourceContext,
+  showFailure,
+} from './source-context.ts';
 
 const limits = {
   /** The minimum time between two pages, however often the keys change. */
@@ -13,7 +20,7 @@ const limits = {
   valuesPageMs: 1000,
   /** A lease is kept alive without a change of its keys, so their time to live is read anew. */
   leasedMs: 2000,
-  /** Shows what changed while the watch was cut off, and what new access rules allow. */
+  /** Shows what new access rules allow. */
   idleMs: 60_000,
   /** The maximum of keys whose last change is remembered. */
   changedMax: 1000,
@@ -42,6 +49,8 @@ export class KeysPane {
   /** Aborted when the user wants another page, or this one at once. */
   #turn = new AbortController();
   #failures = 0;
+  /** Of the watch. Without it, the page is read again and again. */
+  #isInTouch = true;
 
   constructor(context: SourceContext, query: KeysQuery) {
     this.#context = context;
@@ -78,12 +87,11 @@ export class KeysPane {
       const leastMs = this.#query.values === 'hidden' ? limits.pageMs : limits.valuesPageMs;
       await this.#context.polling.pause(restMs(startedMs, leastMs), signal);
       const isLeased = entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
-      if (!this.#isOutdated)
+      if (!this.#isOutdated && this.#isInTouch)
         await this.#waiting.pause(isLeased ? limits.leasedMs : limits.idleMs, signal);
     } catch (error) {
       if (signal.aborted) return 0;
-      const failure = failureOf(error, Date.now());
-      this.#context.updates.add({ type: 'failure', part: 'keys', failure }, 'soon');
+      const failure = showFailure(this.#context, 'keys', error);
       this.#failures += 1;
       await this.#context.polling.pause(retryMs(failure, this.#failures), signal);
     }
@@ -98,7 +106,17 @@ export class KeysPane {
     const { client, intervalMs } = this.#context;
     try {
       const range = { prefix: this.#query.prefix };
-      for await (const message of client.watch(range, { keysOnly: true, signal })) {
+      const options = {
+        keysOnly: true,
+        signal,
+        onOutOfTouch: (reason: unknown) => {
+          showFailure(this.#context, 'keys', reason);
+          this.#setInTouch(false);
+        },
+        onInTouch: () => this.#setInTouch(true),
+      };
+      this.#isInTouch = true;
+      for await (const message of client.watch(range, options)) {
         // The page must be read after the watch has begun, to have all earlier changes.
         if (message.type === 'created') this.#outdate('count');
         if (message.type === 'changes') for (const event of message.events) this.#onEvent(event);
@@ -108,6 +126,11 @@ export class KeysPane {
     }
     this.#outdate('count');
     return intervalMs();
+  }
+
+  #setInTouch(isInTouch: boolean): void {
+    this.#isInTouch = isInTouch;
+    this.#outdate('count');
   }
 
   #onEvent(event: WatchEvent): void {

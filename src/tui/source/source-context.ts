@@ -70,6 +70,17 @@ export function failureOf(error: unknown, nowMs: number): Failure {
   return { type: 'failed', message: error.message, sinceMs: nowMs };
 }
 
+/** Shows the error in a pane, until its next data come. */
+export function showFailure(
+  { updates }: SourceContext,
+  part: ResourceName,
+  error: unknown,
+): Failure {
+  const failure = failureOf(error, Date.now());
+  updates.add({ type: 'failure', part, failure }, 'soon');
+  return failure;
+}
+
 /** After a denied request, the wait is long, because policies rarely change. */
 export function retryMs(failure: Failure, failures: number): number {
   if (failure.type === 'denied') return retryLimits.deniedMs;
@@ -86,7 +97,7 @@ export function restMs(startedMs: number, leastMs: number): number {
 
 /** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */
 export async function poll(
-  { updates, intervalMs }: SourceContext,
+  context: SourceContext,
   part: ResourceName,
   signal: AbortSignal,
   request: () => Promise<void>,
@@ -94,12 +105,10 @@ export async function poll(
   const startedMs = performance.now();
   try {
     await request();
-    return restMs(startedMs, Math.max(intervalMs(), retryLimits.pollMsMin));
+    return restMs(startedMs, Math.max(context.intervalMs(), retryLimits.pollMsMin));
   } catch (error) {
     if (signal.aborted) return 0;
-    const failure = failureOf(error, Date.now());
-    updates.add({ type: 'failure', part, failure }, 'soon');
-    return Math.max(retryMs(failure, 0), retryLimits.pollMsMin);
+    return Math.max(retryMs(showFailure(context, part, error), 0), retryLimits.pollMsMin);
   }
 }
 

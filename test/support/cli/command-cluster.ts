@@ -1,12 +1,13 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { ModelCluster } from '../client/model-server.ts';
+import { ModelCluster, type ModelServer } from '../client/model-server.ts';
 import type { ModelStore } from '../client/model-store.ts';
 import { type CommandResult, type CommandRun, runCommand } from './command-run.ts';
 import { makeIdentities } from './fake-server.ts';
 
 export interface CommandCluster {
   readonly store: ModelStore;
+  readonly server: ModelServer;
   /** The methods that were called, in order. */
   readonly calls: readonly string[];
   /** Runs `act` whenever a call reaches the server. */
@@ -31,6 +32,9 @@ export function commandsForEachTest(): CommandCluster {
   return {
     get store() {
       return cluster.store;
+    },
+    get server() {
+      return cluster.server(0);
     },
     get calls() {
       return cluster.server(0).calls;

@@ -20,6 +20,8 @@ export interface CommandRun {
   /** The width of the terminal, 80 by default. */
   readonly columns?: number;
   readonly signal?: AbortSignal;
+  /** Gets the output that is still to come, for a command that goes on. */
+  readonly started?: (output: { readonly stderr: { readonly text: string } }) => void;
 }
 
 export interface CommandResult {
@@ -34,6 +36,7 @@ export async function runCommand(
   options: CommandRun = {},
 ): Promise<CommandResult> {
   const { stdout, stderr, ...context } = commandContext(argv, options);
+  options.started?.({ stderr });
   const exit = await run({ ...context, stdout, stderr });
   await checkAgainstSchema(context, stdout.text);
   return { exit, stdout: stdout.text, stderr: stderr.text };
