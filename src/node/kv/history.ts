@@ -16,6 +16,8 @@ export interface History {
   readonly compaction: number;
   /** The changes from this revision on, oldest first. The caller checks that it is above compactedRevision. */
   since(revision: number): Iterable<RevisionChange>;
+  /** For a revision above `compactedRevision`. */
+  eventsAt(revision: number): Events;
 }
 
 /** The changes of a history at one moment, unaffected by later ones. */
@@ -24,8 +26,6 @@ export interface HistoryState extends Omit<History, 'since'> {
   readonly revision: number;
   /** How many all of its revisions have together. */
   readonly events: number;
-  /** For a revision above `compactedRevision`. */
-  eventsAt(revision: number): Events;
 }
 
 export function noHistory(revision: number): HistoryState {
@@ -87,8 +87,12 @@ export class RecentChanges implements History {
   *since(revision: number): Generator<RevisionChange, void, undefined> {
     const last = this.#revision;
     for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
-      yield { revision: at, events: eventsIn(this.#blocks, at) };
+      yield { revision: at, events: this.eventsAt(at) };
     }
+  }
+
+  eventsAt(revision: number): Events {
+    return eventsIn(this.#blocks, revision);
   }
 
   /** Adds the change of the next revision. */

@@ -68,6 +68,7 @@ export function initialState(options: RaftOptions): RaftState {
     snapshot: durable.snapshot,
     restore: undefined,
     caughtUp: undefined,
+    startedAt: now,
     now,
     graceUntil: now,
     ...removedMembersOf(durable.snapshot),

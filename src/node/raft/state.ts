@@ -79,6 +79,8 @@ export interface RaftState {
    * the last write of the slowest peer had taken.
    */
   gaveWay: { readonly at: number; readonly term: number; readonly peerWriteMs: number } | undefined;
+  /** When this process began. */
+  readonly startedAt: number;
   /** The time of the newest input. */
   now: number;
   /** After a pause, until this time no other node counts as silent (clock.ts). */

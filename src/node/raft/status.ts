@@ -45,7 +45,11 @@ export function currencyOf(state: RaftState, now: number): Currency {
   const { role, appliedIndex, lag } = state;
   const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
   const lagMs = hasAll ? leaderContactMs(state, now) : lag.msAt(now);
-  return { lagMs, isCurrent: knownLeader(state) !== undefined && isCurrent(state, lagMs) };
+  return {
+    lagMs,
+    isCurrent: knownLeader(state) !== undefined && isCurrent(state, lagMs),
+    isOutOfTouch: !isCurrent(state, lagMs ?? now - state.startedAt),
+  };
 }
 
 function uncommittedMs({ commitIndex, log }: RaftState, role: Leadership, now: number): number {
@@ -101,6 +105,8 @@ export interface Currency {
   readonly lagMs: number | undefined;
   /** By the definition in current.ts. A node that is not current is behind. */
   readonly isCurrent: boolean;
+  /** It is behind, and for longer than an election or its own start takes. */
+  readonly isOutOfTouch: boolean;
 }
 
 export interface RaftStatus extends Currency {
@@ -145,7 +151,7 @@ export interface RaftStatus extends Currency {
   readonly peers: readonly PeerStatus[];
 }
 
-export interface PeerStatus extends Currency {
+export interface PeerStatus extends Omit<Currency, 'isOutOfTouch'> {
   readonly id: ServerId;
   readonly state: ProgressState;
   readonly matchIndex: number;

@@ -6,7 +6,7 @@ import type { Item } from '../kv/items.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Leader } from '../raft/output.ts';
-import type { RaftStatus } from '../raft/status.ts';
+import type { Currency, RaftStatus } from '../raft/status.ts';
 
 /** The clock by which keys expire. */
 export interface StoreClock {
@@ -24,6 +24,8 @@ export interface LocalNode extends StoreClock {
   readonly term: number;
   /** The one in force. The time for an election, or for an answer of the leader, grows with it. */
   readonly electionTimeoutMs: number;
+  /** The same as in `status()`, which costs more. */
+  readonly currency: Currency;
   /** It follows, and is behind, outvoted, or has a much slower disk than the others. The leader answers its reads. */
   readonly isHeldUp: boolean;
   /** Its contents differ from those of the majority, so nothing may be answered from them. */
@@ -91,7 +93,7 @@ export interface LocalNode extends StoreClock {
 export interface ChangeListener {
   /** Right after they were applied, in order, without a gap; all in `history` already. */
   changed(changes: readonly RevisionChange[]): void;
-  /** A snapshot took the place of the store: what changed in between is not known. */
+  /** A snapshot took the place of the store. Its history may have what changed in between. */
   restored(): void;
 }
 

@@ -50,6 +50,9 @@ export function localNodeOf(
     get timeMs() {
       return replica.timeMs;
     },
+    get currency() {
+      return replica.currency;
+    },
     get isHeldUp() {
       return replica.isHeldUp || (isOutvoted() && !leads());
     },

@@ -37,6 +37,7 @@ export class ModelStore extends FakeNode {
       compactedRevision: Math.max(known.compactedRevision, this.compactedRevision),
       compaction: known.compaction,
       since: (revision) => known.since(revision),
+      eventsAt: (revision) => known.eventsAt(revision),
     };
   }
 

@@ -8,7 +8,7 @@ import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
-import type { RaftStatus } from '../../../src/node/raft/status.ts';
+import type { Currency, RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { inSlices } from '../../../src/node/server/time-slices.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
@@ -78,6 +78,11 @@ export class FakeNode implements LocalNode {
   restore(store: Store): void {
     this.#store = store;
     for (const listener of this.listeners) listener.restored();
+  }
+
+  get currency(): Currency {
+    const { lagMs, hasLeader } = this;
+    return { lagMs, isCurrent: hasLeader && lagMs <= 3000, isOutOfTouch: lagMs > 3000 };
   }
 
   get leader(): Leader | undefined {
@@ -189,8 +194,7 @@ export class FakeNode implements LocalNode {
     return {
       role: this.hasLeader ? 'leader' : 'candidate',
       ...nodeInOrder,
-      lagMs: this.lagMs,
-      isCurrent: this.hasLeader && this.lagMs <= 3000,
+      ...this.currency,
       isBlank: false,
       isRemoved: false,
       term: this.term,

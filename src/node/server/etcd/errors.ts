@@ -70,3 +70,7 @@ const textOfReason: Readonly<Record<string, string>> = {
   'store-full': 'mvcc: database space exceeded',
   'no-lease': 'requested lease not found',
 };
+
+export function isCompacted(error: unknown): boolean {
+  return error instanceof MokvError && error.code === 'COMPACTED';
+}

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import {
   v3electionpb as election,
   v3lockpb as lock,
@@ -11,23 +10,18 @@ import { boundsOfKey, boundsOfPrefix, type KeyBounds } from '../access/key-bound
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { recipeError } from './errors.ts';
+import { isCompacted, recipeError } from './errors.ts';
 import { usesKeys } from './key-access.ts';
 import { kvMethods } from './kv-service.ts';
-import { ResponseRoom } from './large-responses.ts';
 import { leaseMethods } from './lease-service.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
-import type { RangeFeed } from './range-feed.ts';
-import { Watch } from './watch.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 
 const limits = {
   /** The seconds of the lease for a caller who names none, as in etcd. */
   ttl: 60,
-  /** How often a call that waits looks whether its caller is still there. */
-  lookMs: 200,
 } as const;
 
 export const lockMethods = {
@@ -64,9 +58,9 @@ export const lockMethods = {
 };
 
 /** The services Lock and Election, for clients that do not have these recipes themselves. */
-export function lockRpcs(context: EtcdContext, feed: RangeFeed): Rpc[] {
+export function lockRpcs(context: EtcdContext): Rpc[] {
   const rules = usesKeys('lock');
-  const as = (call: ServedCall): Contender => new Contender(context, feed, call);
+  const as = (call: ServedCall): Contender => new Contender(context, call);
   return [
     unary({
       ...{ method: lockMethods.lock, ...rules },
@@ -127,12 +121,10 @@ interface Answer {
  */
 class Contender {
   readonly #context: EtcdContext;
-  readonly #feed: RangeFeed;
   readonly #call: ServedCall;
 
-  constructor(context: EtcdContext, feed: RangeFeed, call: ServedCall) {
+  constructor(context: EtcdContext, call: ServedCall) {
     this.#context = context;
-    this.#feed = feed;
     this.#call = call;
   }
 
@@ -176,8 +168,9 @@ class Contender {
       if (kv !== null && kv.modRevision !== sent)
         stream.write({ header, kv }, kv.value?.length ?? 0);
       sent = kv?.modRevision;
-      await stream.drained();
-      await this.#untilChanged(kv?.key ? boundsOfKey(byteStringOf(kv.key)) : queueOf(name), header);
+      await stream.room();
+      const bounds = kv?.key ? boundsOfKey(byteStringOf(kv.key)) : queueOf(name);
+      await this.#untilChanged(bounds, header, () => this.#context.member.checkLeader(this.#call));
     }
   }
 
@@ -216,21 +209,24 @@ class Contender {
     }
   }
 
-  /** Resolves when the keys may have changed after the revision of the header, or the caller has left. */
-  async #untilChanged(bounds: KeyBounds, { revision }: pb.IResponseHeader): Promise<void> {
-    let due = Promise.withResolvers<void>();
-    const watch = new Watch(0n, bounds, { startRevision: (revision ?? 0) + 1 }, () =>
-      due.resolve(),
-    );
-    using _subscription = this.#feed.subscribe(watch);
-    watch.missed(watch.startRevision);
-    while (!this.#call.cancelled) {
-      using room = new ResponseRoom(this.#context.largeResponses, this.#call);
-      if ((await watch.next(this.#context.node.history, room))?.events.length !== 0) return;
-      due = Promise.withResolvers();
-      if (!watch.isDue)
-        await Promise.race([due.promise, delay(limits.lookMs, undefined, { ref: false })]);
-    }
+  /**
+   * Resolves when the keys may have changed after the revision of the header, or the caller has left. Rejects with what
+   * `check` throws meanwhile.
+   */
+  async #untilChanged(
+    bounds: KeyBounds,
+    { revision }: pb.IResponseHeader,
+    check?: () => void,
+  ): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    using _watch = this.#context.watchHub.open(bounds, (revision ?? 0) + 1, {
+      room: () => undefined,
+      isStalled: () => false,
+      send: ({ events }) => events.length > 0 && resolve(),
+      look: () => (this.#call.cancelled ? resolve() : check?.()),
+      end: (reason) => (isCompacted(reason) ? resolve() : reject(reason)),
+    });
+    await promise;
   }
 }
 

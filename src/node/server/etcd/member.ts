@@ -4,6 +4,7 @@ import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { scaled } from '../../../shared/election-timeout.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { notLeader } from '../../../shared/leader-errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
@@ -83,6 +84,13 @@ export class Member {
   /** Waits for all acknowledged writes if a leader can be reached. Without one, the store stays as it is. */
   async catchUp(): Promise<void> {
     await Promise.allSettled([this.#context.reads.barrier()]);
+  }
+
+  /** @throws NO_LEADER if the caller requires a leader, and this node has none or is out of touch with it. */
+  checkLeader(call: ServedCall): void {
+    const { leader, currency } = this.#context.node;
+    call.checkLeader();
+    if (call.requiresLeader && leader && currency.isOutOfTouch) throw notLeader(undefined);
   }
 
   header(revision: number = this.#context.node.revision): pb.IResponseHeader {

@@ -7,19 +7,17 @@ import { leaseRpcs } from './lease-service.ts';
 import { lockRpcs } from './lock-service.ts';
 import { type MaintenanceContext, maintenanceRpcs } from './maintenance-service.ts';
 import { Member } from './member.ts';
-import { RangeFeed } from './range-feed.ts';
 import { watchRpc } from './watch-service.ts';
 
 /** All methods of etcd's API. */
 export function etcdRpcs(options: Omit<MaintenanceContext, 'member' | 'largeResponses'>): Rpc[] {
   const shared = { ...options, largeResponses: serialQueue() };
   const context = { ...shared, member: new Member(shared) };
-  const feed = new RangeFeed(context.node);
   return [
     ...kvRpcs(context),
-    watchRpc(context, feed),
+    watchRpc(context),
     ...leaseRpcs(context),
-    ...lockRpcs(context, feed),
+    ...lockRpcs(context),
     ...etcdClusterRpcs(context),
     ...maintenanceRpcs(context),
     ...authRpcs(context),

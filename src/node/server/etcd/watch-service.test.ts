@@ -128,7 +128,7 @@ describe("a watch of etcd's API", () => {
   });
 
   it('ends without a leader only if it requires one, and with the node in any case', async () => {
-    const patient = await watch({ ...app, progressNotify: true });
+    const patient = await watch(app);
     const metadata = new Metadata();
     metadata.set('hasleader', 'true');
     const strict = client.makeBidiStreamRequest(
@@ -141,10 +141,8 @@ describe("a watch of etcd's API", () => {
     server.node.hasLeader = false;
     server.node.leaderContactMs = 4000;
     await expect(strict.toArray()).rejects.toThrow('UNAVAILABLE: etcdserver: no leader');
-    expect(await patient.first(({ created }) => !created)).toMatchObject({
-      header: { revision: 1 },
-      canceled: false,
-    });
+    server.node.put('app/a', '');
+    expect(await patient.through(2)).toEqual([2]);
     void server.server.close(10_000);
     expect((await patient.ended).error?.details).toBe('the node is stopping');
   });

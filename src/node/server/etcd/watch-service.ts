@@ -1,21 +1,20 @@
-import { setTimeout as delay, setImmediate } from 'node:timers/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
-import { serialQueue } from '../../../shared/serial-queue.ts';
-import { isEmpty } from '../access/key-bounds.ts';
+import { isEmpty, type KeyBounds } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
-import { checkContents, endOfWatches } from '../keys/store-reads.ts';
-import { noRevision } from './errors.ts';
+import { checkContents } from '../keys/store-reads.ts';
+import type { EventBatch } from '../watch/event-batch.ts';
+import type { Watch } from '../watch/watch.ts';
+import { isCompacted, noRevision } from './errors.ts';
 import { beginUse, checkUse, readOf, usesKeys } from './key-access.ts';
-import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
-import { etcdMethod, messageLimits } from './method.ts';
+import { etcdMethod } from './method.ts';
 import { boundsOf, keyOf } from './operations.ts';
-import type { RangeFeed } from './range-feed.ts';
-import { Watch } from './watch.ts';
+import { eventEncoder, fragmentsOf, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
   /** How often a stream looks at the leader and the policy. */
@@ -36,69 +35,64 @@ export const watchMethod = {
 };
 
 /** The service etcdserverpb.Watch. */
-export function watchRpc(context: EtcdContext, feed: RangeFeed): Rpc {
+export function watchRpc(context: EtcdContext): Rpc {
   return bidiStream({
     method: watchMethod,
     isEndless: true,
     ...usesKeys('watch'),
-    handle: (requests, stream, _, call) =>
-      new WatchStream(context, feed, call, stream).run(requests),
+    handle: (requests, stream, _, call) => new WatchStream(context, call, stream).run(requests),
   });
 }
 
 interface OpenWatch {
+  readonly id: bigint;
+  readonly request: pb.IWatchCreateRequest;
   readonly watch: Watch;
-  readonly held: readonly Disposable[];
+  readonly place: Disposable;
+  readonly encode: (batch: EventBatch) => Buffer;
   quietTicks: number;
   /** The revision from which the client would go on at another node. */
   knownRevision: number;
 }
 
-/** The watches of one call. They take turns, at the pace at which the caller reads. */
+/** The watches of one call. An error of the call would end them all, so one that cannot go on is cancelled alone. */
 class WatchStream {
   readonly #context: EtcdContext;
-  readonly #feed: RangeFeed;
   readonly #call: ServedCall;
   readonly #stream: ResponseStream<Uint8Array>;
   readonly #open = new Map<bigint, OpenWatch>();
-  readonly #due = new Set<Watch>();
-  readonly #queue = serialQueue();
-  readonly #failed = Promise.withResolvers<never>();
+  readonly #ended = Promise.withResolvers<void>();
   /** All open watches are allowed by this one. */
   #policy: Policy | undefined;
+  #unfinished: UnfinishedResponse | undefined;
   #nextId = 0n;
-  #isDelivering = false;
   #owesProgress = false;
+  #hasAllRequests = false;
   #isEnded = false;
 
-  constructor(
-    context: EtcdContext,
-    feed: RangeFeed,
-    call: ServedCall,
-    stream: ResponseStream<Uint8Array>,
-  ) {
+  constructor(context: EtcdContext, call: ServedCall, stream: ResponseStream<Uint8Array>) {
     this.#context = context;
-    this.#feed = feed;
     this.#call = call;
     this.#stream = stream;
   }
 
-  /** Resolves when the caller leaves. The watches go on after its last request. */
+  /** Resolves when the caller leaves, or has sent its last request and has no watch left. */
   async run(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
-    const timer = setInterval(() => this.#step(() => this.#tick()), limits.tickMs).unref();
+    this.#context.member.checkLeader(this.#call);
+    const timer = setInterval(() => this.#tick(), limits.tickMs).unref();
     this.#stream.beforeBreakOff(() => this.#handOver());
-    this.#serve(requests).catch(this.#failed.reject);
+    this.#serve(requests).catch(this.#ended.reject);
     try {
-      await Promise.race([this.#failed.promise, this.#stream.whenCancelled()]);
+      await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
     } finally {
       this.#isEnded = true;
       clearInterval(timer);
-      for (const id of this.#open.keys()) this.#close(id);
+      for (const open of this.#open.values()) this.#close(open);
     }
   }
 
   async #serve(requests: AsyncIterable<pb.WatchRequest>): Promise<void> {
-    const { member } = this.#context;
+    const { member, node } = this.#context;
     // The clients of etcd give a watch up when it hears of no leader, even if they did not require one.
     while (!(member.isReady || this.#isEnded)) {
       await member
@@ -108,52 +102,33 @@ class WatchStream {
         );
     }
     for await (const { createRequest, cancelRequest, progressRequest } of requests) {
-      checkContents(this.#context.node);
+      checkContents(node);
       // To the caller, the present has every write that it has seen acknowledged.
       if (progressRequest || createRequest?.startRevision === 0) await member.catchUp();
-      await this.#step(() => {
-        if (createRequest) this.#create(createRequest);
-        else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
-        else if (progressRequest) this.#owesProgress = true;
-      });
-    }
-  }
-
-  /** Does one thing at a time, when the caller has room for a response. A failure ends the call. */
-  #step(work: () => Promise<void> | void): Promise<void> {
-    return this.#queue(async () => {
-      if (!this.#isEnded) await this.#stream.drained();
+      await this.#stream.room();
       if (this.#isEnded) return;
       this.#recheck();
-      await work();
-      if (this.#owesProgress && this.#due.size === 0) this.#sendProgress();
-    }).catch(this.#failed.reject);
+      if (createRequest) this.#create(createRequest);
+      else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
+      else if (progressRequest) this.#owesProgress = true;
+      this.#payProgress();
+    }
+    this.#hasAllRequests = true;
+    this.#endIfDone();
   }
 
   #create(request: pb.IWatchCreateRequest): void {
     try {
-      const watch = this.#watchOf(request);
-      const held = [this.#context.watches.take(this.#call.user), this.#feed.subscribe(watch)];
-      this.#open.set(watch.id, {
-        watch,
-        held,
-        quietTicks: 0,
-        knownRevision: watch.startRevision || this.#context.node.revision,
-      });
-      this.#send({ watchId: watch.id, created: true });
-      if (watch.startRevision > 0) watch.missed(watch.startRevision);
+      const open = this.#openWatch(request, this.#checkedBounds(request));
+      this.#open.set(open.id, open);
+      this.#send({ watchId: open.id, created: true });
     } catch (error) {
-      this.#send({
-        watchId: noWatch,
-        created: true,
-        canceled: true,
-        cancelReason: reasonOf(error),
-      });
+      const cancelReason = reasonOf(error);
+      this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason });
     }
   }
 
-  #watchOf(request: pb.IWatchCreateRequest): Watch {
-    const { key, rangeEnd, startRevision, watchId } = request;
+  #checkedBounds({ key, rangeEnd, startRevision, watchId }: pb.IWatchCreateRequest): KeyBounds {
     const bounds = boundsOf(keyOf(key?.length ? key : Buffer.of(0)), rangeEnd);
     if ((startRevision ?? 0) < 0) throw noRevision('compacted');
     beginUse(this.#context, this.#call, readOf('watch', bounds));
@@ -164,10 +139,28 @@ class WatchStream {
         'mvcc: duplicate watch ID provided on the WatchStream',
       );
     }
-    return new Watch(watchId || this.#freeId(), bounds, request, (watch) => {
-      this.#due.add(watch);
-      if (!this.#isDelivering) void this.#deliverAll();
-    });
+    return bounds;
+  }
+
+  #openWatch(request: pb.IWatchCreateRequest, bounds: KeyBounds): OpenWatch {
+    const { node, watches, watchHub } = this.#context;
+    const open: OpenWatch = {
+      request,
+      place: watches.take(this.#call.user),
+      id: request.watchId || this.#freeId(),
+      encode: eventEncoder(request),
+      quietTicks: 0,
+      knownRevision: request.startRevision || node.revision,
+      watch: watchHub.open(bounds, request.startRevision || node.revision + 1, {
+        room: () => (this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room()),
+        isStalled: () => this.#stream.isStalled,
+        send: (batch) => this.#deliver(open, batch),
+        // The stream looks at the node for all of its watches, and also while it has none.
+        look: () => {},
+        end: (reason) => this.#watchEnded(open, reason),
+      }),
+    };
+    return open;
   }
 
   #freeId(): bigint {
@@ -176,61 +169,82 @@ class WatchStream {
     return this.#nextId - 1n;
   }
 
-  #cancel(watchId: bigint, why: pb.IWatchResponse): void {
-    if (this.#open.has(watchId)) this.#send({ watchId, canceled: true, ...why });
-    this.#close(watchId);
-  }
-
-  #close(id: bigint): void {
-    const open = this.#open.get(id);
-    if (open === undefined) return;
-    for (const held of open.held) held[Symbol.dispose]();
-    this.#due.delete(open.watch);
-    this.#open.delete(id);
-  }
-
-  async #deliverAll(): Promise<void> {
-    this.#isDelivering = true;
-    for (const watch of this.#due) {
-      await this.#feed.turn();
-      await this.#step(() => this.#deliver(watch));
-      if (watch.isDue) await setImmediate();
-    }
-    this.#isDelivering = false;
-  }
-
-  async #deliver(watch: Watch): Promise<void> {
-    const {
-      node: { history },
-      member,
-    } = this.#context;
-    const open = this.#open.get(watch.id);
-    if (open?.watch !== watch) return;
-    using room = new ResponseRoom(this.#context.largeResponses, this.#call);
-    const delivery = await watch.next(history, room);
-    if (delivery === undefined) {
-      this.#cancel(watch.id, {
-        header: member.header(0),
-        compactRevision: history.compactedRevision + 1,
-      });
+  #deliver(open: OpenWatch, batch: EventBatch): void {
+    this.#recheck();
+    if (!this.#open.has(open.id)) return;
+    const piece = open.encode(batch);
+    if (batch.isPartial) {
+      this.#unfinished ??= new UnfinishedResponse(
+        open.id,
+        this.#context.largeResponses,
+        this.#call,
+      );
+      this.#unfinished.add(piece);
       return;
     }
-    // A watch that has more goes to the end of the line.
-    if (this.#due.delete(watch) && watch.isDue) this.#due.add(watch);
-    if (delivery.events.length === 0) return;
-    open.quietTicks = 0;
-    open.knownRevision = delivery.revision;
-    const header = member.header(delivery.revision);
-    const parts = watch.request.fragment ? fragmentsOf(delivery.events) : [delivery.events];
-    for (const events of parts)
-      this.#send({ header, watchId: watch.id, fragment: events !== parts.at(-1) }, events);
+    const pieces = [...(this.#unfinished?.pieces ?? []), piece].filter(({ length }) => length > 0);
+    if (pieces.length > 0) this.#sendEvents(open, batch.lastRevision, pieces);
+    this.#dropUnfinished(open);
+    this.#payProgress();
   }
 
-  /** Says that all watches have every event up to the present revision. */
-  #sendProgress(): void {
+  #dropUnfinished({ id }: OpenWatch): void {
+    if (this.#unfinished?.watchId !== id) return;
+    this.#unfinished[Symbol.dispose]();
+    this.#unfinished = undefined;
+  }
+
+  #sendEvents(open: OpenWatch, revision: number, pieces: Buffer[]): void {
+    open.quietTicks = 0;
+    open.knownRevision = revision;
+    const header = this.#context.member.header(revision);
+    const parts = open.request.fragment ? fragmentsOf(pieces) : [pieces];
+    for (const part of parts) {
+      this.#send({ header, watchId: open.id, fragment: part !== parts.at(-1) }, part);
+    }
+  }
+
+  #watchEnded({ id }: OpenWatch, reason: unknown): void {
+    const { node, member } = this.#context;
+    const compactRevision = node.history.compactedRevision + 1;
+    if (isCompacted(reason)) this.#cancel(id, { header: member.header(0), compactRevision });
+    else this.#ended.reject(reason);
+    this.#payProgress();
+  }
+
+  #cancel(watchId: bigint, why: pb.IWatchResponse): void {
+    const open = this.#open.get(watchId);
+    if (open === undefined) return;
+    this.#send({ watchId, canceled: true, ...why });
+    this.#close(open);
+    this.#endIfDone();
+  }
+
+  #close(open: OpenWatch): void {
+    open.watch[Symbol.dispose]();
+    open.place[Symbol.dispose]();
+    this.#dropUnfinished(open);
+    this.#open.delete(open.id);
+  }
+
+  /** Some clients close a stream only by sending no more. */
+  #endIfDone(): void {
+    if (this.#hasAllRequests && this.#open.size === 0) this.#ended.resolve();
+  }
+
+  /** A request for progress is answered when no events are due any more. */
+  #payProgress(): void {
+    if (!this.#owesProgress) return;
+    for (const { watch } of this.#open.values()) if (watch.isDue) return;
+    if (!this.#context.watchHub.mayTellProgress) return;
     this.#owesProgress = false;
+    this.#sendProgress();
+  }
+
+  /** Says that all watches have every event up to the present revision, if that is so. */
+  #sendProgress(): void {
     const all = [...this.#open.values()];
-    if (all.length > 0 && all.every(({ watch }) => this.#isAtPresent(watch)))
+    if (all.length > 0 && all.every(({ watch }) => watch.isAtPresent))
       this.#send({ watchId: noWatch });
   }
 
@@ -239,28 +253,31 @@ class WatchStream {
    * asked for is the lesser surprise, and is sent when the event is in the older half of what remains.
    */
   #handOver(): void {
-    const { revision, history } = this.#context.node;
-    if (history.compactedRevision === 0) return;
+    const { revision, history, currency, isOutvoted } = this.#context.node;
+    // A leader that stops has just handed over, and may not know the next one yet.
+    if (history.compactedRevision === 0 || currency.isOutOfTouch || isOutvoted) return;
     const middle = (history.compactedRevision + revision) / 2;
     if ([...this.#open.values()].some(({ knownRevision }) => knownRevision < middle))
       this.#sendProgress();
   }
 
-  /** A client goes on after the revision of its last progress, which therefore must not be before its start. */
-  #isAtPresent(watch: Watch): boolean {
-    return !watch.isDue && watch.startRevision <= this.#context.node.revision + 1;
-  }
-
   #tick(): void {
-    const { node } = this.#context;
-    const end = endOfWatches(node);
-    if (end !== undefined) throw end;
-    this.#call.checkLeader();
+    const { member, watchHub } = this.#context;
+    try {
+      const end = watchHub.endOfWatches();
+      if (end !== undefined) throw end;
+      member.checkLeader(this.#call);
+      this.#recheck();
+    } catch (error) {
+      this.#ended.reject(error);
+      return;
+    }
+    this.#payProgress();
+    const mayTell = watchHub.mayTellProgress && this.#stream.isReady;
     for (const [watchId, open] of this.#open) {
       open.quietTicks += 1;
-      const isTime =
-        open.watch.request.progressNotify && open.quietTicks % limits.progressTicks === 0;
-      if (isTime && this.#isAtPresent(open.watch)) this.#send({ watchId });
+      const isTime = open.request.progressNotify && open.quietTicks % limits.progressTicks === 0;
+      if (isTime && mayTell && open.watch.isAtPresent) this.#send({ watchId });
     }
   }
 
@@ -278,28 +295,11 @@ class WatchStream {
   }
 
   #send(response: pb.IWatchResponse, events: readonly Uint8Array[] = []): void {
-    const head = pb.WatchResponse.encode({
-      header: this.#context.member.header(),
-      ...response,
-    }).finish();
+    const header = response.header ?? this.#context.member.header();
+    const head = pb.WatchResponse.encode({ ...response, header }).finish();
     const message = Buffer.concat([head, ...events]);
     this.#stream.write(message, message.length);
   }
-}
-
-/** Each fragment is no larger than a request may be, unless its only event is. */
-function fragmentsOf(events: readonly Uint8Array[]): (readonly Uint8Array[])[] {
-  const fragments: Uint8Array[][] = [];
-  let bytes = Number.POSITIVE_INFINITY;
-  for (const event of events) {
-    bytes += event.length;
-    if (bytes > messageLimits.requestBytesMax) {
-      fragments.push([]);
-      bytes = event.length;
-    }
-    fragments.at(-1)?.push(event);
-  }
-  return fragments;
 }
 
 function reasonOf(error: unknown): string {

@@ -165,6 +165,11 @@ export class CallContext {
     if (leaderContactMs >= scaled(electionMs, raft)) throw notLeader(undefined);
   }
 
+  /** Whether the caller would rather fail than wait at a node without a leader. */
+  get requiresLeader(): boolean {
+    return this.#call.requiresLeader === true;
+  }
+
   /** @throws NOT_LEADER if the caller finds the leader itself. */
   referToLeader(): void {
     if (this.#findsLeader) throw notLeader(this.#gate.node.leader);

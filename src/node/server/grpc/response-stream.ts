@@ -1,10 +1,14 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { within } from '../../../shared/within.ts';
 import type { UserMemory } from './per-user-limits.ts';
 
 const limits = {
   /** Bytes that the caller has not read yet. One message more may be written. */
   unreadBytesMax: 256 * 1024,
   stalledMs: 30_000,
+  /** How often a call that waits for its caller looks at the memory of its user, and one that waits for that memory. */
+  lookMs: 1000,
+  othersReadMs: 50,
 } as const;
 
 /** The part of a streaming call that a ResponseStream needs. */
@@ -23,11 +27,15 @@ export class ResponseStream<Response> {
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #readMore: (() => void) | undefined;
+  #room: Promise<void> | undefined;
+  /** While `room` waits: when that began, or the caller read last. */
+  #readAt = 0;
 
   constructor(call: StreamingCall<Response>, stalledMs: number = limits.stalledMs) {
     this.#call = call;
     this.#stalledMs = stalledMs;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
+    void this.#cancelled.then(() => this.#readMore?.());
   }
 
   /** Whether the caller has disconnected or its deadline has passed. Nothing that is written arrives then. */
@@ -59,6 +67,11 @@ export class ResponseStream<Response> {
     return this.#unreadBytes < limits.unreadBytesMax;
   }
 
+  /** Whether responses wait for the caller, and it has read nothing for 30 seconds. */
+  get isStalled(): boolean {
+    return this.#room !== undefined && performance.now() - this.#readAt >= this.#stalledMs;
+  }
+
   /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
     this.#unreadBytes += sizeBytes;
@@ -77,26 +90,47 @@ export class ResponseStream<Response> {
    */
   async drained(): Promise<void> {
     while (!this.cancelled && !this.isReady) {
-      await this.#progress();
+      if (await this.#readsWithin(this.#stalledMs)) continue;
+      const seconds = this.#stalledMs / 1000;
+      throw new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`);
     }
   }
 
-  async #progress(): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
-    const stalled = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => {
-        const seconds = this.#stalledMs / 1000;
-        reject(new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`));
-      }, this.#stalledMs);
+  /**
+   * In place of `drained`, for a call that may wait for its caller for ever. Undefined while it may write. Rejects with
+   * RESOURCE_EXHAUSTED only if it is stalled while too much waits for its user.
+   */
+  room(): Promise<void> | undefined {
+    if (this.#hasRoom) return undefined;
+    this.#room ??= this.#untilRoom().finally(() => {
+      this.#room = undefined;
     });
-    const read = new Promise<void>((resolve) => {
-      this.#readMore = resolve;
-    });
-    try {
-      await Promise.race([read, this.#cancelled, stalled]);
-    } finally {
-      clearTimeout(timer);
-      this.#readMore = undefined;
+    return this.#room;
+  }
+
+  get #hasRoom(): boolean {
+    return this.cancelled || (this.isReady && !this.memory.hasTooMuchUnread);
+  }
+
+  async #untilRoom(): Promise<void> {
+    this.#readAt = performance.now();
+    while (!this.#hasRoom) {
+      if (this.isStalled && this.memory.hasTooMuchUnread) {
+        const message = `${this.memory.unreadBytes} bytes of this user's calls wait for somebody to read`;
+        throw new MokvError('RESOURCE_EXHAUSTED', message);
+      }
+      const lookMs = this.isReady ? limits.othersReadMs : limits.lookMs;
+      if (await this.#readsWithin(lookMs)) this.#readAt = performance.now();
     }
+  }
+
+  /** Resolves with true as soon as the caller reads something or disconnects. */
+  async #readsWithin(ms: number): Promise<true | undefined> {
+    const read = new Promise<true>((resolve) => {
+      this.#readMore = () => resolve(true);
+    });
+    const hasRead = await within(ms, read);
+    this.#readMore = undefined;
+    return hasRead;
   }
 }

@@ -51,6 +51,7 @@ export type ServedCall = Pick<
   | 'auditDetail'
   | 'cancelled'
   | 'checkLeader'
+  | 'requiresLeader'
   | 'hasTooMuchUnread'
   | 'leaderCalls'
   | 'repeatsItself'

@@ -3,6 +3,7 @@ import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import { type ServiceLimits, UserSemaphore } from '../grpc/per-user-limits.ts';
 import type { LocalNode } from '../local-node.ts';
+import { WatchHub } from '../watch/watch-hub.ts';
 import { LeaseRights } from './lease-rights.ts';
 import { StoreReads } from './store-reads.ts';
 import { StoreWrites } from './store-writes.ts';
@@ -27,6 +28,7 @@ export interface KeyContext {
   readonly leases: LeaseRights;
   readonly lists: UserSemaphore;
   readonly watches: UserSemaphore;
+  readonly watchHub: WatchHub;
   readonly statistics: Pick<Statistics, 'operationEnded'>;
   readonly audit: AuditRecorder;
 }
@@ -42,6 +44,7 @@ export function keyContextOf(options: KeyServiceOptions): KeyContext {
     reads: new StoreReads(node, hasCaughtUp),
     writes: new StoreWrites(node, limits, leases),
     leases,
+    watchHub: new WatchHub(node),
     lists: new UserSemaphore({ what: 'lists', perUserMax: limits.listsPerUserMax }),
     watches: new UserSemaphore({
       what: 'watches',

@@ -6,7 +6,6 @@ import { boundsOf } from '../access/key-bounds.ts';
 import type { Requirement, UserRequirement } from '../grpc/call-context.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { watchRpc } from '../watch/watch-rpc.ts';
 import { fittingTxn, runBatch } from './batch.ts';
 import { ofType, withBoundedRequest } from './bounded-decoding.ts';
 import {
@@ -43,6 +42,7 @@ import {
 } from './response-of-outcome.ts';
 import { sessionsRpc } from './sessions-rpc.ts';
 import { isPlainRead } from './store-reads.ts';
+import { watchRpc } from './watch-rpc.ts';
 
 /** The service api.KV, which mökv has, too. */
 export function kvRpcs(context: KeyContext): Rpc[] {

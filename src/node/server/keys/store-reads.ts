@@ -263,16 +263,8 @@ export function checkContents(node: Pick<LocalNode, 'id' | 'isOutvoted'>): void 
   if (node.isOutvoted) throw outvotedNode(node.id);
 }
 
-/** Why the watches of this node must go on elsewhere; undefined while they can stay. */
-export function endOfWatches(
-  node: Pick<LocalNode, 'id' | 'isOutvoted' | 'status'>,
-): MokvError | undefined {
-  if (node.isOutvoted) return outvotedNode(node.id);
-  return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
-}
-
 /** The data of a removed node is out of date. */
-function removedNode(id: string): MokvError {
+export function removedNode(id: string): MokvError {
   return new MokvError('UNAVAILABLE', `${id} was removed from the cluster`, {
     hint: 'ask another server',
   });

@@ -29,8 +29,7 @@ it('finds exactly the ranges that contain a key, whatever came and went before',
           present.delete(one);
         }
         for (const one of keys) {
-          const found: { readonly bounds: KeyBounds }[] = [];
-          index.eachContaining(one, (match) => found.push(match));
+          const found = index.containing(one);
           expect(found.length).toBe(new Set(found).size);
           expect(new Set(found)).toEqual(
             new Set([...present].filter(({ bounds }) => contains(bounds, one))),

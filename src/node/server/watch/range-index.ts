@@ -50,21 +50,23 @@ export class RangeIndex<Range extends IndexedRange> {
     this.#root = merged(before, behind);
   }
 
-  eachContaining(key: ByteString, found: (range: Range) => void): void {
+  containing(key: ByteString): Range[] {
+    const found: Range[] = [];
     visit(this.#root, key, found);
+    return found;
   }
 }
 
 function visit<Range extends IndexedRange>(
   tree: Tree<Range>,
   key: ByteString,
-  found: (range: Range) => void,
+  found: Range[],
 ): void {
   if (tree === undefined || !reaches(tree.highest, key)) return;
   visit(tree.left, key, found);
   const { lo, hi } = tree.range.bounds;
   if (lo > key) return;
-  if (reaches(hi, key)) found(tree.range);
+  if (reaches(hi, key)) found.push(tree.range);
   visit(tree.right, key, found);
 }
 

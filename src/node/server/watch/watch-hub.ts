@@ -1,100 +1,101 @@
 import type { MokvError } from '../../../shared/errors.ts';
-import type { KeyEvent } from '../../kv/events.ts';
+import { nodeBehind, outvotedNode } from '../../../shared/leader-errors.ts';
 import type { RevisionChange } from '../../kv/history.ts';
-import type { Authorization } from '../access/authorization.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
-import { endOfWatches } from '../keys/store-reads.ts';
-import type { LocalNode, StoreClock } from '../local-node.ts';
+import { removedNode } from '../keys/store-reads.ts';
+import type { LocalNode } from '../local-node.ts';
 import { TimeSlices } from '../time-slices.ts';
+import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
 import { RangeIndex } from './range-index.ts';
-import {
-  changeMessages,
-  type EventFields,
-  eventBytesOf,
-  eventsAtOnceMax,
-  isLarge,
-  type WatchedChange,
-} from './watch-messages.ts';
+import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 
 const limits = {
-  /** The size of the changes that wait for one group. */
-  waitingBytesMax: 4 * 1024 * 1024,
-  /** How often the hub checks whether the policy has changed, and whether the node is still a member. */
-  lookMs: 1000,
+  /** How often the hub looks at the node, and lets each watch look at itself. */
+  lookMs: 500,
+  /** What may wait for the reader of one watch, and for those of all. The rest comes from the history. */
+  queuedBytesMax: 4 * 1024 * 1024,
+  allQueuedBytesMax: 512 * 1024 * 1024,
+  /** A revision with more is large: its events are not made while the store applies it. */
+  eventsAtOnceMax: 2048,
+  bytesAtOnceMax: 4 * 1024 * 1024,
+  /** A twentieth of what the history holds. */
+  farBehindRevisions: 5000,
 } as const;
 
-export interface Membership extends Disposable {
-  /** Whether changes wait to be delivered to the member. */
-  isDelivering(): boolean;
-}
-
 /**
- * Distributes the changes of the store to watchers. Watchers of the same keys form a group. A change is added to the
- * matching groups when it is applied, and delivered to their members later, with pauses for other work. Without
- * watchers the hub does not follow the store.
+ * The watch engine of a node, for all APIs. Watches of the same range form a group. While the store applies a change,
+ * the hub adds its events to the batches of the groups that they concern. The watches send them later, in turns and
+ * with pauses for other work. Without watches the hub does not follow the store.
  */
 export class WatchHub {
   readonly #node: LocalNode;
-  readonly #authorization: Pick<Authorization, 'policy'>;
-  readonly #index = new RangeIndex<WatchGroup>();
-  readonly #groups = new Map<string, WatchGroup>();
-  /** The groups with undelivered changes. */
-  readonly #due = new Set<WatchGroup>();
-  /** The group that changes are being delivered to. */
-  #delivering: WatchGroup | undefined;
+  readonly #host: WatchHost;
+  readonly #watches = new Set<Watch>();
+  readonly #groups = new Map<string, Group>();
+  readonly #index = new RangeIndex<Group>();
+  /** Replays have a line of their own, so that they hold no new change up. */
+  readonly #live = new Line((slices) => slices.next());
+  readonly #replays = new Line((slices, { replayRevision }) =>
+    this.endSlice(slices, replayRevision ?? this.#node.revision),
+  );
+  /** The last revision that the groups were told of. */
+  #revision = 0;
   #following: Disposable | undefined;
 
-  constructor(node: LocalNode, authorization: Pick<Authorization, 'policy'>) {
+  constructor(node: LocalNode) {
     this.#node = node;
-    this.#authorization = authorization;
+    this.#host = {
+      node,
+      behind: () => this.behind(),
+      queuedBytesMax: () =>
+        Math.min(limits.queuedBytesMax, limits.allQueuedBytesMax / this.#watches.size),
+      join: (watch) => this.#join(watch),
+      schedule: (watch) =>
+        (watch.replayRevision === undefined ? this.#live : this.#replays).add(watch),
+      forget: (watch) => this.#forget(watch),
+    };
   }
 
-  /** Delivers every change after the present revision to the member, until the membership is disposed of. */
-  join(bounds: KeyBounds, fields: EventFields, member: GroupMember): Membership {
-    const name = JSON.stringify([bounds.lo, bounds.hi, fields.keysOnly, fields.previous]);
-    const group = this.#groups.get(name) ?? this.#newGroup(name, bounds, fields);
-    group.members.add(member);
+  /** Gives the encoder every change of the range from this revision on, beginning after this call has returned. */
+  open(bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder): Watch {
     this.#following ??= this.#follow();
-    const isDelivering = (): boolean => this.#delivering === group || this.#due.has(group);
-    return { isDelivering, [Symbol.dispose]: () => this.#leave(name, group, member) };
+    const watch = new Watch(this.#host, bounds, firstRevision, encoder);
+    this.#watches.add(watch);
+    return watch;
   }
 
-  #newGroup(name: string, bounds: KeyBounds, fields: EventFields): WatchGroup {
-    const group = new WatchGroup(bounds, fields);
-    this.#groups.set(name, group);
-    this.#index.add(group);
-    return group;
+  /** Whether a client may be told that it has everything up to the node's revision. It takes that for the present. */
+  get mayTellProgress(): boolean {
+    return this.#node.currency.isCurrent && !this.#node.isOutvoted;
   }
 
-  #leave(name: string, group: WatchGroup, member: GroupMember): void {
-    group.members.delete(member);
-    if (group.members.size > 0) return;
-    this.#close(name, group);
-    this.#due.delete(group);
-    if (this.#groups.size > 0) return;
-    this.#following?.[Symbol.dispose]();
-    this.#following = undefined;
+  /** Why a watch would be better off at another node; undefined while this one is in touch. */
+  behind(): MokvError | undefined {
+    return this.#node.currency.isOutOfTouch ? nodeBehind(this.#node) : undefined;
   }
 
-  /** The group gets no further changes and no further members. */
-  #close(name: string, group: WatchGroup): void {
-    this.#index.remove(group);
-    if (this.#groups.get(name) === group) this.#groups.delete(name);
+  /** Why no watch can stay at this node; undefined while they can. */
+  endOfWatches(): MokvError | undefined {
+    const node = this.#node;
+    if (node.isOutvoted) return outvotedNode(node.id);
+    return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
+  }
+
+  /** For bulk work that has reached this revision. It gives way, unless the history could run away from it. */
+  endSlice(slices: TimeSlices, revision: number): Promise<void> {
+    const isFarBehind = this.#node.revision - revision >= limits.farBehindRevisions;
+    return isFarBehind ? slices.next() : slices.giveWay();
   }
 
   #follow(): Disposable {
+    this.#revision = this.#node.revision;
     const unfollow = this.#node.followChanges({
-      changed: (changes) => this.#changed(changes),
+      changed: (changes) => {
+        for (const change of changes) this.#changed(change);
+      },
       restored: () => this.#restored(),
     });
-    let { policy } = this.#authorization;
-    const timer = setInterval(() => {
-      const end = endOfWatches(this.#node);
-      if (end !== undefined) this.#endAll(end);
-      if (this.#authorization.policy === policy) return;
-      policy = this.#authorization.policy;
-      void this.#recheckAll();
-    }, limits.lookMs).unref();
+    const timer = setInterval(() => void this.#look(), limits.lookMs).unref();
     return {
       [Symbol.dispose]: () => {
         clearInterval(timer);
@@ -103,175 +104,129 @@ export class WatchHub {
     };
   }
 
-  #changed(changes: readonly RevisionChange[]): void {
-    // These groups are ended after the loop, because a single revision may overrun a group many times.
-    const overrun = new Set<WatchGroup>();
-    for (const change of changes) {
-      const add = (group: WatchGroup, event: KeyEvent): void => {
-        group.add(change.revision, event);
-        this.#due.add(group);
-        if (group.waitingBytes > limits.waitingBytesMax) overrun.add(group);
-      };
-      if (isLarge(change.events)) this.#shareLarge(change, add);
-      else {
-        for (const event of change.events) {
-          this.#index.eachContaining(event.key, (group) => add(group, event));
-        }
-      }
-    }
-    for (const { members } of overrun) {
-      for (const member of [...members]) member.overrun();
-    }
-    if (this.#delivering === undefined && this.#due.size > 0) void this.#deliver();
+  #forget(watch: Watch): void {
+    if (!this.#watches.delete(watch) || this.#watches.size > 0) return;
+    this.#following?.[Symbol.dispose]();
+    this.#following = undefined;
   }
 
-  /**
-   * A group gets its part of a large revision like any other if that is small. Otherwise the group ends with the
-   * revision, and its members join again when they have caught up.
-   */
-  #shareLarge(change: RevisionChange, add: (group: WatchGroup, event: KeyEvent) => void): void {
-    let eventsLeft: number = eventsAtOnceMax;
-    for (const [name, group] of this.#groups) {
-      const { lo, hi } = group.bounds;
-      const count = change.events.count(lo, hi);
-      if (count > Math.max(eventsLeft, 1)) {
-        this.#close(name, group);
-        group.last = change;
-        this.#due.add(group);
-      } else if (count > 0) {
-        eventsLeft -= count;
-        for (const event of change.events.between(lo, hi)) add(group, event);
-      }
+  #join(watch: Watch): Disposable {
+    const name = JSON.stringify([watch.bounds.lo, watch.bounds.hi]);
+    const group = this.#groups.get(name) ?? new Group(watch.bounds);
+    if (group.members.size === 0) {
+      this.#groups.set(name, group);
+      this.#index.add(group);
     }
+    group.endBatch();
+    group.members.add(watch);
+    return {
+      [Symbol.dispose]: () => {
+        group.members.delete(watch);
+        if (group.members.size > 0) return;
+        this.#groups.delete(name);
+        this.#index.remove(group);
+      },
+    };
   }
 
-  async #deliver(): Promise<void> {
-    const slices = new TimeSlices();
-    for (const group of this.#due) {
-      this.#delivering = group;
-      await slices.next();
-      this.#due.delete(group);
-      const batch = group.takeBatch(this.#node);
-      const { last } = group;
-      for (const member of group.members) {
-        member.deliver(batch);
-        if (last !== undefined) member.goOnWith(last);
-        if (slices.isOver()) await slices.next();
-      }
+  #changed(change: RevisionChange): void {
+    const { revision, events } = change;
+    this.#revision = revision;
+    if (events.length > limits.eventsAtOnceMax || events.bytes > limits.bytesAtOnceMax) {
+      for (const group of this.#groups.values()) group.addLarge(change);
+      return;
     }
-    this.#delivering = undefined;
-  }
-
-  async #recheckAll(): Promise<void> {
-    const slices = new TimeSlices();
-    for (const { members } of this.#groups.values()) {
-      for (const member of members) {
-        member.recheck();
-        if (slices.isOver()) await slices.next();
-      }
-    }
-  }
-
-  #endAll(reason: MokvError): void {
-    for (const { members } of [...this.#groups.values()]) {
-      for (const member of [...members]) member.end(reason);
+    for (const event of events) {
+      const groups = this.#index.containing(event.key);
+      if (groups.length === 0) continue;
+      const watched = watchedEvent(event, revision);
+      for (const group of groups) group.add(watched);
     }
   }
 
   #restored(): void {
-    for (const { members } of [...this.#groups.values()]) {
-      for (const member of [...members]) member.restored();
+    for (const group of this.#groups.values()) {
+      group.endBatch();
+      for (const watch of group.members) watch.missed(this.#revision + 1);
+    }
+    this.#revision = this.#node.revision;
+  }
+
+  async #look(): Promise<void> {
+    const end = this.endOfWatches();
+    const behind = this.behind();
+    // A quiet range must not keep its last values in memory.
+    for (const group of this.#groups.values()) group.endBatch();
+    const slices = new TimeSlices();
+    for (const watch of this.#watches) {
+      if (end === undefined) watch.look(behind);
+      else watch.end(end);
+      if (slices.isOver()) await slices.next();
     }
   }
 }
 
-/** Whether a watcher may see the event. */
-type Allows = (event: KeyEvent) => boolean;
-
-/** Receives the changes of a group (watcher.ts). */
-export interface GroupMember {
-  deliver(batch: ChangeBatch): void;
-  /** The group has ended with a large revision, which the member is to send itself. */
-  goOnWith(change: RevisionChange): void;
-  /** The watch cannot go on at this node. */
-  end(reason: MokvError): void;
-  /** Too many changes wait for delivery. */
-  overrun(): void;
-  /** A snapshot replaced the store. */
-  restored(): void;
-  /** The policy has changed. */
-  recheck(): void;
-}
-
-/** Watchers that receive the same fields of the same keys, so that each message is encoded once. */
-export class WatchGroup {
+/** The watches of one range that take its changes as they come. */
+class Group {
   readonly bounds: KeyBounds;
-  readonly fields: EventFields;
-  readonly members = new Set<GroupMember>();
-  /** The large revision with which the group ends, after its undelivered changes. */
-  last: RevisionChange | undefined;
-  #changes: { readonly revision: number; readonly events: KeyEvent[] }[] = [];
-  #bytes = 0;
+  readonly members = new Set<Watch>();
+  /** The last one that the members were offered. */
+  #batch: EventBatch | undefined;
 
-  constructor(bounds: KeyBounds, fields: EventFields) {
+  constructor(bounds: KeyBounds) {
     this.bounds = bounds;
-    this.fields = fields;
   }
 
-  /** The size of the undelivered changes. */
-  get waitingBytes(): number {
-    return this.#bytes;
+  add(event: WatchedEvent): void {
+    const batch = this.#batch?.add(event) ?? new EventBatch([event]);
+    if (batch === this.#batch) return;
+    this.#batch = batch;
+    for (const watch of this.members) watch.offer(batch);
   }
 
-  add(revision: number, event: KeyEvent): void {
-    const last = this.#changes.at(-1);
-    if (last?.revision === revision) last.events.push(event);
-    else this.#changes.push({ revision, events: [event] });
-    this.#bytes += eventBytesOf(event, this.fields);
+  /** A watch of a single key does not keep the whole revision in memory. */
+  addLarge(change: RevisionChange): void {
+    const { lo, hi } = this.bounds;
+    const count = change.events.count(lo, hi);
+    if (count > 1) {
+      this.endBatch();
+      for (const watch of this.members) watch.offerLarge(change);
+    } else if (count === 1) {
+      for (const event of change.events.between(lo, hi))
+        this.add(watchedEvent(event, change.revision));
+    }
   }
 
-  /** The changes since the last batch. */
-  takeBatch(clock: StoreClock): ChangeBatch {
-    const batch = new ChangeBatch(this.#changes, this.fields, clock);
-    this.#changes = [];
-    this.#bytes = 0;
-    return batch;
+  /** The next event begins a batch. */
+  endBatch(): void {
+    this.#batch?.seal();
+    this.#batch = undefined;
   }
 }
 
-/** The changes that are delivered together to a group. */
-export class ChangeBatch {
-  readonly #changes: readonly WatchedChange[];
-  readonly #fields: EventFields;
-  readonly #clock: StoreClock;
-  #messages: readonly Buffer[] | undefined;
+/** Watches that take turns. */
+class Line {
+  readonly #due = new Set<Watch>();
+  readonly #endSlice: (slices: TimeSlices, last: Watch) => Promise<void>;
+  #isMoving = false;
 
-  constructor(changes: readonly WatchedChange[], fields: EventFields, clock: StoreClock) {
-    this.#changes = changes;
-    this.#fields = fields;
-    this.#clock = clock;
+  constructor(endSlice: (slices: TimeSlices, last: Watch) => Promise<void>) {
+    this.#endSlice = endSlice;
   }
 
-  get firstRevision(): number {
-    return this.#changes[0]?.revision ?? 0;
+  add(watch: Watch): void {
+    this.#due.add(watch);
+    if (!this.#isMoving) void this.#move();
   }
 
-  get lastRevision(): number {
-    return this.#changes.at(-1)?.revision ?? 0;
-  }
-
-  /** The messages for members who may read all keys of the group. */
-  messages(): readonly Buffer[] {
-    this.#messages ??= changeMessages(this.#changes, this.#fields, this.#clock);
-    return this.#messages;
-  }
-
-  /** The messages with the allowed events after a revision. */
-  messagesAfter(revision: number, allows: Allows): readonly Buffer[] {
-    const changes = this.#changes
-      .filter((change) => change.revision > revision)
-      .map((change) => ({ ...change, events: change.events.filter(allows) }))
-      .filter(({ events }) => events.length > 0);
-    return changeMessages(changes, this.#fields, this.#clock);
+  async #move(): Promise<void> {
+    this.#isMoving = true;
+    const slices = new TimeSlices();
+    await slices.next();
+    for (const watch of this.#due) {
+      this.#due.delete(watch);
+      if (slices.isOver(watch.takeTurn())) await this.#endSlice(slices, watch);
+    }
+    this.#isMoving = false;
   }
 }

@@ -266,7 +266,7 @@ describe('Watch', () => {
     expect(await changesOf(stream, 1)).toEqual(['2 single=2']);
   });
 
-  it('is cut when its caller does not read, and costs the others nothing', async () => {
+  it('waits for a caller that does not read, at no cost to the others', async () => {
     const slow = await liveWatch({});
     const fast = await liveWatch({});
     slow.pause();
@@ -275,11 +275,10 @@ describe('Watch', () => {
       server.node.put('a', value);
       await messagesOf(fast, 2 + index);
     }
-    await until('the end of the slow one', () => server.calls[0]);
-    expect(server.calls[0]?.error).toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
+    expect(slow.messages.length).toBeLessThan(41);
     slow.resume();
-    expect((await slow.ended).code).toBe('RESOURCE_EXHAUSTED');
-    expect(server.calls).toHaveLength(1);
+    const revisions = (await messagesOf(slow, 41)).map(({ revision }) => revision);
+    expect(revisions).toEqual(Array.from({ length: 41 }, (_, at) => at));
   });
 
   it('keeps the pace of its caller in the past, whatever there is of it', async () => {

@@ -1,0 +1,82 @@
+import { mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { bufferOf, bytesOf } from '../../../shared/byte-string.ts';
+import type { ServedCall } from '../grpc/rpc.ts';
+import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
+import { keyValueOf } from './key-values.ts';
+import { type LargeResponses, ResponseRoom } from './large-responses.ts';
+import { messageLimits } from './method.ts';
+
+const { FilterType } = pb.WatchCreateRequest;
+
+/**
+ * Returns what encodes a batch for a watch with this request: a WatchResponse that has only events, or no bytes if the
+ * filters leave none. Such pieces can be joined to a larger response.
+ */
+export function eventEncoder({
+  prevKv,
+  filters,
+}: pb.IWatchCreateRequest): (batch: EventBatch) => Buffer {
+  const wantsPuts = !filters?.includes(FilterType.NOPUT);
+  const wantsDeletes = !filters?.includes(FilterType.NODELETE);
+  const name = `etcd ${prevKv === true} ${wantsPuts} ${wantsDeletes}`;
+  const encode = (batch: EventBatch): Buffer => {
+    const events = batch.events
+      .filter(({ item }) => (item === undefined ? wantsDeletes : wantsPuts))
+      .map((event) => eventOf(event, prevKv === true));
+    return bufferOf(pb.WatchResponse.encode({ events }).finish());
+  };
+  return (batch) => batch.encoded(name, encode);
+}
+
+/** A response has whole revisions. This one waits for the rest of its last, and the other watches of its stream for it. */
+export class UnfinishedResponse implements Disposable {
+  readonly watchId: bigint;
+  readonly pieces: Buffer[] = [];
+  readonly #memory: ResponseRoom;
+  readonly #done = Promise.withResolvers<void>();
+  #bytes = 0;
+
+  constructor(watchId: bigint, queue: LargeResponses, call: ServedCall) {
+    this.watchId = watchId;
+    this.#memory = new ResponseRoom(queue, call);
+  }
+
+  add(piece: Buffer): void {
+    this.pieces.push(piece);
+    this.#bytes += piece.length;
+  }
+
+  /** What a watch of the stream must wait for before its next batch. */
+  room(watchId: bigint): Promise<void> | undefined {
+    return watchId === this.watchId ? this.#memory.expect(this.#bytes) : this.#done.promise;
+  }
+
+  [Symbol.dispose](): void {
+    this.#memory[Symbol.dispose]();
+    this.#done.resolve();
+  }
+}
+
+/** Each fragment is no larger than a request may be, unless its only event is. */
+export function fragmentsOf(pieces: readonly Buffer[]): Buffer[][] {
+  const fragments: Buffer[][] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const piece of pieces) {
+    bytes += piece.length;
+    if (bytes > messageLimits.requestBytesMax) {
+      fragments.push([]);
+      bytes = piece.length;
+    }
+    fragments.at(-1)?.push(piece);
+  }
+  return fragments;
+}
+
+function eventOf(event: WatchedEvent, wantsPrevious: boolean): mvccpb.IEvent {
+  const { item, previous, revision } = event;
+  const key = bytesOf(event.key);
+  const prevKv = wantsPrevious && previous ? keyValueOf(key, previous) : null;
+  return item
+    ? { type: null, kv: keyValueOf(key, item), prevKv }
+    : { type: mvccpb.Event.EventType.DELETE, kv: { key, modRevision: revision }, prevKv };
+}

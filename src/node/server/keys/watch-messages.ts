@@ -1,0 +1,64 @@
+import { type api, mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
+import type { ByteString } from '../../../shared/byte-string.ts';
+import type { Item } from '../../kv/items.ts';
+import type { StoreClock } from '../local-node.ts';
+import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
+import { entryMessage, keyFields, keyMessage } from './response-of-outcome.ts';
+
+const { Kind } = mokv.v1.WatchResponse;
+const { Type } = mokv.v1.WatchEvent;
+
+/** Encodes the responses of a watch with the fields that it has asked for. */
+export class WatchMessages {
+  readonly #keysOnly: boolean;
+  readonly #previous: boolean;
+  readonly #clock: StoreClock;
+  /** Watches whose encodings have the same name share their messages. */
+  readonly #name: string;
+
+  constructor({ keysOnly, previous }: mokv.v1.WatchRequest, clock: StoreClock) {
+    this.#keysOnly = keysOnly;
+    this.#previous = previous;
+    this.#clock = clock;
+    this.#name = `mokv ${keysOnly} ${previous}`;
+  }
+
+  /** A response without events. */
+  mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): Buffer {
+    return encoded({ kind, revision, behind: isBehind || null });
+  }
+
+  initial(revision: number, items: readonly api.IItem[]): Buffer {
+    const events = items.map((item) => ({ type: Type.SET, item }));
+    return encoded({ kind: Kind.INITIAL, revision, events });
+  }
+
+  changes(batch: EventBatch, partial: boolean): Buffer {
+    if (partial !== batch.isPartial) return this.#changes(batch, partial);
+    return batch.encoded(this.#name, () => this.#changes(batch, partial));
+  }
+
+  item(key: ByteString, item: Item): api.IItem {
+    return (this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock);
+  }
+
+  #changes(batch: EventBatch, partial: boolean): Buffer {
+    const events = batch.events.map((event) => this.#event(event));
+    return encoded({ kind: Kind.CHANGES, revision: batch.lastRevision, events, partial });
+  }
+
+  #event({ key, item, previous, expired, revision }: WatchedEvent): mokv.v1.IWatchEvent {
+    const message: mokv.v1.IWatchEvent =
+      item === undefined
+        ? { type: Type.DELETE, item: { ...keyFields(key), modRevision: revision } }
+        : { item: this.item(key, item) };
+    if (this.#previous && previous !== undefined) message.previous = this.item(key, previous);
+    if (expired) message.expired = true;
+    return message;
+  }
+}
+
+function encoded(message: mokv.v1.IWatchResponse): Buffer {
+  return keysService.watch.responseSerialize(message);
+}

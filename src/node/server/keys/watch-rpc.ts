@@ -1,0 +1,248 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { poll } from '../../../shared/poll.ts';
+import { within } from '../../../shared/within.ts';
+import type { StoreView } from '../../kv/store-state.ts';
+import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
+import type { Policy } from '../access/policy.ts';
+import type { ResponseStream } from '../grpc/response-stream.ts';
+import { type Rpc, serverStream } from '../grpc/rpc.ts';
+import { TimeSlices } from '../time-slices.ts';
+import type { EventBatch } from '../watch/event-batch.ts';
+import type { Watch, WatchEncoder } from '../watch/watch.ts';
+import { checkSomeOfRange } from './check-rights.ts';
+import type { KeyContext } from './key-context.ts';
+import { entriesOf } from './range-keys.ts';
+import { itemBytesOf } from './response-of-outcome.ts';
+import { checkContents, compacted } from './store-reads.ts';
+import { WatchMessages } from './watch-messages.ts';
+
+const { Kind } = mokv.v1.WatchResponse;
+
+const limits = {
+  progressMsDefault: 10_000,
+  progressMsMin: 100,
+  progressMsMax: 10 * 60_000,
+  /** A message of initial keys is sent when it has reached this size. */
+  chunkBytesMin: 64 * 1024,
+  /** How often a watch that cannot begin yet looks at the node. */
+  lookMs: 100,
+} as const;
+
+/** The RPC Watch of mokv.v1.KV. Its messages arrive encoded, because many watchers share them. */
+export function watchRpc(context: KeyContext): Rpc {
+  return serverStream<mokv.v1.WatchRequest, Buffer>({
+    method: { ...keysService.watch, responseSerialize: (message: Buffer) => message },
+    isEndless: true,
+    requires: {
+      type: 'asked',
+      check: ({ range }, user, policy) => checkSomeOfRange({ user, policy }, 'consume', range),
+    },
+    audit: { type: 'range', operation: 'watch', rangeOf: ({ range }) => range },
+    handle: async (request, stream, user) => {
+      const call = new WatchCall(context, user, request, stream);
+      checkContents(context.node);
+      using _place = context.watches.take(user);
+      await call.run();
+    },
+  });
+}
+
+/** One call: the initial keys if it asks for them, and then the changes that its user may read. */
+class WatchCall implements WatchEncoder {
+  readonly #context: KeyContext;
+  readonly #user: string;
+  readonly #request: mokv.v1.WatchRequest;
+  readonly #stream: ResponseStream<Buffer>;
+  readonly #bounds: KeyBounds;
+  readonly #progressMs: number;
+  readonly #messages: WatchMessages;
+  readonly #ended = Promise.withResolvers<void>();
+  #watch: Watch | undefined;
+  /** While the initial keys are being sent. */
+  #initial: Promise<void> | undefined;
+  /** Waits until it is known whether the user may read more of its last revision. */
+  #held: EventBatch | undefined;
+  /** Whether the user may read all watched keys under this policy. */
+  #right: { readonly policy: Policy; readonly isWhole: boolean } | undefined;
+  #progress: NodeJS.Timeout | undefined;
+
+  constructor(
+    context: KeyContext,
+    user: string,
+    request: mokv.v1.WatchRequest,
+    stream: ResponseStream<Buffer>,
+  ) {
+    this.#context = context;
+    this.#user = user;
+    this.#request = request;
+    this.#stream = stream;
+    this.#bounds = checkedBounds(request);
+    this.#progressMs = progressIntervalOf(request);
+    this.#messages = new WatchMessages(request, context.node);
+  }
+
+  /** Resolves when the caller ends the watch, and rejects when the watch cannot go on. */
+  async run(): Promise<void> {
+    const { node, watchHub } = this.#context;
+    await this.#untilInTouch();
+    this.#mayAll();
+    const first = this.#request.fromRevision || node.revision + 1;
+    if (first <= node.history.compactedRevision) throw compacted(node, first);
+    using watch = watchHub.open(this.#bounds, first, this);
+    this.#watch = watch;
+    this.#write(this.#messages.mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined));
+    if (this.#request.initial) {
+      this.#initial = this.#sendInitial(node.view());
+      this.#initial.then(
+        () => {
+          this.#initial = undefined;
+        },
+        (error: unknown) => watch.end(error),
+      );
+    }
+    this.#progress = setInterval(() => this.#sendProgress(), this.#progressMs);
+    try {
+      await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
+    } finally {
+      clearInterval(this.#progress);
+      this.#watch = undefined;
+    }
+  }
+
+  room(): Promise<void> | undefined {
+    return this.#initial ?? this.#stream.room();
+  }
+
+  isStalled(): boolean {
+    return this.#stream.isStalled;
+  }
+
+  send(batch: EventBatch): void {
+    const allowed = this.#mayAll() ? batch : batch.only(({ key }) => this.#may(key));
+    if (allowed.events.length > 0) {
+      this.#release(this.#held?.lastRevision === allowed.revision);
+      this.#held = allowed;
+    }
+    if (!batch.isPartial) this.#release(false);
+  }
+
+  look(behind: MokvError | undefined): void {
+    const { node } = this.#context;
+    this.#mayAll();
+    // The view of the initial keys holds everything that has changed since.
+    const first = this.#watch?.firstRevision ?? 0;
+    if (this.#initial && this.isStalled() && first <= node.history.compactedRevision) {
+      throw compacted(node, first);
+    }
+    if (behind === undefined) return;
+    // The watch of quiet keys could not go on from its last event once the history has dropped that.
+    if (this.#isAtPresent) this.#write(this.#messages.mark(Kind.PROGRESS, node.revision, true));
+    throw behind;
+  }
+
+  end(reason: unknown): void {
+    this.#watch = undefined;
+    this.#ended.reject(reason);
+  }
+
+  /** Waits out an election or the start of the node. A node that is out of touch serves only the past that it has. */
+  async #untilInTouch(): Promise<void> {
+    const { node, reads, watchHub } = this.#context;
+    const { fromRevision, initial } = this.#request;
+    const isKnown = (): true | undefined =>
+      node.currency.isCurrent || node.currency.isOutOfTouch || this.#stream.cancelled || undefined;
+    if (fromRevision > 0) await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);
+    if (fromRevision > 0 && fromRevision <= node.revision) return;
+    let barrier: Promise<true> | undefined;
+    do {
+      const behind = watchHub.behind();
+      if (behind !== undefined) throw behind;
+      if (fromRevision > 0) return;
+      barrier ??= reads.barrierFor(initial ? [this.#bounds] : []).then(() => true);
+    } while (!(await within(limits.lookMs, barrier)));
+  }
+
+  async #sendInitial(view: StoreView): Promise<void> {
+    const slices = new TimeSlices();
+    let items = [];
+    let bytes = 0;
+    for (const [key, item] of entriesOf(view, this.#bounds, false)) {
+      if (this.#mayAll() || this.#may(key)) {
+        const message = this.#messages.item(key, item);
+        items.push(message);
+        bytes += itemBytesOf(message);
+      }
+      if (bytes >= limits.chunkBytesMin) {
+        this.#write(this.#messages.initial(view.revision, items));
+        items = [];
+        bytes = 0;
+        const room = this.#stream.room();
+        if (room !== undefined) await Promise.race([room, this.#ended.promise]);
+      }
+      if (slices.isOver()) await this.#context.watchHub.endSlice(slices, view.revision);
+      if (this.#watch === undefined) return;
+    }
+    if (items.length > 0) this.#write(this.#messages.initial(view.revision, items));
+    this.#write(this.#messages.mark(Kind.INITIAL_END, view.revision));
+  }
+
+  #release(partial: boolean): void {
+    if (this.#held !== undefined) this.#write(this.#messages.changes(this.#held, partial));
+    this.#held = undefined;
+  }
+
+  /** @throws PERMISSION_DENIED when the user may read none of the watched keys */
+  #mayAll(): boolean {
+    const { policy } = this.#context.authorization;
+    if (this.#right?.policy !== policy) {
+      checkSomeOfRange({ user: this.#user, policy }, 'consume', this.#request.range);
+      this.#right = { policy, isWhole: policy.mayRange(this.#user, 'consume', this.#bounds) };
+    }
+    return this.#right.isWhole;
+  }
+
+  #may(key: ByteString): boolean {
+    return this.#context.authorization.policy.mayKey(this.#user, 'consume', textOf(key));
+  }
+
+  get #isAtPresent(): boolean {
+    return this.#watch?.isAtPresent === true && this.#initial === undefined && this.#stream.isReady;
+  }
+
+  #sendProgress(): void {
+    const { node, watchHub } = this.#context;
+    if (this.#isAtPresent && watchHub.mayTellProgress) {
+      this.#write(this.#messages.mark(Kind.PROGRESS, node.revision));
+    }
+  }
+
+  #write(message: Buffer): void {
+    this.#progress?.refresh();
+    this.#stream.write(message, message.length);
+  }
+}
+
+function checkedBounds({ range, fromRevision, initial }: mokv.v1.WatchRequest): KeyBounds {
+  if (initial && fromRevision > 0) {
+    throw new MokvError('INVALID_ARGUMENT', 'initial does not go with from_revision');
+  }
+  const bounds = boundsOf(range);
+  if (isEmpty(bounds)) {
+    throw new MokvError('INVALID_ARGUMENT', 'no key can be in this range');
+  }
+  return bounds;
+}
+
+function progressIntervalOf({ progressIntervalMs }: mokv.v1.WatchRequest): number {
+  if (progressIntervalMs === 0) return limits.progressMsDefault;
+  if (progressIntervalMs >= limits.progressMsMin && progressIntervalMs <= limits.progressMsMax) {
+    return progressIntervalMs;
+  }
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `progress every ${progressIntervalMs} ms; ${limits.progressMsMin} to ${limits.progressMsMax} are allowed`,
+  );
+}

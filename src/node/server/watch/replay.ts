@@ -1,0 +1,80 @@
+import type { RevisionChange } from '../../kv/history.ts';
+import type { KeyBounds } from '../access/key-bounds.ts';
+import { compacted } from '../keys/store-reads.ts';
+import type { LocalNode } from '../local-node.ts';
+import { EventBatch, watchedEvent } from './event-batch.ts';
+
+const limits = {
+  /** A batch ends, even without events, when so many were looked at: a fraction of a millisecond. */
+  stepsMax: 1024,
+} as const;
+
+/** Changes whose batches are made for one watch, at the pace of its reader. */
+export class Replay {
+  /** What it keeps in memory that the history may not have. */
+  readonly bytes: number;
+  readonly #batches: Iterator<EventBatch, EventBatch>;
+  #revision: number;
+
+  /** The revisions from `first` to `last`. Its `next` throws COMPACTED when the history has dropped one. */
+  static ofHistory(node: LocalNode, bounds: KeyBounds, first: number, last: number): Replay {
+    return new Replay(remembered(node, first, last), bounds, first, 0);
+  }
+
+  /** A revision may have millions of events, and be too large for the history. */
+  static ofRevision(change: RevisionChange, bounds: KeyBounds): Replay {
+    return new Replay([change], bounds, change.revision, change.events.bytes);
+  }
+
+  private constructor(
+    changes: Iterable<RevisionChange>,
+    bounds: KeyBounds,
+    first: number,
+    bytes: number,
+  ) {
+    this.bytes = bytes;
+    this.#revision = first;
+    this.#batches = this.#cut(changes, bounds);
+  }
+
+  /** The revision that it has reached. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** The next batch, which may be empty. `done` comes with the last one. */
+  next(): IteratorResult<EventBatch, EventBatch> {
+    return this.#batches.next();
+  }
+
+  *#cut(
+    changes: Iterable<RevisionChange>,
+    { lo, hi }: KeyBounds,
+  ): Generator<EventBatch, EventBatch> {
+    let batch = new EventBatch();
+    let steps = 0;
+    for (const { revision, events } of changes) {
+      this.#revision = revision;
+      if (steps >= limits.stepsMax) {
+        yield batch;
+        batch = new EventBatch();
+        steps = 0;
+      }
+      steps += events.parts.length;
+      for (const event of events.between(lo, hi)) {
+        const before = batch;
+        batch = batch.add(watchedEvent(event, revision));
+        if (batch !== before) yield before;
+      }
+    }
+    return batch;
+  }
+}
+
+function* remembered(node: LocalNode, first: number, last: number): Generator<RevisionChange> {
+  for (let revision = first; revision <= last; revision += 1) {
+    const { history } = node;
+    if (revision <= history.compactedRevision) throw compacted(node, revision);
+    yield { revision, events: history.eventsAt(revision) };
+  }
+}

@@ -1,0 +1,213 @@
+import type { MokvError } from '../../../shared/errors.ts';
+import type { RevisionChange } from '../../kv/history.ts';
+import type { KeyBounds } from '../access/key-bounds.ts';
+import { compacted } from '../keys/store-reads.ts';
+import type { LocalNode } from '../local-node.ts';
+import { EventBatch } from './event-batch.ts';
+import { Replay } from './replay.ts';
+
+const limits = {
+  /** What a watch sends in one turn, in events and in KiB. */
+  turnStepsMax: 1024,
+} as const;
+
+/** Takes the events of a watch to a client, in the messages of one API. What `send` or `look` throws ends the watch. */
+export interface WatchEncoder {
+  /** Undefined if it can take a batch. Otherwise the watch waits for the promise, and ends if that rejects. */
+  room(): Promise<unknown> | undefined;
+  /** Whether the client has not read anything for a long time. */
+  isStalled(): boolean;
+  /** Gets the events in order, without a gap. A batch may be empty. */
+  send(batch: EventBatch): void;
+  /** Is called twice a second. With `behind`, the watch may lack changes that other nodes have. */
+  look(behind: MokvError | undefined): void;
+  /** The watch cannot go on at this node, and is closed. COMPACTED means that the history lacks what is due. */
+  end(reason: unknown): void;
+}
+
+/** What a watch needs of the hub. */
+export interface WatchHost {
+  readonly node: LocalNode;
+  behind(): MokvError | undefined;
+  /** How much may wait for the reader of one watch. */
+  queuedBytesMax(): number;
+  /** The watch is offered all changes of its range after the present revision, until the result is disposed of. */
+  join(watch: Watch): Disposable;
+  /** The watch gets a turn. */
+  schedule(watch: Watch): void;
+  forget(watch: Watch): void;
+}
+
+/**
+ * What one watch has still to send. Its queue holds the batches of its group, and replays for what they do not have:
+ * the past, a large revision, and what a snapshot brought. When the queue is full, the watch leaves the group. It joins
+ * again when its reader has emptied the queue, with a replay of the time between.
+ */
+export class Watch implements Disposable {
+  readonly bounds: KeyBounds;
+  /** The first revision whose changes it sends. It may be still to come. */
+  readonly firstRevision: number;
+  /** If the node was out of touch when the watch began, its client is told so even if that has passed. */
+  readonly behindAtStart: MokvError | undefined;
+  readonly #host: WatchHost;
+  readonly #encoder: WatchEncoder;
+  #queue: (EventBatch | Replay)[] = [];
+  /** Without the last one in the queue, which may still grow. */
+  #queuedBytes = 0;
+  #membership: Disposable | undefined;
+  /** While it is out of its group: the first revision that is not in the queue. */
+  #missedRevision: number;
+  /** It has a turn to come, or waits for room. */
+  #isScheduled = false;
+  #isClosed = false;
+
+  constructor(host: WatchHost, bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder) {
+    this.#host = host;
+    this.bounds = bounds;
+    this.firstRevision = firstRevision;
+    this.#encoder = encoder;
+    this.behindAtStart = host.behind();
+    this.#missedRevision = firstRevision;
+    this.#join();
+  }
+
+  /** Whether it may have something to send. */
+  get isDue(): boolean {
+    return this.#queue.length > 0;
+  }
+
+  /** Whether it has sent every change up to the node's revision, and would go on right after that. */
+  get isAtPresent(): boolean {
+    return !(this.isDue || this.#isClosed) && this.firstRevision <= this.#host.node.revision + 1;
+  }
+
+  /** The revision that its replay has reached; undefined if a batch of its group is next, or nothing. */
+  get replayRevision(): number | undefined {
+    const [next] = this.#queue;
+    return next instanceof Replay ? next.revision : undefined;
+  }
+
+  /** The group has begun a batch. */
+  offer(batch: EventBatch): void {
+    if (batch.isRest || this.#staysFor(batch.revision)) this.#push(batch);
+  }
+
+  /** A revision that is too large to be shared has events in the range. */
+  offerLarge(change: RevisionChange): void {
+    if (this.#staysFor(change.revision)) this.#push(Replay.ofRevision(change, this.bounds));
+  }
+
+  /** The group was not told of the changes from this revision to the present one. */
+  missed(revision: number): void {
+    const { node } = this.#host;
+    const first = Math.max(revision, this.firstRevision);
+    if (first > node.revision) return;
+    this.#push(Replay.ofHistory(node, this.bounds, first, node.revision));
+  }
+
+  /** Sends what is next, if the reader has room. Returns a measure of the work. */
+  takeTurn(): number {
+    let steps = 1;
+    try {
+      for (let [next] = this.#queue; next !== undefined; next = this.#nextInTurn(steps)) {
+        const room = this.#encoder.room();
+        if (room !== undefined) {
+          room.then(
+            () => this.#scheduleAgain(),
+            (error: unknown) => this.end(error),
+          );
+          return steps;
+        }
+        const batch = this.#take(next);
+        steps += next === batch ? batch.events.length + batch.bytes / 1024 : limits.turnStepsMax;
+        this.#send(batch);
+      }
+    } catch (error) {
+      this.end(error);
+    }
+    this.#scheduleAgain();
+    return steps;
+  }
+
+  /** A reader that never reads may keep only what the history keeps anyway. A replay is the same on every node. */
+  look(behind: MokvError | undefined): void {
+    const { node } = this.#host;
+    const [next] = this.#queue;
+    const due = Math.max(next?.revision ?? Number.POSITIVE_INFINITY, this.firstRevision);
+    try {
+      if (due <= node.history.compactedRevision && this.#encoder.isStalled()) {
+        throw compacted(node, due);
+      }
+      this.#encoder.look(next instanceof Replay ? undefined : (behind ?? this.behindAtStart));
+    } catch (error) {
+      this.end(error);
+    }
+  }
+
+  end(reason: unknown): void {
+    if (this.#isClosed) return;
+    this[Symbol.dispose]();
+    this.#encoder.end(reason);
+  }
+
+  [Symbol.dispose](): void {
+    this.#isClosed = true;
+    this.#queue = [];
+    this.#leave();
+    this.#host.forget(this);
+  }
+
+  #join(): void {
+    this.#membership = this.#host.join(this);
+    this.missed(this.#missedRevision);
+  }
+
+  #leave(): void {
+    this.#membership?.[Symbol.dispose]();
+    this.#membership = undefined;
+  }
+
+  /** Leaves the group if the queue has no room for this revision. */
+  #staysFor(revision: number): boolean {
+    const last = this.#queue.at(-1);
+    if (!last || this.#queuedBytes + last.bytes <= this.#host.queuedBytesMax()) return true;
+    this.#missedRevision = revision;
+    this.#leave();
+    return false;
+  }
+
+  #push(next: EventBatch | Replay): void {
+    this.#queuedBytes += this.#queue.at(-1)?.bytes ?? 0;
+    this.#queue.push(next);
+    if (!this.#isScheduled) this.#scheduleAgain();
+  }
+
+  #scheduleAgain(): void {
+    this.#isScheduled = this.isDue;
+    if (this.#isScheduled) this.#host.schedule(this);
+  }
+
+  /** A batch that is still open is left to grow until the next turn, so that all of its group get few and large ones. */
+  #nextInTurn(steps: number): EventBatch | undefined {
+    const [next] = this.#queue;
+    if (!(next instanceof EventBatch)) return undefined;
+    return next.isRest || (next.isSealed && steps < limits.turnStepsMax) ? next : undefined;
+  }
+
+  #take(next: EventBatch | Replay): EventBatch {
+    const { done, value: batch } =
+      next instanceof Replay ? next.next() : { done: true, value: next };
+    batch.seal();
+    if (!done) return batch;
+    this.#queue.shift();
+    if (this.#queue.length > 0) this.#queuedBytes -= next.bytes;
+    else if (this.#membership === undefined) this.#join();
+    return batch;
+  }
+
+  #send(batch: EventBatch): void {
+    const first = this.firstRevision;
+    const isEarly = batch.events.length > 0 && batch.revision < first;
+    this.#encoder.send(isEarly ? batch.only(({ revision }) => revision >= first) : batch);
+  }
+}
