@@ -32,7 +32,7 @@ import { stepDown } from './role.ts';
 import type { RaftSettings } from './settings.ts';
 import { onSnapshotTaken } from './snapshot.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
-import { type Currency, currencyOf, type RaftStatus, statusOf } from './status.ts';
+import { currencyOf, type OwnCurrency, type RaftStatus, statusOf } from './status.ts';
 import { step, willRefuse } from './step.ts';
 import { beginTransfer, retire, transferLost } from './transfer.ts';
 
@@ -367,7 +367,7 @@ export class Raft {
   }
 
   /** The same as in `status()`, which costs more. */
-  currency(now: number): Currency {
+  currency(now: number): OwnCurrency {
     return currencyOf(this.#state, now);
   }
 

@@ -41,7 +41,7 @@ export function statusOf(state: RaftState, now: number): RaftStatus {
 }
 
 /** A node that knows no leader cannot know what is committed. */
-export function currencyOf(state: RaftState, now: number): Currency {
+export function currencyOf(state: RaftState, now: number): OwnCurrency {
   const { role, appliedIndex, lag } = state;
   const hasAll = role.type === 'leader' && appliedIndex >= commitBound(state, role);
   const lagMs = hasAll ? leaderContactMs(state, now) : lag.msAt(now);
@@ -105,11 +105,15 @@ export interface Currency {
   readonly lagMs: number | undefined;
   /** By the definition in current.ts. A node that is not current is behind. */
   readonly isCurrent: boolean;
+}
+
+/** What a node knows of itself. */
+export interface OwnCurrency extends Currency {
   /** It is behind, and for longer than an election or its own start takes. */
   readonly isOutOfTouch: boolean;
 }
 
-export interface RaftStatus extends Currency {
+export interface RaftStatus extends OwnCurrency {
   readonly role: RoleName;
   readonly term: number;
   readonly leader: Leader | undefined;
@@ -151,7 +155,7 @@ export interface RaftStatus extends Currency {
   readonly peers: readonly PeerStatus[];
 }
 
-export interface PeerStatus extends Omit<Currency, 'isOutOfTouch'> {
+export interface PeerStatus extends Currency {
   readonly id: ServerId;
   readonly state: ProgressState;
   readonly matchIndex: number;

@@ -9,7 +9,7 @@ import type { ProbeResult } from '../raft/membership/relocation.ts';
 import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
 import type { Leader, Output, Proposed, Refusal } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { Currency, RaftStatus } from '../raft/status.ts';
+import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 import { Applier } from './applier.ts';
 import { CommandFormats, hasBatch } from './command-formats.ts';
 import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
@@ -103,7 +103,7 @@ export class Replica {
     return this.#raft.leader;
   }
 
-  get currency(): Currency {
+  get currency(): OwnCurrency {
     return this.#raft.currency(this.#ports.now());
   }
 

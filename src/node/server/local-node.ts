@@ -6,7 +6,7 @@ import type { Item } from '../kv/items.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Leader } from '../raft/output.ts';
-import type { Currency, RaftStatus } from '../raft/status.ts';
+import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 
 /** The clock by which keys expire. */
 export interface StoreClock {
@@ -25,7 +25,7 @@ export interface LocalNode extends StoreClock {
   /** The one in force. The time for an election, or for an answer of the leader, grows with it. */
   readonly electionTimeoutMs: number;
   /** The same as in `status()`, which costs more. */
-  readonly currency: Currency;
+  readonly currency: OwnCurrency;
   /** It follows, and is behind, outvoted, or has a much slower disk than the others. The leader answers its reads. */
   readonly isHeldUp: boolean;
   /** Its contents differ from those of the majority, so nothing may be answered from them. */

@@ -8,7 +8,7 @@ import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
-import type { Currency, RaftStatus } from '../../../src/node/raft/status.ts';
+import type { OwnCurrency, RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { inSlices } from '../../../src/node/server/time-slices.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
@@ -80,7 +80,7 @@ export class FakeNode implements LocalNode {
     for (const listener of this.listeners) listener.restored();
   }
 
-  get currency(): Currency {
+  get currency(): OwnCurrency {
     const { lagMs, hasLeader } = this;
     return { lagMs, isCurrent: hasLeader && lagMs <= 3000, isOutOfTouch: lagMs > 3000 };
   }
