@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type Client, Metadata } from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { applyBatches, raiseVersion, restartOf } from '../../../../test/support/kv/store-model.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
@@ -127,23 +127,66 @@ describe("a watch of etcd's API", () => {
     });
   });
 
-  it('ends without a leader only if it requires one, and with the node in any case', async () => {
-    const patient = await watch(app);
-    const metadata = new Metadata();
-    metadata.set('hasleader', 'true');
-    const strict = client.makeBidiStreamRequest(
-      watchMethod.path,
-      watchMethod.requestSerialize,
-      watchMethod.responseDeserialize,
-      metadata,
-    );
-    await once(strict, 'metadata');
-    server.node.hasLeader = false;
-    server.node.leaderContactMs = 4000;
-    await expect(strict.toArray()).rejects.toThrow('UNAVAILABLE: etcdserver: no leader');
-    server.node.put('app/a', '');
-    expect(await patient.through(2)).toEqual([2]);
-    void server.server.close(10_000);
-    expect((await patient.ended).error?.details).toBe('the node is stopping');
+  it('has whole revisions in each response, also when two watches of a stream wait for parts', async () => {
+    server.node.apply({ type: 'firstRevision' });
+    server.node.putAll(from(0, 3000).map((at) => [`app/${at}`, '']));
+    const stream = await watch(app, { ...app, prevKv: true, fragment: true });
+    server.node.apply({ type: 'deleteRange', start: byteStringOfText(''), end: undefined });
+    const responses = (await messagesOf(stream, 4)).slice(2);
+    expect(
+      responses.map(({ watchId, events }) => [watchId, events.length, !!events[0]?.prevKv]),
+    ).toEqual([
+      [0n, 3000, false],
+      [1n, 3000, true],
+    ]);
+  });
+
+  it('ends its stream when the client sends no more and has no watch left', async () => {
+    const stream = await watch(app);
+    stream.write({ cancelRequest: { watchId: 0n } });
+    stream.end();
+    expect((await stream.ended).code).toBe('OK');
+    expect(stream.messages.map(({ canceled }) => canceled)).toEqual([false, true]);
+  });
+
+  it.each([
+    ['has no leader', { hasLeader: false, leaderContactMs: 4000, lagMs: 4000 }],
+    ['lags', { lagMs: 4000 }],
+  ])(
+    'ends at a node that %s only if it requires a leader, and gets no progress',
+    async (_, fault) => {
+      const patient = await watch(app);
+      const metadata = new Metadata();
+      metadata.set('hasleader', 'true');
+      const strict = client.makeBidiStreamRequest(
+        watchMethod.path,
+        watchMethod.requestSerialize,
+        watchMethod.responseDeserialize,
+        metadata,
+      );
+      await once(strict, 'metadata');
+      Object.assign(server.node, fault);
+      patient.write({ progressRequest: {} });
+      await expect(strict.toArray()).rejects.toThrow('UNAVAILABLE: etcdserver: no leader');
+      server.node.put('app/a', '');
+      expect(await patient.through(2)).toEqual([2]);
+      server.node.put('other', '');
+      Object.assign(server.node, { hasLeader: true, lagMs: 0 });
+      expect((await patient.first(({ watchId }) => watchId === -1n)).header?.revision).toBe(3);
+      void server.server.close(10_000);
+      expect((await patient.ended).error?.details).toBe('the node is stopping');
+    },
+  );
+
+  it('gets progress every five seconds if it asks for that, while its node is current', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const stream = await watch({ ...app, progressNotify: true });
+    server.node.lagMs = 4000;
+    vi.advanceTimersByTime(5000);
+    server.node.lagMs = 0;
+    server.node.put('other', '');
+    vi.advanceTimersByTime(5000);
+    expect((await messagesOf(stream, 2))[1]).toMatchObject({ events: [], header: { revision: 2 } });
   });
 });

@@ -51,6 +51,29 @@ describe('ResponseStream', () => {
     expect(call.unread.length).toBe(unreadChunksMax - 1);
   });
 
+  it('has room again whenever the reader goes on, and says meanwhile that it is stalled', async () => {
+    const call = new FakeCall();
+    const stream = new ResponseStream<Buffer>(call, 10);
+    expect([stream.room(), stream.isStalled]).toEqual([undefined, false]);
+    stream.write(chunk, 1024 * 1024);
+    const waits = [stream.room(), stream.room()];
+    await until('the stall', () => stream.isStalled || undefined);
+    call.readOne();
+    await Promise.all(waits);
+    expect([stream.room(), stream.isStalled]).toEqual([undefined, false]);
+  });
+
+  it('has no room while too much waits for its user, and gives up if that lasts', async () => {
+    const call = new FakeCall();
+    const stream = new ResponseStream<Buffer>(call, 10);
+    const read = call.memory.countUnread(2 ** 30);
+    const room = stream.room();
+    read?.();
+    await expect(room).resolves.toBeUndefined();
+    call.memory.countUnread(2 ** 30);
+    await expect(stream.room()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
+  });
+
   it('waits for nobody when the caller is gone', async () => {
     const call = new FakeCall();
     const stream = new ResponseStream<Buffer>(call);

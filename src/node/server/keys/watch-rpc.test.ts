@@ -213,7 +213,7 @@ describe('Watch', () => {
     });
   });
 
-  it('ends when a snapshot takes the place of the store', async () => {
+  it('ends when a snapshot without the changes in between takes the place of the store', async () => {
     const stream = await liveWatch({});
     server.node.restore(restoredStore());
     const { error } = await stream.ended;
@@ -244,6 +244,15 @@ describe('Watch', () => {
     expect(await changesOf(past, 2)).toEqual(['1 app/a=1', '4 single=4']);
     await until('the change', () => initial.messages.find(({ kind }) => kind === CHANGES));
     expect(initial.messages.flatMap(eventsOf)).toEqual(['1 app/a=1', '4 single=4']);
+  });
+
+  it('says that a revision goes on only if its user may read more of it', async () => {
+    const value = 'x'.repeat(40_000);
+    server.node.putAll(['app/a', 'app/b', 'secret/a', 'secret/b'].map((key) => [key, value]));
+    const stream = await liveWatch({}, 'reader');
+    server.node.apply({ type: 'deleteRange', start: byteStringOfText(''), end: undefined });
+    expect(await changesOf(stream, 2)).toEqual(['5 -app/a', '5 -app/b']);
+    expect(stream.messages.slice(1).map(({ partial }) => partial)).toEqual([true, false]);
   });
 
   it('ends when the right on all that it watches is revoked, also while nothing changes', async () => {
