@@ -36,24 +36,6 @@ export function outvotedNode(id: string, metadata: Record<string, string> = {}):
   });
 }
 
-/** Why a node that is out of touch ends a watch. Clients of every release try another server after either code. */
-export function nodeBehind({
-  id,
-  leader,
-}: {
-  readonly id: string;
-  readonly leader: unknown;
-}): MokvError {
-  const [code, what] =
-    leader === undefined
-      ? (['NO_LEADER', 'knows no leader'] as const)
-      : (['UNAVAILABLE', 'lags behind the leader'] as const);
-  return new MokvError(code, `${id} ${what}, and may lack changes`, {
-    hint: "ask another server; 'mokv status' shows which are current",
-    metadata: { reason: 'behind' },
-  });
-}
-
 /** Whether a call failed only because the node does not lead. Then nothing was done, and the leader can do it. */
 export function isForLeader(error: unknown): boolean {
   return error instanceof MokvError && isLeaderRefusal(error);

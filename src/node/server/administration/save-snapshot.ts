@@ -5,8 +5,8 @@ import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { checkContents } from '../keys/store-reads.ts';
 import type { LocalNode } from '../local-node.ts';
+import { checkContents } from '../refusals.ts';
 import { TimeSlices } from '../time-slices.ts';
 
 /** Sends a view of all keys, no faster than the client reads it. */

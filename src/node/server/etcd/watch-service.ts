@@ -6,7 +6,7 @@ import { isEmpty, type KeyBounds } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
-import { checkContents } from '../keys/store-reads.ts';
+import { checkContents } from '../refusals.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
 import { isCompacted, noRevision } from './errors.ts';

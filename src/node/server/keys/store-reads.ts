@@ -8,6 +8,7 @@ import type { StoreView } from '../../kv/store-state.ts';
 import { boundsOfKey, type KeyBounds } from '../access/key-bounds.ts';
 import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
+import { checkContents, compacted, removedNode } from '../refusals.ts';
 import { itemMessage, keyNotFound } from './response-of-outcome.ts';
 import { Waits, waitMs } from './waits.ts';
 
@@ -256,32 +257,6 @@ export class StoreReads {
 /** Whether the request reads the present store linearizably. */
 export function isPlainRead({ revision, consistency }: ReadRequest): boolean {
   return !revision && consistency !== api.Consistency.CONSISTENCY_STALE;
-}
-
-/** @throws UNAVAILABLE if nothing may be answered from the store of this node. */
-export function checkContents(node: Pick<LocalNode, 'id' | 'isOutvoted'>): void {
-  if (node.isOutvoted) throw outvotedNode(node.id);
-}
-
-/** The data of a removed node is out of date. */
-export function removedNode(id: string): MokvError {
-  return new MokvError('UNAVAILABLE', `${id} was removed from the cluster`, {
-    hint: 'ask another server',
-  });
-}
-
-/** The history of the node does not reach back to this revision. */
-export function compacted(node: LocalNode, revision: number): MokvError {
-  const { compactedRevision } = node.history;
-  const current = node.status().revision;
-  return new MokvError(
-    'COMPACTED',
-    `revision ${revision} is no longer known: this node remembers what came after ${compactedRevision}`,
-    {
-      hint: 'ask another node, or read the present state and go on from its revision',
-      metadata: { compacted_revision: String(compactedRevision), revision: String(current) },
-    },
-  );
 }
 
 function notExpired(): MokvError {

@@ -9,6 +9,7 @@ import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
+import { checkContents, compacted } from '../refusals.ts';
 import { TimeSlices } from '../time-slices.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
@@ -16,7 +17,6 @@ import { checkSomeOfRange } from './check-rights.ts';
 import type { KeyContext } from './key-context.ts';
 import { entriesOf } from './range-keys.ts';
 import { itemBytesOf } from './response-of-outcome.ts';
-import { checkContents, compacted } from './store-reads.ts';
 import { WatchMessages } from './watch-messages.ts';
 
 const { Kind } = mokv.v1.WatchResponse;

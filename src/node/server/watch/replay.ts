@@ -1,7 +1,7 @@
 import type { RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
-import { compacted } from '../keys/store-reads.ts';
 import type { LocalNode } from '../local-node.ts';
+import { compacted } from '../refusals.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';
 
 const limits = {

@@ -1,9 +1,9 @@
 import type { MokvError } from '../../../shared/errors.ts';
-import { nodeBehind, outvotedNode } from '../../../shared/leader-errors.ts';
+import { outvotedNode } from '../../../shared/leader-errors.ts';
 import type { RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
-import { removedNode } from '../keys/store-reads.ts';
 import type { LocalNode } from '../local-node.ts';
+import { behindNode, removedNode } from '../refusals.ts';
 import { TimeSlices } from '../time-slices.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
 import { RangeIndex } from './range-index.ts';
@@ -71,7 +71,7 @@ export class WatchHub {
 
   /** Why a watch would be better off at another node; undefined while this one is in touch. */
   behind(): MokvError | undefined {
-    return this.#node.currency.isOutOfTouch ? nodeBehind(this.#node) : undefined;
+    return this.#node.currency.isOutOfTouch ? behindNode(this.#node) : undefined;
   }
 
   /** Why no watch can stay at this node; undefined while they can. */

@@ -1,8 +1,8 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import type { RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
-import { compacted } from '../keys/store-reads.ts';
 import type { LocalNode } from '../local-node.ts';
+import { compacted } from '../refusals.ts';
 import { EventBatch } from './event-batch.ts';
 import { Replay } from './replay.ts';
 
