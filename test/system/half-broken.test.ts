@@ -3,8 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'vitest';
 import { until } from '../support/poll.ts';
-import { type CommandResult, mokv, NodeProcess } from '../support/processes/mokv-process.ts';
+import {
+  CommandProcess,
+  type CommandResult,
+  mokv,
+  NodeProcess,
+} from '../support/processes/mokv-process.ts';
 import { type LabMachine, NetworkLab } from '../support/processes/network-lab.ts';
+import { buildReleased, hasReleased } from '../support/processes/released-build.ts';
 import { canSlowDisks, slowDisk } from '../support/processes/slow-disk.ts';
 
 const names = ['n1', 'n2', 'n3'] as const;
@@ -72,15 +78,13 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
 });
 
 const shortcoming = await NetworkLab.shortcoming();
-if (shortcoming !== undefined) process.stderr.write(`a test of links is skipped: ${shortcoming}\n`);
+if (shortcoming !== undefined)
+  process.stderr.write(`the tests of links are skipped: ${shortcoming}\n`);
 
 it.runIf(shortcoming === undefined).concurrent(
   'a leader whose port drops large packets gives way, and the next one names the link',
   async (context) => {
-    const lab = await NetworkLab.create();
-    context.onTestFinished(() => lab.close());
-    const machines: LabMachine[] = [];
-    for (const number of [1, 2, 3, 100]) machines.push(await lab.machine(`10.9.0.${number}`));
+    const { lab, machines } = await createLab(context);
     // A link takes a packet of any size that is still to be cut into segments.
     for (const machine of machines) await machine.ip('link set eth0 gso_max_segs 1');
     const { run, leader } = await startCluster(context, machines);
@@ -104,6 +108,76 @@ it.runIf(shortcoming === undefined).concurrent(
     );
   },
 );
+
+const released = '1af3074';
+
+it.runIf(shortcoming === undefined && hasReleased(released, 'the tests of moving watches'))(
+  'a watch leaves a node that is cut off or frozen, and says so when there is no other',
+  async (context) => {
+    const build = buildReleased(released);
+    context.onTestFinished(build.remove);
+    const { machines } = await createLab(context);
+    const { nodes, run, env } = await startCluster(context, machines);
+    const client = machines.at(-1) as LabMachine;
+    const block = async (action: 'add' | 'del', machine: LabMachine, but: number) => {
+      for (const number of [1, 2, 3].filter((other) => other !== but)) {
+        await machine.ip(`route ${action} unreachable 10.9.0.${number}`);
+      }
+    };
+    const cutOff = (action: 'add' | 'del', number: number) =>
+      block(action, machines[number - 1] as LabMachine, number);
+    const start = (options: { readonly program?: string } = {}) => {
+      const command = new CommandProcess(['watch', 'w', '-v'], env, {
+        ...options,
+        prefix: client.prefix,
+      });
+      context.onTestFinished(() => void command.child.kill('SIGKILL'));
+      return command;
+    };
+    const write = async (value: string, ...watches: readonly CommandProcess[]) => {
+      context.expect(await run(['set', 'w', value, ...patient])).toMatchObject({ code: 0 });
+      for (const one of watches) await one.printed(`w\t${value}\n`);
+    };
+
+    await block('add', client, 1);
+    const [watch, old] = [start(), start({ program: build.path })];
+    for (const one of [watch, old]) await one.printed('watching');
+    await block('del', client, 1);
+    const serving = () =>
+      Number([...watch.stderr.matchAll(/^10\.9\.0\.(\d):\d+: OK/gm)].at(-1)?.[1]);
+
+    await cutOff('add', 1);
+    await write('1', watch, old);
+    await cutOff('del', 1);
+
+    const frozen = nodes.get(`n${serving()}`)?.pid ?? context.expect.fail();
+    process.kill(frozen, 'SIGSTOP');
+    await write('2', watch);
+
+    // Without this one, the third node has no majority.
+    const last = serving();
+    const { length } = watch.stderr;
+    const told = (text: string) =>
+      until(text, () => watch.stderr.includes(text, length) || undefined);
+    await cutOff('add', last);
+    await told('mokv: out of touch with the cluster');
+    await cutOff('del', last);
+    await told('mokv: in touch with the cluster again');
+    await write('3', watch);
+    context
+      .expect((await watch.end('SIGINT')).stdout)
+      .toBe('2\tset\tw\t1\n3\tset\tw\t2\n4\tset\tw\t3\n');
+  },
+);
+
+/** A machine for each node, and one for the client. */
+async function createLab(context: TestContext) {
+  const lab = await NetworkLab.create();
+  context.onTestFinished(() => lab.close());
+  const machines: LabMachine[] = [];
+  for (const number of [1, 2, 3, 100]) machines.push(await lab.machine(`10.9.0.${number}`));
+  return { lab, machines };
+}
 
 /** With `machines`, each node runs on one of them, and the client on the last. */
 async function startCluster(context: TestContext, machines: readonly LabMachine[] = []) {
@@ -130,7 +204,7 @@ async function startCluster(context: TestContext, machines: readonly LabMachine[
   );
   context.expect(await run(['set', 'a', '0', ...patient])).toMatchObject({ code: 0 });
   const leader = async (): Promise<string> => jsonOf(await run(['status', '-j'])).leader?.id;
-  return { nodes, run, leader };
+  return { nodes, run, leader, env };
 }
 
 async function createNode(

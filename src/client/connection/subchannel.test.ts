@@ -35,6 +35,24 @@ it('can connect again at once after an attempt that took too long', async () => 
   expect(subchannel.state).toBe('idle');
 });
 
+it('soon gives up an attempt to connect to a server that was silent', async () => {
+  // The first connection gets an empty SETTINGS frame, and that is all.
+  const answers = [Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0)];
+  const port = await listen((socket) => socket.write(answers.shift() ?? ''));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] });
+  const subchannel = new Subchannel({ host: '127.0.0.1', port }, 'insecure');
+  await subchannel.connect();
+  subchannel.openLasting({}, 'watch')?.on('error', () => undefined);
+  vi.advanceTimersByTime(5000);
+  for (const ms of [2000, 4000]) {
+    const attempt = subchannel.connect();
+    vi.advanceTimersByTime(ms - 1);
+    expect(subchannel.state).toBe('connecting');
+    vi.advanceTimersByTime(1);
+    expect(await attempt).toBe('late');
+  }
+});
+
 it('connects on a line that takes longer than a call waits for one server', async () => {
   // The line passes nothing of a connection on until the call has given up on it once.
   const held: Socket[] = [];

@@ -75,6 +75,38 @@ describe('watch', () => {
     expect(context.cluster.servers.every(({ calls }) => calls.includes('watch'))).toBe(true);
   });
 
+  it('delays no other call while nobody reads it, and then gives every change', async () => {
+    const client = context.client();
+    const watches = [1, 2, 3].map(() => client.watch({ prefix: 'w/' }));
+    await Promise.all(watches.map((watch) => watch.next()));
+    // Each watch gets more than a node keeps for it, and all together more than a connection carries unread.
+    const value = Buffer.alloc(60_000);
+    for (let count = 0; count < 120; count += 1) await client.set('w/a', value);
+    for (const watch of watches) {
+      for (let revision = 1; revision <= 120; revision += 1) {
+        expect((await watch.next()).value?.revision).toBe(revision);
+      }
+    }
+  });
+
+  it('waits for room at another server once it has begun', async () => {
+    const client = context.client([1, 2, 0]);
+    const watched = startWatch(client);
+    await watched.until('created');
+    const others = [context.server(0), context.server(2)];
+    for (const server of others) {
+      server.fate = (method) =>
+        method === 'watch' ? new MokvError('RESOURCE_EXHAUSTED', 'too many watches') : 'answer';
+    }
+    context.server(1).stop();
+    await client.set('w/a', '1');
+    const refusals = () => context.server(2).calls.filter((method) => method === 'watch').length;
+    await expect.poll(refusals).toBeGreaterThan(1);
+    context.server(0).fate = () => 'answer';
+    await watched.until('w/a 1');
+    watched.stop();
+  });
+
   it('fails when the server refuses it', async () => {
     context.server(0).fate = () => new MokvError('RESOURCE_EXHAUSTED', 'too many watches');
     await expect(startWatch(context.client()).seen).rejects.toMatchObject({

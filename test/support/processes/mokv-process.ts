@@ -53,10 +53,13 @@ export class CommandProcess {
   #stdout = '';
   #stderr = '';
 
-  constructor(args: readonly string[], env: Readonly<Record<string, string>>) {
-    this.child = spawn(process.execPath, [presentProgram, ...args], {
-      env: baseEnv(env),
-    });
+  constructor(
+    args: readonly string[],
+    env: Readonly<Record<string, string>>,
+    { program = presentProgram, prefix = [] }: Pick<CommandOptions, 'program' | 'prefix'> = {},
+  ) {
+    const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
+    this.child = spawn(command, words, { env: baseEnv(env) });
     this.child.stdin.on('error', () => {}); // it may end before it has read everything
     this.child.stdout.on('data', (chunk: Buffer) => {
       this.#stdout += chunk.toString('latin1');
@@ -64,6 +67,10 @@ export class CommandProcess {
     this.child.stderr.on('data', (chunk: Buffer) => {
       this.#stderr += chunk.toString('latin1');
     });
+  }
+
+  get stderr(): string {
+    return this.#stderr;
   }
 
   /** Waits until the command has printed this text to stdout or stderr. */

@@ -1,5 +1,11 @@
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { Item, LeaseInfo, RangeEntry, WatchMessage } from '../../../src/client/kv-api.ts';
+import type {
+  ContactListeners,
+  Item,
+  LeaseInfo,
+  RangeEntry,
+  WatchMessage,
+} from '../../../src/client/kv-api.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { compilePattern } from '../../../src/shared/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
@@ -54,6 +60,8 @@ export class FakeSourceClient implements SourceClient {
   readonly load = new Map<string, FakeFeed<mokv.v1.StatsBucket>>();
   readonly happened = new Map<string, FakeFeed<mokv.v1.ClusterEvent>>();
   readonly watched = new FakeFeed<WatchMessage>();
+  /** Of every watch that was begun. */
+  readonly contacts: ContactListeners[] = [];
   readonly keys = new Map<string, Item>();
   readonly granted: LeaseInfo[] = [];
   pool: mokv.v1.IMembersResponse;
@@ -170,8 +178,9 @@ export class FakeSourceClient implements SourceClient {
 
   watch(
     { prefix, start }: { prefix?: string | undefined; start?: string | undefined },
-    call: Call & { fromRevision?: number | undefined } = {},
+    call: Call & ContactListeners & { fromRevision?: number | undefined } = {},
   ) {
+    this.contacts.push(call);
     const from = call.fromRevision === undefined ? '' : ` from ${call.fromRevision}`;
     return this.#stream('watch', `${prefix ?? start ?? ''}${from}`, this.watched, call.signal);
   }
