@@ -16,6 +16,8 @@ interface Profile {
   readonly purpose?: 'serverAuth' | 'clientAuth';
   /** Only for a certificate that signs none. */
   readonly isRsa?: boolean;
+  /** Those of the certificate that it renews. */
+  readonly keys?: webcrypto.CryptoKeyPair;
 }
 
 const dayMs = 86_400_000;
@@ -31,9 +33,10 @@ const rsa = {
 export async function issued(
   name: string,
   issuer?: Issued,
-  { isCa = issuer === undefined, days = 30, purpose, isRsa }: Profile = {},
+  { isCa = issuer === undefined, days = 30, purpose, isRsa, keys: kept }: Profile = {},
 ): Promise<Issued> {
-  const keys = await crypto.subtle.generateKey(isRsa ? rsa : algorithm, true, ['sign', 'verify']);
+  const keys =
+    kept ?? (await crypto.subtle.generateKey(isRsa ? rsa : algorithm, true, ['sign', 'verify']));
   const certificate = await x509.X509CertificateGenerator.create({
     subject: `CN=${name}`,
     issuer: `CN=${issuer?.name ?? name}`,

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { beforeAll, expect, it } from 'vitest';
+import { type Issued, issued } from '../../../test/support/issued-certificate.ts';
 import { TestAuthority } from '../../../test/support/server/tls-identities.ts';
 import { onRetired } from '../../shared/retired-connection.ts';
 import { OpenConnections } from './open-connections.ts';
@@ -19,14 +20,14 @@ beforeAll(async () => {
 });
 
 /** Opens a connection of alice. `look` says what has become of it. */
-function open(authorities: readonly X509Certificate[], nowMs = Date.now()) {
+function open(authorities: readonly X509Certificate[], nowMs = Date.now(), certificate = alice) {
   const connections = new OpenConnections(() => undefined);
   const socket = new PassThrough();
   let state = 'open';
   onRetired(socket, (reason) => {
     state = reason;
   });
-  connections.add(socket, alice, authorities, nowMs);
+  connections.add(socket, certificate, authorities, nowMs);
   return (trusted: readonly X509Certificate[], atMs: number): string => {
     connections.look(trusted, atMs);
     return socket.destroyed ? 'closed' : state;
@@ -40,6 +41,20 @@ it('retires a connection shortly before its certificate expires, and closes it t
   expect(look([ca], expiryMs - 5000)).toMatch(/^the certificate of "alice" expires on/);
   expect(look([ca], expiryMs)).toBe('closed');
   expect(open([ca], expiryMs - 3000)([ca], expiryMs - 1000)).toBe('open');
+});
+
+it('ends a connection when a CA above its certificate expires, unless that was renewed', async () => {
+  const root = await issued('root', undefined, { days: 1 });
+  const issuing = await issued('issuing', root, { isCa: true });
+  const renewed = await issued('root', undefined, { keys: root.keys });
+  const parsed = ({ pem }: Issued) => new X509Certificate(pem);
+  const [before, after] = [[root, issuing].map(parsed), [renewed, issuing].map(parsed)];
+  const bob = parsed(await issued('bob', issuing));
+  const expiryMs = parsed(root).validToDate.getTime();
+  const look = open(before, Date.now(), bob);
+  expect(look(before, expiryMs - 6000)).toBe('open');
+  expect(look(before, expiryMs)).toMatch(/^the certificate of "root" expires on/);
+  expect(open(before, Date.now(), bob)(after, expiryMs)).toBe('open');
 });
 
 it('ends a connection whose CA is dropped, and no other', () => {

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
+import { chainAbove, firstToEnd, isSameAuthority, issuerOf } from '../../pki/certificate-chain.ts';
 import { notAfterOf } from '../../shared/certificate-validity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { retireConnection } from '../../shared/retired-connection.ts';
@@ -13,8 +13,11 @@ const limits = {
 interface OpenConnection {
   /** The common name in the certificate of the other side. */
   readonly name: string;
-  readonly expiryMs: number;
-  readonly retireAtMs: number;
+  readonly certificate: X509Certificate;
+  readonly openedMs: number;
+  /** That certificate, or the CA above it that ends first. */
+  ending: X509Certificate;
+  retireAtMs: number;
   /** The CA in the CA file that has signed that certificate; undefined if an intermediate CA stands between. */
   readonly issuer: X509Certificate | undefined;
   /** The CAs that it was last found to be good for. */
@@ -24,8 +27,9 @@ interface OpenConnection {
 }
 
 /**
- * TLS verifies a certificate once. This ends a connection when its certificate expires or its CA is dropped: first the
- * connection is retired, so that whoever has a new certificate goes on with it and loses no call, and then closed.
+ * TLS verifies a certificate once. This ends a connection when its certificate or a CA above it expires, or its CA is
+ * dropped: first the connection is retired, so that whoever has a new certificate goes on with it and loses no call,
+ * and then closed.
  */
 export class OpenConnections {
   readonly #open = new Map<Duplex, OpenConnection>();
@@ -43,13 +47,11 @@ export class OpenConnections {
     nowMs: number,
   ): void {
     if (socket.destroyed) return;
-    const expiryMs = notAfterOf(certificate).getTime();
-    const earlyMs = expiryMs - limits.graceMs;
     this.#open.set(socket, {
-      name: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
-      expiryMs,
-      // Who connects this late has no newer certificate, and would only come again.
-      retireAtMs: nowMs < earlyMs ? earlyMs : expiryMs,
+      name: nameOf(certificate),
+      certificate,
+      openedMs: nowMs,
+      ...expiryOf(certificate, authorities, nowMs),
       issuer: issuerOf(certificate, authorities),
       authorities,
     });
@@ -60,6 +62,13 @@ export class OpenConnections {
   look(authorities: readonly X509Certificate[], nowMs: number): void {
     for (const [socket, connection] of this.#open) {
       if (connection.end === undefined) {
+        // A CA may have been renewed since.
+        if (nowMs >= connection.retireAtMs) {
+          Object.assign(
+            connection,
+            expiryOf(connection.certificate, authorities, connection.openedMs),
+          );
+        }
         const reason = reasonToEnd(connection, authorities, nowMs);
         connection.authorities = authorities;
         if (reason === undefined) continue;
@@ -82,13 +91,38 @@ export class OpenConnections {
   }
 }
 
+function expiryOf(
+  certificate: X509Certificate,
+  authorities: readonly X509Certificate[],
+  openedMs: number,
+): Pick<OpenConnection, 'ending' | 'retireAtMs'> {
+  // TLS has found a way around those that had expired already.
+  const valid = [...authorities, ...sentWith(certificate)].filter(
+    (one) => notAfterOf(one).getTime() > openedMs,
+  );
+  const ending = firstToEnd([certificate, ...chainAbove(certificate, valid)]) ?? certificate;
+  const expiryMs = notAfterOf(ending).getTime();
+  const earlyMs = expiryMs - limits.graceMs;
+  // Who connects this late has no newer certificate, and would only come again.
+  return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
+}
+
+/** The intermediate CAs that the other side has sent with its certificate. */
+function sentWith({ issuerCertificate: next }: X509Certificate): X509Certificate[] {
+  return next === undefined ? [] : [next, ...sentWith(next)];
+}
+
+function nameOf({ subject }: X509Certificate): string {
+  return /^CN=(.*)$/m.exec(subject)?.[1] ?? '';
+}
+
 function reasonToEnd(
-  { name, expiryMs, retireAtMs, issuer, authorities: before }: OpenConnection,
+  { name, ending, retireAtMs, issuer, authorities: before }: OpenConnection,
   authorities: readonly X509Certificate[],
   nowMs: number,
 ): string | undefined {
   if (nowMs >= retireAtMs) {
-    return `the certificate of ${quoted(name)} expires on ${new Date(expiryMs).toISOString()}`;
+    return `the certificate of ${quoted(nameOf(ending))} expires on ${notAfterOf(ending).toISOString()}`;
   }
   if (authorities === before) return undefined;
   const isKept = (old: X509Certificate) => authorities.some((one) => isSameAuthority(one, old));
