@@ -25,7 +25,7 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     server = createServer({ noDelay: true }, (socket) => {
       sockets.add(socket);
       socket.on('error', () => {}); // it closes connections as it likes
-      new Http2Socket(socket, { opened: servePage, settingsReceived: () => {}, expired: () => {} });
+      new Http2Socket(socket, { opened: servePage, settingsReceived: () => {} });
     });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');

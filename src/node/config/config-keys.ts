@@ -364,7 +364,7 @@ export const configKeys = {
   'watches-per-user-max': {
     topic: 'limits',
     rule: countRule(1, 100_000),
-    default: '1000',
+    default: '10000',
     help: 'number of watches that one user may have open',
   },
   'watches-max': {

@@ -59,7 +59,7 @@ it('shows every key with its value and its source', async () => {
     'store-bytes-max           0                        default',
     'writes-per-user-max       4096                     default',
     'lists-per-user-max        4                        default',
-    'watches-per-user-max      1000                     default',
+    'watches-per-user-max      10000                    default',
     'watches-max               20000                    default',
     'connections-max           2048                     default',
     'connections-per-addr-max  1024                     default',

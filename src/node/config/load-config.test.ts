@@ -63,7 +63,7 @@ describe('loadConfig without a file', () => {
         storeBytesMax: 0,
         writesPerUserMax: 4096,
         listsPerUserMax: 4,
-        watchesPerUserMax: 1000,
+        watchesPerUserMax: 10_000,
         watchesMax: 20_000,
         connectionsMax: 2048,
         connectionsPerAddressMax: 1024,

@@ -206,6 +206,7 @@ class TestNode {
     });
     this.forwarding.start([set], {
       node: this,
+      startedMs: 0,
       authentication: { userOf: () => expect.fail('the user is known') },
       authorization: await allowAll(),
       audit: new FakeAudit(),

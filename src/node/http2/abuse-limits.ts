@@ -10,8 +10,14 @@ const limits = {
   /** The same for frames that have no effect. */
   idleFramesMax: 10_000,
   idleFramesPerSecond: 330,
-  /** So many more of them may come with each request: a cancellation that crosses the answer, a priority. */
+  /**
+   * Each request allows so many more of them, at any later time: a priority, a cancellation. A
+   * client may cancel all its watches at once, days after it made them.
+   */
   idleFramesPerRequest: 4,
+  /** The same for the windows that SETTINGS change, which are those of all open streams. */
+  changedWindowsMax: 4_000_000,
+  changedWindowsPerSecond: 1_000_000,
 } as const;
 
 /**
@@ -22,6 +28,11 @@ const limits = {
 export class AbuseLimits {
   readonly #faults = new RateLimit(limits.faultsMax, limits.faultsPerSecond);
   readonly #idleFrames = new RateLimit(limits.idleFramesMax, limits.idleFramesPerSecond);
+  readonly #changedWindows = new RateLimit(
+    limits.changedWindowsMax,
+    limits.changedWindowsPerSecond,
+  );
+  #idleFramesOfRequests = 0;
   nowMs = 0;
 
   /** @throws ConnectionError when the limit is exceeded */
@@ -30,12 +41,20 @@ export class AbuseLimits {
   }
 
   countRequest(): void {
-    this.#idleFrames.giveBack(limits.idleFramesPerRequest);
+    this.#idleFramesOfRequests += limits.idleFramesPerRequest;
   }
 
   /** @throws ConnectionError when the limit is exceeded */
   countIdleFrame(): void {
-    if (!this.#idleFrames.take(this.nowMs)) throw enhanceYourCalm('too many frames say nothing');
+    if (this.#idleFramesOfRequests > 0) this.#idleFramesOfRequests -= 1;
+    else if (!this.#idleFrames.take(this.nowMs))
+      throw enhanceYourCalm('too many frames say nothing');
+  }
+
+  /** @throws ConnectionError when the limit is exceeded */
+  countChangedWindows(streams: number): void {
+    if (!this.#changedWindows.take(this.nowMs, streams))
+      throw enhanceYourCalm('the windows change too often');
   }
 }
 
@@ -52,17 +71,13 @@ export class RateLimit {
     this.#left = burst;
   }
 
-  giveBack(tokens: number): void {
-    this.#left = Math.min(this.#left + tokens, this.#burst);
-  }
-
-  /** Takes one token. @returns false when none is left. */
-  take(nowMs: number): boolean {
+  /** @returns false when not so many tokens are left. */
+  take(nowMs: number, tokens = 1): boolean {
     const regained = Math.max(nowMs - this.#atMs, 0) * this.#perMs;
     this.#left = Math.min(this.#left + regained, this.#burst);
     this.#atMs = nowMs;
-    if (this.#left < 1) return false;
-    this.#left -= 1;
+    if (this.#left < tokens) return false;
+    this.#left -= tokens;
     return true;
   }
 }

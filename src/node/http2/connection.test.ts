@@ -129,13 +129,11 @@ describe('ServerConnection', () => {
     expect(connection.core.isFinished).toBe(true);
   });
 
-  it('answers pings, and tells of answers to its own', () => {
+  it('answers pings, and sends its own', () => {
     const connection = TestConnection.settled();
     connection.receive(frame(frameType.ping, 0, 0, Buffer.from('12345678')));
     connection.core.ping();
     expect(connection.take()).toEqual(['PING 0 ack 12345678', 'PING 0 mokvping']);
-    connection.receive(frame(frameType.ping, ack, 0, Buffer.from('mokvping')));
-    expect(connection.events).toEqual(['ponged']);
   });
 
   it('ignores what it does not know', () => {

@@ -17,7 +17,7 @@ import {
   windowBytesMax,
 } from './protocol.ts';
 import { listBytesMax, RequestFields } from './request-fields.ts';
-import { concurrentStreamsMax } from './stream-table.ts';
+import { initialStreamsMax } from './stream-limit.ts';
 import { type StreamOpened, Streams } from './streams.ts';
 
 /** What a connection reports. */
@@ -25,8 +25,6 @@ export interface ConnectionEvents {
   readonly opened: StreamOpened;
   /** The peer has sent its preface and its first SETTINGS. */
   settingsReceived(): void;
-  /** The peer has acknowledged a PING of this server. */
-  pingAcknowledged(): void;
   /** `takeOutput` has something to return, for the first time since its last call. */
   hasOutput(): void;
 }
@@ -62,7 +60,7 @@ export class ServerConnection {
   /** Sends the server's preface. */
   start(): void {
     this.#writer.settings([
-      [setting.maxConcurrentStreams, concurrentStreamsMax],
+      [setting.maxConcurrentStreams, initialStreamsMax],
       [setting.initialWindowSize, streamWindowBytes],
       [setting.maxHeaderListSize, listBytesMax],
     ]);
@@ -73,8 +71,18 @@ export class ServerConnection {
    * Whether nothing more will arrive or be sent. The socket is closed once the output is written.
    */
   get isFinished(): boolean {
-    const isDrained = this.#state === 'closing' && this.#streams.isEmpty;
+    const isDrained = this.#state === 'closing' && this.#streams.size === 0;
     return isDrained || this.#state === 'finished';
+  }
+
+  /** The most streams that the peer has open, or can open by a limit that it may still go by. */
+  get streamsHeld(): number {
+    return Math.max(this.#streams.size, this.#streams.limit.max);
+  }
+
+  /** Changes how many streams the peer may have open. Those that are open go on. */
+  limitStreams(max: number): void {
+    if (!this.isFinished) this.#streams.limit.change(max);
   }
 
   /** @param nowMs the time of a clock that never goes back */
@@ -232,12 +240,14 @@ export class ServerConnection {
     if ((frame.flags & flag.ack) !== 0) {
       if (frame.end !== frame.start) throw frameSizeError('SETTINGS');
       this.#abuse.countIdleFrame();
+      this.#streams.limit.settingsAcknowledged();
       return;
     }
     const windowBytes = initialWindowIn(frame);
     this.#writer.settingsAck(); // before what is sent because of them
-    const { sendFlow } = this.#streams;
-    if (windowBytes !== undefined) sendFlow.changeStreamWindow(windowBytes, this.#streams.all());
+    if (windowBytes === undefined) return;
+    this.#abuse.countChangedWindows(this.#streams.size);
+    this.#streams.sendFlow.changeStreamWindow(windowBytes, this.#streams.all());
   }
 
   #ping({ streamId, flags, bytes, start, end }: Frame): void {
@@ -248,7 +258,6 @@ export class ServerConnection {
       this.#writer.ping(flag.ack, payload);
       return;
     }
-    this.#events.pingAcknowledged();
     if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.#acceptNoMore();
   }
 

@@ -8,10 +8,11 @@ import {
   number,
   requestBlock,
   requestHeaders,
+  setting,
 } from '../../../test/support/transport/http2-frames.ts';
 import { RateLimit } from './abuse-limits.ts';
 import { encodeHeaderBlock } from './hpack-encoder.ts';
-import { flag, frameType } from './protocol.ts';
+import { flag, frameType, setting as settingId } from './protocol.ts';
 
 const { endStream, ack } = flag;
 const message = Buffer.from('message');
@@ -20,7 +21,7 @@ describe('a hostile peer of a ServerConnection', () => {
   it.each<[what: string, perRound: number, round: (index: number) => Buffer[]]>([
     [
       'resets a stream that is closed',
-      10_000,
+      10_004,
       (index) => [
         ...(index === 0 ? [requestHeaders(1)] : []),
         frame(frameType.rstStream, 0, 1, number(8)),
@@ -37,7 +38,7 @@ describe('a hostile peer of a ServerConnection', () => {
     ['opens malformed streams', 1000, (index) => [requestHeaders(2 * index + 1, { A: 'b' })]],
     [
       'sends empty data',
-      10_000,
+      10_004,
       (index) => (index === 0 ? [requestHeaders(1)] : [data(1, Buffer.alloc(0))]),
     ],
     ['sends priorities', 10_000, () => [frame(frameType.priority, 0, 1, Buffer.alloc(5))]],
@@ -62,6 +63,26 @@ describe('a hostile peer of a ServerConnection', () => {
       connection.take();
     }
     expect(connection.core.isFinished).toBe(false);
+  });
+
+  it('may cancel any number of streams at once, and go on sending on as many that the server has ended', () => {
+    const { connection, ids } = withOpenStreams(24_000);
+    const ended = ids.splice(0, 2000);
+    for (const id of ended) connection.answer(id, '');
+    connection.take();
+    for (const id of ended) connection.receive(data(id, message, endStream));
+    for (const id of ids) connection.receive(frame(frameType.rstStream, 0, id, number(8)));
+    expect(connection.core.isFinished).toBe(false);
+  });
+
+  it('is told to calm down when it changes the windows of many streams again and again', () => {
+    const { connection } = withOpenStreams(2000);
+    const change = (bytes: number) =>
+      frame(frameType.settings, 0, 0, setting(settingId.initialWindowSize, bytes));
+    for (let count = 0; count < 2000; count += 1) connection.receive(change(count));
+    expect(connection.core.isFinished).toBe(false);
+    connection.receive(change(0));
+    expect(connection.take().at(-1)).toMatch(/^GOAWAY 0 last \d+ code 11 /);
   });
 
   it.each([
@@ -141,3 +162,12 @@ it('lets so many pass at once, and then as many as time gives back', () => {
   };
   expect([0, 499, 500, 1500, 100_000].map(passed)).toEqual([3, 0, 1, 2, 3]);
 });
+
+function withOpenStreams(count: number) {
+  const connection = TestConnection.settled();
+  const ids = Array.from({ length: count }, (_, index) => 2 * index + 1);
+  connection.core.limitStreams(count);
+  for (const id of ids) connection.receive(requestHeaders(id));
+  expect(connection.streams.size).toBe(count);
+  return { connection, ids };
+}

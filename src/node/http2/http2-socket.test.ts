@@ -40,9 +40,7 @@ class Echo {
     const settled = () => {
       this.settled += 1;
     };
-    this.served.push(
-      new Http2Socket(socket, { opened, settingsReceived: settled, expired: () => {} }),
-    );
+    this.served.push(new Http2Socket(socket, { opened, settingsReceived: settled }));
   };
 
   #open(stream: ServerStream, { path, timeout }: RequestFields): void {

@@ -11,24 +11,22 @@ const limits = {
   unsentBytesMax: 256 * 1024,
   /** How long the client may take to close its side after the last frame. */
   lingerMs: 1000,
-  keepAliveMs: 60_000,
-  keepAliveTimeoutMs: 20_000,
-  /** After this time the client must reconnect, so that its certificate is verified again. */
-  connectionAgeMs: 60 * 60 * 1000,
-  /** Then the calls that have no end of their own are ended, and after `lastCallsMs` the others. */
-  connectionAgeGraceMs: 60_000,
-  lastCallsMs: 10 * 60_000,
-  /** The share by which the age varies at random. */
-  connectionAgeJitter: 0.1,
+  /**
+   * A PING finds a host that is gone, because TCP gives up on it, and waits out a network that is down for minutes.
+   * It is sent before the keep-alive of TCP would begin (rpc-listener.ts), to which Node gives only ten seconds.
+   */
+  pingMs: 25_000,
+  /** A client that is merely held up answers no PING either. It has as long as at etcd. */
+  silentMs: 2 * 60 * 60 * 1000,
 } as const;
+
+export const { silentMs } = limits;
 
 export interface Http2SocketEvents {
   /** The same as in ConnectionEvents. */
   opened(stream: ServerStream, fields: RequestFields): void;
   /** The same as in ConnectionEvents. */
   settingsReceived(): void;
-  /** The connection is to end, because of its age. Calls that could go on for ever must end. */
-  expired(): void;
 }
 
 /**
@@ -40,24 +38,32 @@ export class Http2Socket {
   readonly #socket: Socket;
   readonly #connection: ServerConnection;
   readonly #timers: NodeJS.Timeout[];
-  #pongDue: NodeJS.Timeout | undefined;
+  #unansweredPings = 0;
   #isEnding = false;
 
-  constructor(socket: Socket, { opened, settingsReceived, expired }: Http2SocketEvents) {
+  constructor(socket: Socket, { opened, settingsReceived }: Http2SocketEvents) {
     this.#socket = socket;
     this.#connection = new ServerConnection({
       opened,
       settingsReceived,
-      pingAcknowledged: () => clearTimeout(this.#pongDue),
       hasOutput: () => setImmediate(flush, this),
     });
-    this.#timers = [setInterval(() => this.#ping(), limits.keepAliveMs).unref()];
-    limitAge(socket, () => this.close(), expired);
+    this.#timers = [setInterval(() => this.#ping(), limits.pingMs).unref()];
     socket.on('data', (chunk: Buffer) => this.#receive(chunk));
     socket.on('drain', () => this.#drained());
     socket.once('close', () => this.#closed());
     socket.resume();
     this.#connection.start();
+  }
+
+  /** The same as in ServerConnection. */
+  get streamsHeld(): number {
+    return this.#connection.streamsHeld;
+  }
+
+  /** The same as in ServerConnection. */
+  limitStreams(max: number): void {
+    this.#connection.limitStreams(max);
   }
 
   /** Asks the client to disconnect. Open calls may end normally. */
@@ -96,6 +102,7 @@ export class Http2Socket {
   }
 
   #receive(chunk: Buffer): void {
+    this.#unansweredPings = 0;
     this.#connection.receive(chunk, performance.now());
     this.#endIfFinished();
   }
@@ -110,40 +117,17 @@ export class Http2Socket {
 
   #closed(): void {
     for (const timer of this.#timers) clearTimeout(timer);
-    clearTimeout(this.#pongDue);
     this.#isEnding = true;
     this.#connection.lost();
   }
 
-  /** Ends the connection if nothing arrives after a PING, because the client is gone then. */
   #ping(): void {
-    const { bytesRead } = this.#socket;
-    this.#connection.ping();
-    this.#pongDue = setTimeout(() => {
-      if (this.#socket.bytesRead === bytesRead) this.#socket.destroy();
-    }, limits.keepAliveTimeoutMs).unref();
+    if (this.#unansweredPings * limits.pingMs >= limits.silentMs) this.#socket.destroy();
+    else this.#connection.ping();
+    this.#unansweredPings += 1;
   }
-}
-
-/** Has an old connection closed, then its endless calls ended, and at last destroys it. */
-export function limitAge(socket: Socket, close: () => void, expired: () => void): void {
-  const ageMs = connectionAgeMs();
-  const timers = [
-    setTimeout(close, ageMs).unref(),
-    setTimeout(expired, ageMs + limits.connectionAgeGraceMs).unref(),
-    setTimeout(() => socket.destroy(), ageMs + limits.lastCallsMs).unref(),
-  ];
-  socket.once('close', () => {
-    for (const timer of timers) clearTimeout(timer);
-  });
 }
 
 function flush(socket: Http2Socket): void {
   socket.flush();
-}
-
-/** The age varies, so that clients that connected together do not all reconnect together. */
-function connectionAgeMs(): number {
-  const jitter = limits.connectionAgeJitter * (2 * Math.random() - 1);
-  return limits.connectionAgeMs * (1 + jitter);
 }

@@ -31,15 +31,33 @@ export class ServerStream implements SendingStream {
   reader: StreamReader | undefined;
   /** How many bytes of the declared content length are still to come. */
   declaredBytes: number | undefined;
-  isClosed = false;
   /** Whether the response is complete. It may not be sent yet. */
   isAnswered = false;
   readonly #host: StreamHost;
+  #isClosed = false;
+  #closed: (() => void) | undefined;
 
   constructor(id: number, send: SendState, host: StreamHost) {
     this.id = id;
     this.send = send;
     this.#host = host;
+  }
+
+  /** Whether both sides have ended, or the stream was aborted. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Calls the listener when the stream is closed, at once if it is. There is only one listener. */
+  onClosed(listener: () => void): void {
+    if (this.isClosed) listener();
+    else this.#closed = listener;
+  }
+
+  /** For the host, which has forgotten the stream. */
+  close(): void {
+    this.#isClosed = true;
+    this.#closed?.();
   }
 
   /** Called once. @param block the header block of the response */

@@ -1,21 +1,13 @@
 import { ChurningMap } from '../../shared/churning-map.ts';
 import type { ServerStream } from './server-stream.ts';
 
-const limits = {
-  concurrentStreamsMax: 256,
-  /** Streams that this server reset and whose peer may not know it yet. */
-  recentlyResetMax: 1024,
-} as const;
-
-export const { concurrentStreamsMax } = limits;
-
 /** Why there is no stream with a given id. */
 export type Absence =
   /** The peer has not opened it yet. */
   | 'idle'
   /**
-   * This server reset or never accepted it. The peer may still send frames that it sent before it
-   * knew.
+   * This server may have reset it, or never accepted it. The peer may still send frames that it
+   * sent before it knew.
    */
   | 'ignored'
   /** The peer skipped this id when it opened a later stream (RFC 9113 §5.1.1). */
@@ -25,8 +17,9 @@ export type Absence =
 /** The open streams of a connection, and the state of all other ids (RFC 9113 §5.1). */
 export class StreamTable {
   readonly #open = new ChurningMap<number, ServerStream>();
-  readonly #recentlyReset = new Set<number>();
   #lastId = 0;
+  /** Any number of streams may be reset at once, so all closed ones up to the highest count as reset. */
+  #lastResetId = 0;
   #skippedFrom = 0;
   #acceptedMax = Number.POSITIVE_INFINITY;
 
@@ -35,12 +28,8 @@ export class StreamTable {
     return Math.min(this.#lastId, this.#acceptedMax);
   }
 
-  get isEmpty(): boolean {
-    return this.#open.size === 0;
-  }
-
-  get isFull(): boolean {
-    return this.#open.size >= limits.concurrentStreamsMax;
+  get size(): number {
+    return this.#open.size;
   }
 
   get(id: number): ServerStream | undefined {
@@ -53,7 +42,7 @@ export class StreamTable {
 
   absence(id: number): Absence {
     if (id % 2 === 0 || id > this.#lastId) return 'idle';
-    if (id > this.#acceptedMax || this.#recentlyReset.has(id)) return 'ignored';
+    if (id > this.#acceptedMax || id <= this.#lastResetId) return 'ignored';
     return id >= this.#skippedFrom && id < this.#lastId ? 'skipped' : 'closed';
   }
 
@@ -73,12 +62,7 @@ export class StreamTable {
 
   /** The stream was reset or never accepted. Late frames of the peer are ignored. */
   ignore(id: number): void {
-    this.#recentlyReset.add(id);
-    if (this.#recentlyReset.size <= limits.recentlyResetMax) return;
-    for (const oldest of this.#recentlyReset) {
-      this.#recentlyReset.delete(oldest);
-      return;
-    }
+    this.#lastResetId = Math.max(this.#lastResetId, id);
   }
 
   /** Streams that the peer opens after this are not accepted. */

@@ -13,6 +13,7 @@ import {
 } from './protocol.ts';
 import type { RequestFields } from './request-fields.ts';
 import { ServerStream, type StreamHost } from './server-stream.ts';
+import { StreamLimit } from './stream-limit.ts';
 import { StreamTable } from './stream-table.ts';
 
 /** The stream of a header block, and whether the peer's side of it ends. */
@@ -33,6 +34,7 @@ export type StreamOpened = (stream: ServerStream, fields: RequestFields) => void
  */
 export class Streams implements StreamHost {
   readonly sendFlow: SendFlow;
+  readonly limit: StreamLimit;
   readonly #receiveFlow: ReceiveFlow;
   readonly #streams = new StreamTable();
   readonly #writer: FrameWriter;
@@ -47,11 +49,12 @@ export class Streams implements StreamHost {
     this.#abuse = abuse;
     this.#opened = opened;
     this.sendFlow = new SendFlow(writer);
+    this.limit = new StreamLimit(writer);
     this.#receiveFlow = new ReceiveFlow(writer);
   }
 
-  get isEmpty(): boolean {
-    return this.#streams.isEmpty;
+  get size(): number {
+    return this.#streams.size;
   }
 
   get lastAcceptedId(): number {
@@ -183,7 +186,7 @@ export class Streams implements StreamHost {
 
   #refusalOf(fields: RequestFields): ErrorCode | undefined {
     if (!fields.isRequest) return errorCode.protocolError;
-    return this.#streams.isFull ? errorCode.refusedStream : undefined;
+    return this.size >= this.limit.max ? errorCode.refusedStream : undefined;
   }
 
   #refuse(streamId: number, code: ErrorCode): void {
@@ -271,7 +274,7 @@ export class Streams implements StreamHost {
   }
 
   #forget(stream: ServerStream): void {
-    stream.isClosed = true;
+    stream.close();
     this.#streams.remove(stream.id);
     this.sendFlow.drop(stream);
     this.#receiveFlow.drop(stream.receive);

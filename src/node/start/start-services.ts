@@ -134,6 +134,7 @@ export async function startServices(
     ],
     probes: probeRpcs({ ...options, ...keys, limits: config.limits }),
     gate: gates.ofClients,
+    limits: config.limits,
     log,
   };
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
@@ -189,6 +190,7 @@ function gatesOf(options: StartServicesOptions): Gates {
   };
   const ofClients: Gate = {
     node,
+    startedMs: performance.now(),
     authentication:
       config.security === undefined ? anonymousAuthentication : new Authentication(Date.now),
     authorization,

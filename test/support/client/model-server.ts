@@ -128,7 +128,9 @@ export class ModelServer {
     const server = startGrpcServer({
       credentials: (await readTlsFiles(files, protocol)).credentials,
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
+      limits,
       gate: {
+        startedMs: 0,
         ...{ node, authorization, audit, authentication: anonymousAuthentication },
         record: () => undefined,
       },

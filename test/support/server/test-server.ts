@@ -64,7 +64,7 @@ const serviceLimits: ServiceLimits = {
   storeBytesMax: 0,
   writesPerUserMax: 4096,
   listsPerUserMax: 4,
-  watchesPerUserMax: 1000,
+  watchesPerUserMax: 10_000,
   watchesMax: 20_000,
 };
 
@@ -83,6 +83,8 @@ export class TestServer {
   readonly alarms = new Alarms(this.log, this.journal);
   readonly calls: CallRecord[] = [];
   readonly directory: string;
+  readonly limits: ServiceLimits;
+  readonly startedMs = performance.now();
   readonly rpcs: Rpc[];
   readonly probes: Rpc[];
   readonly readiness: Readiness;
@@ -106,14 +108,14 @@ export class TestServer {
     this.directory = directory;
     this.readiness = new Readiness(this.node, 10);
     this.statistics = new Statistics(() => this.node.status());
-    const allLimits = { ...serviceLimits, ...limits };
+    this.limits = { ...serviceLimits, ...limits };
     const keys = keyContextOf({
       node: this.node,
       authorization: this.#access,
       hasCaughtUp: () => this.readiness.hasCaughtUp,
       statistics: this.statistics,
       audit: this.audit,
-      limits: allLimits,
+      limits: this.limits,
     });
     const { node, membership, administration, inspection, journal, statistics, readiness } = this;
     const operators = {
@@ -126,7 +128,7 @@ export class TestServer {
       ...etcdRpcs({
         ...operators,
         ...keys,
-        limits: allLimits,
+        limits: this.limits,
         scheme: 'https',
         leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
       }),
@@ -153,7 +155,7 @@ export class TestServer {
       readiness,
       alarms: this.alarms,
       metrics: { registry: new Registry() },
-      limits: allLimits,
+      limits: this.limits,
       failure: () => undefined,
     });
     this.rpcs = [...rpcs, ...healthRpcs(this.readiness, rpcs, 256)];
@@ -257,6 +259,7 @@ export class TestServer {
     log.lines.length = 0;
     const writeLine = accessLog(log);
     const gate: Gate = {
+      startedMs: this.startedMs,
       node: this.node,
       authentication: new Authentication(Date.now),
       authorization: this.#authorization,
@@ -272,6 +275,7 @@ export class TestServer {
       rpcs: this.rpcs,
       probes: this.probes,
       gate,
+      limits: this.limits,
       log,
     });
     this.#listener = await listenRpc({

@@ -24,7 +24,6 @@ export class TestConnection {
     this.core = new ServerConnection({
       opened: (stream, { method, path }) => this.#opened(stream, `${method} ${path}`),
       settingsReceived: () => this.events.push('settled'),
-      pingAcknowledged: () => this.events.push('ponged'),
       hasOutput: () => undefined,
     });
     this.core.start();

@@ -177,6 +177,7 @@ async function keepAlive(
   requests: AsyncIterable<pb.LeaseKeepAliveRequest>,
   stream: ResponseStream<pb.ILeaseKeepAliveResponse>,
 ): Promise<void> {
+  call.countAsLasting('keepAlive');
   const failed = Promise.withResolvers<never>();
   const answerAll = async (): Promise<void> => {
     let answered = Promise.resolve();

@@ -134,6 +134,7 @@ class Contender {
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
     const { leaderCalls, watches } = this.#context;
     using _place = watches.take(this.#call.user);
+    this.#call.countAsLasting('watch');
     const { name, value = null } = request;
     const lease =
       request.lease ||

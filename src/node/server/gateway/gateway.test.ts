@@ -10,6 +10,7 @@ p, root, *, consume
 p, root, cluster, admin
 p, reader, app/*, consume
 `;
+const hourMs = 3_600_000;
 const key = btoa('app/a');
 const watchKey = JSON.stringify({ create_request: { key } });
 
@@ -169,6 +170,18 @@ describe.each(httpVersions)('over %s', (version) => {
     expect(await watch.next()).toBeUndefined();
   });
 
+  it('keeps a watch for days', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    using reader = await clientOf('reader');
+    const watch = reader.stream('/v3/watch');
+    watch.request.end(watchKey);
+    await watch.next();
+    vi.advanceTimersByTime(72 * hourMs);
+    vi.useRealTimers();
+    server.node.put('app/a', '');
+    expect(await watch.next()).toMatchObject({ result: { events: [{ kv: { key } }] } });
+  });
+
   it('ends the watch of a caller that leaves', async () => {
     using reader = await clientOf('reader');
     const watch = reader.stream('/v3/watch');
@@ -214,7 +227,7 @@ describe('a connection of HTTP/1.1', () => {
     socket.write(`${get('/version')}GET /`);
     await new Promise((answered) => socket.once('data', answered));
     await vi.waitFor(() => {
-      vi.advanceTimersByTime(10_000);
+      vi.advanceTimersByTime(hourMs);
       expect(socket.closed).toBe(true);
     }, 10_000);
   });

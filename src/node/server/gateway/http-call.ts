@@ -64,6 +64,10 @@ export class HttpCall implements CallStream {
     if (this.#unreadBytes === 0) this.#allRead?.();
   }
 
+  onClosed(listener: () => void): void {
+    this.#exchange.onClosed?.(listener);
+  }
+
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void {
     const messages = new MessageSplitter((message) => this.#queue(this.#form.pageOf(message)));
     if (!this.isOver) messages.push(frames);

@@ -14,6 +14,8 @@ export interface HttpExchange {
   readBy(reader: StreamReader): void;
   /** The reader has read this many bytes, so as many more may arrive. */
   read(bytes: number): void;
+  /** As in CallStream. Only the streams of HTTP/2 are counted, so only they have it. */
+  onClosed?(listener: () => void): void;
   sendHead(status: number, headers: Readonly<Record<string, string>>): void;
   /** Resolves when the bytes were handed to the socket, or never will be. */
   sendData(bytes: Buffer): Promise<void>;
@@ -33,6 +35,7 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
       stream.reader = reader;
     },
     read: (bytes) => stream.read(bytes),
+    onClosed: (listener) => stream.onClosed(listener),
     sendHead: (status, headers) =>
       stream.sendHead(encodeHeaderBlock([[':status', `${status}`], ...Object.entries(headers)])),
     sendData: (bytes) => new Promise((sent) => stream.sendData(bytes, sent)),

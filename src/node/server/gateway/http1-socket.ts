@@ -1,40 +1,32 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { streamWindowBytes } from '../../http2/flow-control.ts';
-import { limitAge } from '../../http2/http2-socket.ts';
+import { silentMs } from '../../http2/http2-socket.ts';
 import { listBytesMax } from '../../http2/request-fields.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange, RequestHead } from './http-exchange.ts';
 
 const limits = {
-  /** From the end of a response to the end of the next request's head. Go's client keeps a connection for 90 s. */
-  idleMs: 120_000,
   /** Requests that a client has sent without waiting for their responses. */
   pipelinedMax: 128,
 } as const;
 
-export interface Http1SocketEvents {
-  opened(exchange: HttpExchange): void;
-  /** The connection is to end, because of its age. Calls that could go on for ever must end. */
-  expired(): void;
-}
-
 /** Serves HTTP/1.1 on a socket from which nothing has been read, one request at a time. */
 export class Http1Socket {
   readonly #socket: Socket;
-  readonly #opened: Http1SocketEvents['opened'];
+  readonly #opened: (exchange: HttpExchange) => void;
+  /** Runs from the end of a response to the end of the next request's head. */
   readonly #idle: NodeJS.Timeout;
   /** The first one is being served. */
   readonly #responses: ServerResponse[] = [];
   #isClosing = false;
 
-  constructor(socket: Socket, { opened, expired }: Http1SocketEvents) {
+  constructor(socket: Socket, opened: (exchange: HttpExchange) => void) {
     this.#socket = socket;
     this.#opened = opened;
     // Node's own time limits only work in a server that listens.
-    this.#idle = setTimeout(() => this.#endIfIdle(), limits.idleMs).unref();
+    this.#idle = setTimeout(() => this.#endIfIdle(), silentMs).unref();
     socket.once('close', () => clearTimeout(this.#idle));
-    limitAge(socket, () => this.close(), expired);
     const options = { keepAliveTimeout: 0, maxHeaderSize: listBytesMax };
     createServer(options, (_, response) => this.#take(response)).emit('connection', socket);
     socket.resume();

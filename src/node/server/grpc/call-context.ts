@@ -14,6 +14,7 @@ import { type ClusterAction, clusterObject, type KeyAction } from '../access/pol
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import { checkKeySize } from '../keys/command-of-request.ts';
 import type { LocalNode } from '../local-node.ts';
+import type { LastingKind } from './lasting-calls.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { UserMemory } from './per-user-limits.ts';
 
@@ -67,6 +68,8 @@ export interface CallRecord {
 export interface Gate {
   readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader' | 'isHeldUp' | 'status'> &
     ClientAddresses;
+  /** When the node began to serve, by performance.now(). */
+  readonly startedMs: number;
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Authorization;
   readonly audit: AuditRecorder;
@@ -83,6 +86,8 @@ interface Call {
   readonly requiresLeader?: boolean;
   /** Undefined for a call that came from another node. */
   readonly memory?: UserMemory;
+  /** Undefined for such a call, too. */
+  countAsLasting?(user: string, kind: LastingKind): void;
   sendClusterId(id: string): void;
   getDeadline(): number;
   getPeer(): string;
@@ -158,16 +163,21 @@ export class CallContext {
 
   /** @throws NO_LEADER if the caller requires a leader, and this node has had none for longer than an election takes. */
   checkLeader(): void {
-    const { node } = this.#gate;
+    const { node, startedMs } = this.#gate;
     if (!this.#call.requiresLeader || node.leader !== undefined) return;
     const { raft } = node.status();
-    const { leaderContactMs = Number.POSITIVE_INFINITY } = raft;
+    const { leaderContactMs = performance.now() - startedMs } = raft;
     if (leaderContactMs >= scaled(electionMs, raft)) throw notLeader(undefined);
   }
 
   /** Whether the caller would rather fail than wait at a node without a leader. */
   get requiresLeader(): boolean {
     return this.#call.requiresLeader === true;
+  }
+
+  /** For a call that may last for any time, so that others do not wait for its stream. @throws RESOURCE_EXHAUSTED */
+  countAsLasting(kind: LastingKind): void {
+    this.#call.countAsLasting?.(this.user, kind);
   }
 
   /** @throws NOT_LEADER if the caller finds the leader itself. */

@@ -146,16 +146,17 @@ describe('CallServer', () => {
     expect((await ended)[0]).toMatchObject({ code: status.OK });
   });
 
-  it('ends a stream whose connection is too old, after it has answered what came before', async () => {
-    using _ = vi.spyOn(Math, 'random').mockReturnValue(0.5);
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    const stream = await openEcho();
-    stream.write({ key: 'a' });
-    expect(await nextKey(stream)).toBe('a');
-    vi.advanceTimersByTime(61 * 60_000);
-    vi.useRealTimers();
-    stream.resume();
-    expect((await once(stream, 'status'))[0]).toMatchObject({ code: status.OK });
+  it('gives a node that has just started the time of an election to find a leader', async () => {
+    server.node.hasLeader = false;
+    server.node.leaderContactMs = undefined;
+    const requiresLeader = Metadata.fromHttp2Headers({ hasleader: 'true' });
+    using now = vi.spyOn(performance, 'now').mockReturnValue(server.startedMs + 3990);
+    const early = await openEcho(requiresLeader);
+    early.write({ key: 'a' });
+    expect(await nextKey(early)).toBe('a');
+    early.end();
+    now.mockReturnValue(server.startedMs + 4010);
+    await expect((await openEcho(requiresLeader)).toArray()).rejects.toThrow(/UNAVAILABLE.*leader/);
   });
 
   it.each([
@@ -201,13 +202,15 @@ describe('CallServer', () => {
     expect(answers).toEqual([405, 415]);
   });
 
-  async function openEcho(): Promise<ClientDuplexStream<api.IGetRequest, api.GetResponse>> {
+  async function openEcho(
+    metadata = new Metadata(),
+  ): Promise<ClientDuplexStream<api.IGetRequest, api.GetResponse>> {
     const client = await server.connectAs('root');
     return client.makeBidiStreamRequest(
       echo.path,
       echo.requestSerialize,
       echo.responseDeserialize,
-      new Metadata(),
+      metadata,
     );
   }
 });

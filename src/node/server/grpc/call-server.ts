@@ -10,6 +10,7 @@ import { type HttpExchange, http2Exchange } from '../gateway/http-exchange.ts';
 import { Http1Socket } from '../gateway/http1-socket.ts';
 import type { UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
+import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
@@ -18,7 +19,8 @@ import { type Connection, TransportCall } from './transport-call.ts';
 const limits = {
   /**
    * A caller that cancels its calls may open others before the server has finished the cancelled ones. On each
-   * connection, so many may be unfinished (CVE-2023-44487, CVE-2025-8671).
+   * connection, so many may be unfinished (CVE-2023-44487, CVE-2025-8671). A lasting call is not among them: it keeps
+   * its place in `LastingCalls` until it is finished.
    */
   abandonedCallsMax: 1000,
 } as const;
@@ -77,13 +79,15 @@ const unknownMethod = 'unknown';
 export class CallServer {
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
+  readonly #streamPool: StreamPool;
   readonly #methods = new Map<string, Accept>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   /** The memory that each user takes, by the CN of the certificate. */
   readonly #memory = new Map<string, UserMemory>();
   #isClosed = false;
 
-  constructor(refuse: Refuse, serveHttp: ServeHttp) {
+  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits) {
+    this.#streamPool = new StreamPool(watchLimits);
     this.#serveHttp = serveHttp;
     this.#refuse = refuse;
   }
@@ -117,23 +121,14 @@ export class CallServer {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const connection: Connection = {
       ...{ peer, auth, memory: this.#memoryOf(auth, socket) },
-      ...{ abandonedCalls: 0, endless: new Set() },
+      ...{ lastingCalls: undefined, abandonedCalls: 0, endless: new Set() },
     };
-    const expired = () =>
-      endCalls(connection, 'the connection has reached its age: call again on a new one');
     const served =
       protocol === 'h2'
-        ? new Http2Socket(socket, {
-            opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
-            settingsReceived: () => settled?.(),
-            expired,
-          })
-        : new Http1Socket(socket, {
-            opened: (exchange) => {
-              settled?.();
-              this.#serveHttp(exchange, connection, this);
-            },
-            expired,
+        ? this.#serveHttp2(socket, connection, settled)
+        : new Http1Socket(socket, (exchange) => {
+            settled?.();
+            this.#serveHttp(exchange, connection, this);
           });
     onRetired(socket, (reason) => {
       served.close();
@@ -150,6 +145,16 @@ export class CallServer {
       socket.close(); // first, so that a caller whose call ends makes the next one elsewhere
       endCalls(connection, stopping);
     }
+  }
+
+  #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
+    const served = new Http2Socket(socket, {
+      opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
+      settingsReceived: () => settled?.(),
+    });
+    connection.lastingCalls = new LastingCalls(served, this.#streamPool);
+    socket.once('close', () => this.#streamPool.forget(served));
+    return served;
   }
 
   #memoryOf({ sslPeerCertificate }: Connection['auth'], socket: Socket): UserMemory {

@@ -13,6 +13,8 @@ export interface CallStream {
   readBy(reader: RequestReader): void;
   /** The reader has read this many bytes, so as many more may arrive. */
   read(bytes: number): void;
+  /** Calls the listener when nothing of the call is left in the connection, at once if that is so. There is only one. */
+  onClosed(listener: () => void): void;
   /** Must be called before anything is sent. */
   sendClusterId?(id: string): void;
   /** Sends the headers, unless they were sent or depend on the first message. */
@@ -55,6 +57,10 @@ export class GrpcStream implements CallStream {
 
   read(bytes: number): void {
     this.#stream.read(bytes);
+  }
+
+  onClosed(listener: () => void): void {
+    this.#stream.onClosed(listener);
   }
 
   sendClusterId(id: string): void {

@@ -9,6 +9,7 @@ import type { TlsCredentials } from '../access/tls-credentials.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer } from './call-server.ts';
+import type { WatchLimits } from './lasting-calls.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
 import type { Connection } from './transport-call.ts';
@@ -23,6 +24,7 @@ export interface PlainGrpcServerOptions {
   /** The methods behind the gateway's pages such as /health, which belong to no service. */
   readonly probes?: readonly Rpc[];
   readonly gate: Gate;
+  readonly limits: WatchLimits;
   readonly log: Logger;
 }
 
@@ -158,8 +160,9 @@ function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') 
   look();
 }
 
-function callServerOf({ rpcs, probes = [], gate, log }: PlainGrpcServerOptions): CallServer {
-  const server = new CallServer(refuseBy(gate), lazyGateway(log));
+function callServerOf(options: PlainGrpcServerOptions): CallServer {
+  const { rpcs, probes = [], gate, log } = options;
+  const server = new CallServer(refuseBy(gate), lazyGateway(log), options.limits);
   for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
 }

@@ -173,7 +173,7 @@ describe('a hostile client', () => {
     ]);
   });
 
-  it('opens no more than 256 streams at once', async () => {
+  it('has no more than 256 brief calls at once', async () => {
     await send(frame(getA), {}); // the server's settings have arrived before its answer
     expect(session.remoteSettings.maxConcurrentStreams).toBe(256);
   });

@@ -80,10 +80,9 @@ export class FrameReader {
     if (length < prefixBytes + messageBytes) return undefined;
     const from = this.#start + prefixBytes;
     this.#start = from + messageBytes;
-    return {
-      isCompressed: flags === compressedFlag,
-      bytes: this.#bytes.subarray(from, this.#start),
-    };
+    const bytes = this.#bytes.subarray(from, this.#start);
+    if (this.isEmpty) this.#bytes = nothing; // a stream may be idle for days
+    return { isCompressed: flags === compressedFlag, bytes };
   }
 
   /**

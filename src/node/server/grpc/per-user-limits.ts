@@ -26,6 +26,9 @@ export interface UserSemaphoreOptions {
   readonly perUserMax: number;
   /** The limit for all users together. */
   readonly totalMax?: number;
+  /** The configuration keys of these limits, for the hint. */
+  readonly perUserKey?: string;
+  readonly totalKey?: string;
 }
 
 /** Limits the concurrent calls of one kind, for each user and in total. */
@@ -40,14 +43,22 @@ export class UserSemaphore {
 
   /** @throws RESOURCE_EXHAUSTED */
   take(user: string): Disposable {
-    const { what, perUserMax, totalMax = Number.POSITIVE_INFINITY } = this.#options;
+    const {
+      what,
+      perUserKey,
+      totalKey,
+      perUserMax,
+      totalMax = Number.POSITIVE_INFINITY,
+    } = this.#options;
     const taken = this.#taken.get(user) ?? 0;
     if (taken >= perUserMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', `user "${user}" has ${taken} ${what} under way`);
+      throw new MokvError('RESOURCE_EXHAUSTED', `user "${user}" has ${taken} ${what} under way`, {
+        hint: perUserKey && `end some of them, or raise ${perUserKey}`,
+      });
     }
     if (this.#total >= totalMax) {
       throw new MokvError('RESOURCE_EXHAUSTED', `${this.#total} ${what} are under way`, {
-        hint: 'ask another server',
+        hint: totalKey ? `ask another server, or raise ${totalKey}` : 'ask another server',
       });
     }
     this.#taken.set(user, taken + 1);
@@ -73,8 +84,8 @@ export class UserMemory {
    * Updates the bytes of one incomplete request from `counted` to `heldBytes`. @returns the bytes that are counted for
    * it from then on. @throws RESOURCE_EXHAUSTED when the user has reached the limit; then the count stays as it was.
    */
-  countArriving(heldBytes: number, counted: number): number {
-    const due = heldBytes > limits.freeBytes ? heldBytes : 0;
+  countArriving(heldBytes: number, counted: number, freeBytes: number = limits.freeBytes): number {
+    const due = heldBytes > freeBytes ? heldBytes : 0;
     const bytes = this.#arrivingBytes + due - counted;
     if (due > counted && bytes > limits.arrivingBytesMax) {
       throw new MokvError(

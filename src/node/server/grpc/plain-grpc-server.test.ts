@@ -21,7 +21,9 @@ beforeEach(async () => {
   server = startPlainGrpcServer({
     rpcs,
     log,
+    limits: testServer.limits,
     gate: {
+      startedMs: 0,
       node: testServer.node,
       authentication: { userOf: () => 'anybody' },
       authorization,

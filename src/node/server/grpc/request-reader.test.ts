@@ -30,6 +30,18 @@ describe('requests that have arrived in part', () => {
   });
 });
 
+it('a lasting call has less room than others for a request that is not counted', async () => {
+  const memory = new UserMemory();
+  memory.countArriving(512 * 1024 * 1024, 0);
+  const [brief, lasting] = [readerOf(memory), readerOf(memory)];
+  const answers: unknown[] = [];
+  brief.onlyMessage((message) => answers.push(message));
+  lasting.expectSmallRequests();
+  for (const reader of [brief, lasting]) reader.received(part.subarray(0, 5000));
+  expect(answers).toEqual([]);
+  await expect(lasting.messages().next()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
+});
+
 it('a message that was taken counts no longer, though its stream stays open', async () => {
   const memory = new UserMemory();
   const whole = Buffer.concat([part, Buffer.alloc(5)]);

@@ -4,6 +4,11 @@ import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
 import { decompressed, type Frame, FrameReader } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 
+const limits = {
+  /** An incomplete request of a lasting call is counted from this size on, because a user may have thousands of them. */
+  smallBytesMax: 4 * 1024,
+} as const;
+
 /** Reads the messages that the caller of one call sends. */
 export class RequestReader implements StreamReader {
   readonly #stream: Pick<ServerStream, 'read'>;
@@ -19,6 +24,7 @@ export class RequestReader implements StreamReader {
   #isStopped = false;
   /** The bytes of this call that are counted in `#memory`. */
   #counted = 0;
+  #freeBytes: number | undefined;
   #failure: MokvError | undefined;
   #only: ((message: Buffer | MokvError) => void) | undefined;
   #onlyFrame: Frame | undefined;
@@ -59,6 +65,10 @@ export class RequestReader implements StreamReader {
   aborted(): void {
     this.stop();
     this.#callerLeft();
+  }
+
+  expectSmallRequests(): void {
+    this.#freeBytes = limits.smallBytesMax;
   }
 
   /** Gives this error to whoever waits for a message. */
@@ -119,7 +129,11 @@ export class RequestReader implements StreamReader {
   #countHeld(): void {
     if (this.#isStopped) return;
     try {
-      this.#counted = this.#memory.countArriving(this.#frames.heldBytes, this.#counted);
+      this.#counted = this.#memory.countArriving(
+        this.#frames.heldBytes,
+        this.#counted,
+        this.#freeBytes,
+      );
     } catch (error) {
       this.fail(errorOf(error));
     }

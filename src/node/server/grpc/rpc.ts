@@ -52,6 +52,7 @@ export type ServedCall = Pick<
   | 'cancelled'
   | 'checkLeader'
   | 'requiresLeader'
+  | 'countAsLasting'
   | 'hasTooMuchUnread'
   | 'leaderCalls'
   | 'repeatsItself'
@@ -331,6 +332,7 @@ async function serveStream<Request, Response>(
   try {
     const request = context.admit(rpc.requires, received);
     if (gate.node.isHeldUp && rpc.awaitsLog?.(request)) context.referToLeader();
+    if (rpc.isEndless) context.countAsLasting('watch');
     // An endless stream may last for days, so it is recorded when it begins.
     if (rpc.isEndless) audit?.(context, received, {});
     await rpc.handle(request, new ResponseStream(call), context.user, context);
@@ -376,6 +378,7 @@ async function serveBidiStream<Request, Response>(
   const context = new CallContext(gate, rpc.method.path, call);
   try {
     context.admitUser(rpc.requires);
+    if (rpc.isEndless) context.countAsLasting('watch');
     call.sendHead(); // the caller may wait for it before it sends anything
     await rpc.handle(requestsOf(call), new ResponseStream(call), context.user, context);
     call.end();

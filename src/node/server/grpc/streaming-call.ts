@@ -2,6 +2,7 @@ import { Duplex } from 'node:stream';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { heavyStep } from '../heavy-steps.ts';
+import type { LastingKind } from './lasting-calls.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
@@ -64,6 +65,10 @@ export class StreamingCall<Request, Response> extends Duplex {
 
   sendClusterId(id: string): void {
     this.#transport.sendClusterId(id);
+  }
+
+  countAsLasting(user: string, kind: LastingKind): void {
+    this.#transport.countAsLasting(user, kind);
   }
 
   get memory(): UserMemory {

@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import type { AuthenticatedCall } from '../access/authentication.ts';
 import type { CallStream } from './call-stream.ts';
+import type { LastingCalls, LastingKind } from './lasting-calls.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { RequestReader } from './request-reader.ts';
@@ -14,7 +15,9 @@ export interface Connection {
   /** Shared by all connections of one user. */
   readonly memory: UserMemory;
   readonly auth: ReturnType<AuthenticatedCall['getAuthContext']>;
-  /** Calls that are still served although their caller has left or their deadline has passed. */
+  /** Undefined for HTTP/1.1, which has one call at a time. */
+  lastingCalls: LastingCalls | undefined;
+  /** Brief calls that are still served although their caller has left or their deadline has passed. */
   abandonedCalls: number;
   /** Ends each call that has no end of its own, for the given reason. */
   readonly endless: Set<(reason: string) => void>;
@@ -47,6 +50,7 @@ export class TransportCall {
   #deadlineMs = Number.POSITIVE_INFINITY;
   #deadline: NodeJS.Timeout | undefined;
   #isCancelled = false;
+  #isLasting = false;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
 
@@ -106,6 +110,21 @@ export class TransportCall {
   /** Notes that the call is served until this promise resolves, even if nobody waits for it any more. */
   servedUntil(served: Promise<void>): void {
     this.#served = served;
+  }
+
+  /**
+   * Counts the call as a lasting one, until its stream is closed and its handler has ended. To be called at most once.
+   * @throws RESOURCE_EXHAUSTED
+   */
+  countAsLasting(user: string, kind: LastingKind): void {
+    const { lastingCalls } = this.#connection;
+    if (lastingCalls === undefined) return;
+    lastingCalls.add(user, kind);
+    this.#isLasting = true;
+    this.#request.expectSmallRequests();
+    this.#stream.onClosed(
+      () => void Promise.resolve(this.#served).then(() => lastingCalls.remove()),
+    );
   }
 
   /** Calls the listener when `cancelled` becomes true. There is only one listener. */
@@ -182,7 +201,7 @@ export class TransportCall {
 
   #abandon(): void {
     const connection = this.#connection;
-    if (this.#served !== undefined) {
+    if (this.#served !== undefined && !this.#isLasting) {
       connection.abandonedCalls += 1;
       void this.#served.then(() => {
         connection.abandonedCalls -= 1;

@@ -75,6 +75,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const gate = {
     ...shared,
     node: leader,
+    startedMs: 0,
     authentication: anonymousAuthentication,
     record: () => {},
   };

@@ -45,11 +45,17 @@ export function keyContextOf(options: KeyServiceOptions): KeyContext {
     writes: new StoreWrites(node, limits, leases),
     leases,
     watchHub: new WatchHub(node),
-    lists: new UserSemaphore({ what: 'lists', perUserMax: limits.listsPerUserMax }),
+    lists: new UserSemaphore({
+      what: 'lists',
+      perUserMax: limits.listsPerUserMax,
+      perUserKey: 'lists-per-user-max',
+    }),
     watches: new UserSemaphore({
       what: 'watches',
       perUserMax: limits.watchesPerUserMax,
       totalMax: limits.watchesMax,
+      perUserKey: 'watches-per-user-max',
+      totalKey: 'watches-max',
     }),
   };
 }

@@ -1,0 +1,165 @@
+import { once } from 'node:events';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
+import { afterEach, describe, expect, it } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
+import { TestServer } from '../../../../test/support/server/test-server.ts';
+import { frameOf } from '../../../api/message-frame.ts';
+import { keysService } from '../../../api/services.ts';
+import { kvMethods } from '../etcd/kv-service.ts';
+import { leaseMethods } from '../etcd/lease-service.ts';
+import { lockMethods } from '../etcd/lock-service.ts';
+import { watchMethod } from '../etcd/watch-service.ts';
+import type { WatchLimits } from './lasting-calls.ts';
+
+const key = Buffer.from('k');
+const policy = 'p, app, *, consume\np, app, *, produce\np, other, *, consume\n';
+const times = <Item>(length: number, item: (at: number) => Item) =>
+  Array.from({ length }, (_, at) => item(at));
+
+let server: TestServer;
+const sessions: ClientHttp2Session[] = [];
+
+afterEach(async () => {
+  for (const session of sessions.splice(0)) session.destroy();
+  await server.stop();
+});
+
+async function start(limits: Partial<WatchLimits> = {}): Promise<ClientHttp2Session> {
+  server = await TestServer.start({ policy, limits });
+  return connectAs('app');
+}
+
+async function connectAs(user: string): Promise<ClientHttp2Session> {
+  const identity = await server.authority.client(user);
+  const session = connect(`https://127.0.0.1:${server.port}`, {
+    ...identity,
+    maxSessionMemory: 100,
+  });
+  sessions.push(session);
+  await once(session, 'remoteSettings');
+  return session;
+}
+
+function open<Request>(
+  session: ClientHttp2Session,
+  method: { readonly path: string; requestSerialize(request: Request): Buffer },
+  request: Request,
+): ClientHttp2Stream {
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': method.path,
+    'content-type': 'application/grpc',
+  });
+  stream.write(frameOf(method.requestSerialize(request)));
+  return stream;
+}
+
+/** Resolves with `answered` at the first message, or with the error that the call ends with. */
+function outcomeOf(stream: ClientHttp2Stream): Promise<string> {
+  return new Promise((resolve) => {
+    const ended = ({ 'grpc-message': message }: Record<string, unknown>) =>
+      message && resolve(decodeURI(`${message}`));
+    stream
+      .on('data', () => resolve('answered'))
+      .once('response', ended)
+      .once('trailers', ended);
+  });
+}
+
+async function counted(streams: ClientHttp2Stream[]): Promise<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const outcome of await Promise.all(streams.map(outcomeOf)))
+    counts[outcome] = (counts[outcome] ?? 0) + 1;
+  return counts;
+}
+
+const watch = (session: ClientHttp2Session) =>
+  open(session, watchMethod, { createRequest: { key } });
+const keepAlive = (session: ClientHttp2Session) =>
+  open(session, leaseMethods.keepAlive, { ID: 1n });
+const put = (session: ClientHttp2Session) =>
+  outcomeOf(open(session, kvMethods.put, { key: Buffer.from('put') }).end());
+const cancel = (streams: ClientHttp2Stream[]) => {
+  for (const stream of streams) stream.close(constants.NGHTTP2_CANCEL);
+};
+const untilLimit = (session: ClientHttp2Session, streams: number) =>
+  until(
+    `a limit of ${streams}`,
+    () => session.remoteSettings.maxConcurrentStreams === streams || undefined,
+  );
+
+describe('a connection with a stream for each', () => {
+  it.each<[string, (session: ClientHttp2Session) => ClientHttp2Stream]>([
+    ["watch of etcd's API", watch],
+    ['watch', (session) => open(session, keysService.watch, {}).end()],
+    ['lease', keepAlive],
+    [
+      'watch in JSON',
+      (session) =>
+        session
+          .request({ ':method': 'POST', ':path': '/v3/watch' })
+          .end('{"create_request": {"key": "aw=="}}'),
+    ],
+  ])('%s has as many as it needs, and gives them back', async (_, lasting) => {
+    const session = await start();
+    const streams = times(300, () => lasting(session));
+    expect(await counted(streams)).toEqual({ answered: 300 });
+    expect(await put(session)).toBe('answered');
+    cancel(streams);
+    await untilLimit(session, 256);
+  });
+
+  it('lock that it waits for can still write', async () => {
+    const session = await start();
+    const streams = times(300, () => open(session, lockMethods.lock, { name: key }).end());
+    await until('their keys', () => [...server.node.view().entries()].length === 300 || undefined);
+    expect(await put(session)).toBe('answered');
+    cancel(streams);
+    await untilLimit(session, 256);
+  });
+
+  it('watch may cancel more than a thousand, and write in the same packet', async () => {
+    const session = await start();
+    const streams = times(1500, () => watch(session));
+    await counted(streams);
+    cancel(streams);
+    expect(await Promise.all(times(300, () => put(session)))).toEqual(times(300, () => 'answered'));
+  });
+});
+
+describe('a user at the limit of streams', () => {
+  const refusal = (key: string) => expect.stringContaining(`keep-alives as ${key} allows`);
+
+  it('is told so, and can still write and keep leases alive', async () => {
+    const session = await start({ watchesPerUserMax: 64 });
+    expect(Object.entries(await counted(times(300, () => watch(session))))).toEqual([
+      ['answered', 256],
+      [refusal('watches-per-user-max'), 44],
+    ]);
+    expect(Object.entries(await counted(times(100, () => keepAlive(session))))).toEqual([
+      ['answered', 64],
+      [refusal('watches-per-user-max'), 36],
+    ]);
+    expect(await put(session)).toBe('answered');
+    const other = await connectAs('other');
+    expect(await counted(times(129, () => watch(other)))).toEqual({ answered: 129 });
+  });
+
+  it('of the node gets those of a connection that has closed', async () => {
+    const session = await start({ watchesMax: 64 });
+    const other = await connectAs('other');
+    await counted(times(129, () => watch(other)));
+    expect(await counted(times(128, () => watch(session)))).toEqual({ answered: 128 });
+    expect(await outcomeOf(watch(session))).toEqual(refusal('watches-max'));
+    other.destroy();
+    await expect.poll(() => outcomeOf(watch(session))).toBe('answered');
+  });
+
+  it('gets no more by leaving the streams unread that the server has ended', async () => {
+    const session = await start({ watchesPerUserMax: 64 });
+    await new Promise((resolve) => session.settings({ initialWindowSize: 0 }, resolve));
+    times(192 + 128, () => keepAlive(session).end());
+    await until('their ends', () => server.calls.length >= 192 + 128 || undefined);
+    expect(await outcomeOf(keepAlive(session))).toEqual(refusal('watches-per-user-max'));
+  });
+});
