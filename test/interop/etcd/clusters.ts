@@ -52,9 +52,11 @@ export function clientFlags(cluster: Cluster, nodes = cluster.nodes): string[] {
   return [`--endpoints=${nodes.map(({ url }) => url)}`, ...files];
 }
 
+/** The prefix is that of NodeProcess. */
 export async function startMokvCluster(
   shape: ClusterShape,
   flags: readonly string[] = [],
+  prefix: readonly string[] = [],
 ): Promise<MokvCluster> {
   const { home, tls, names, urlOf } = await prepareHome(shape);
   const processes: NodeProcess[] = [];
@@ -62,6 +64,7 @@ export async function startMokvCluster(
   for (const name of names) {
     const own = mokvFlags(shape, home, name, processes[0]);
     const node = await NodeProcess.create(home, [...own, ...flags]);
+    node.prefix = prefix;
     processes.push(node);
     nodes.push({
       name,

@@ -46,6 +46,7 @@ var scenarios = map[string]func(){
 	"failover":       failover,
 	"lagging":        lagging,
 	"require-leader": requireLeader,
+	"soak":           soak,
 }
 
 // ctx ends when the scenario has taken too long, so that whatever waits fails with its stack.

@@ -1,0 +1,27 @@
+// The short form of soak/main.ts. The long timers of the nodes run fast, so it stands for more than an hour.
+import { expect, it, onTestFinished } from 'vitest';
+import { startMokvCluster } from './etcd/clusters.ts';
+import { installClients } from './soak/clients.ts';
+import { soak } from './soak/workload.ts';
+
+const plan = { seconds: 35, restMs: 2000, ttlSeconds: 20, pauseSeconds: 35, patienceSeconds: 30 };
+const fastClock = `NODE_OPTIONS=--import=${new URL('soak/fast-clock.ts', import.meta.url)}`;
+
+const { clients, missing } = await installClients();
+const names = clients.map(({ name }) => name).join(', ');
+
+it(`${names} keep their watches, leases and locks`, { timeout: 300_000 }, async () => {
+  const shape = { nodes: 3, security: 'TLS' } as const;
+  const mokv = await startMokvCluster(shape, ['--election-timeout=3s'], ['env', fastClock]);
+  onTestFinished(() => mokv.end());
+  const notices: string[] = [];
+  const finished: string[] = [];
+  await soak(mokv, clients, plan, {
+    noticed: (client, part, text) => notices.push(`${client}, ${part}: ${text}`),
+    finished: (client, part) => finished.push(`${client}, ${part}`),
+  });
+  expect(notices).toEqual([]);
+  expect(finished).toHaveLength(8 * clients.length);
+});
+
+for (const name of missing) it.skip(`${name} keeps its watches, leases and locks`);

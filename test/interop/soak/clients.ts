@@ -1,0 +1,107 @@
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { hasProgram } from '../../support/prerequisites.ts';
+import type { Program } from '../../support/processes/program-process.ts';
+import type { Cluster } from '../etcd/clusters.ts';
+import { etcdProgram, hasEtcdPrograms } from '../etcd/programs.ts';
+
+type Files = NonNullable<Cluster['tls']>;
+
+export interface Client {
+  readonly name: string;
+  program(url: string, files: Files): Program;
+}
+
+/** Each gives undefined, and says why, if its client is not to be had. */
+const installers = {
+  clientv3: installClientv3,
+  'python-etcd3': installPythonEtcd3,
+  jetcd: installJetcd,
+  mokv: async () => positional(process.execPath, [source('mokv-client.ts')]),
+} satisfies Record<string, (what: string) => Promise<Client['program'] | undefined>>;
+
+/** Without their optimising compiler and parallel collector, short programs in Java take half the processor time. */
+const lightJava = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+
+const run = promisify(execFile);
+
+/** The clients that this machine has or can install, and the names of the others. */
+export async function installClients(): Promise<{ clients: Client[]; missing: string[] }> {
+  const clients: Client[] = [];
+  const missing: string[] = [];
+  for (const [name, install] of Object.entries(installers)) {
+    const program = await install(`the parts of ${name} in the soak`);
+    if (program) clients.push({ name, program });
+    else missing.push(name);
+  }
+  return { clients, missing };
+}
+
+async function installClientv3(what: string) {
+  if (!hasEtcdPrograms(what)) return undefined;
+  const command = await etcdProgram('clientv3');
+  return (url: string, { ca, cert, key }: Files): Program => {
+    const files = [`--cacert=${ca}`, `--cert=${cert}`, `--key=${key}`];
+    return { command, args: [`--endpoints=${url}`, ...files, '--timeout=10000h', 'soak'] };
+  };
+}
+
+async function installPythonEtcd3(what: string) {
+  if (!hasProgram('python3', what, '--version')) return undefined;
+  const pins = source('python/requirements.txt');
+  const { stdout: version } = await run('python3', ['--version']);
+  const packages = await fetched(what, version + (await readFile(pins)), (directory) =>
+    run('python3', ['-m', 'pip', 'install', '--quiet', '--target', directory, '-r', pins]),
+  );
+  if (!packages) return undefined;
+  return positional('env', [`PYTHONPATH=${packages}`, 'python3', source('python/client.py')]);
+}
+
+async function installJetcd(what: string) {
+  if (!hasProgram('javac', what, '-version') || !hasProgram('mvn', what, '-v')) return undefined;
+  const pom = source('java/pom.xml');
+  const goal = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
+  const env = { ...process.env, MAVEN_OPTS: [process.env.MAVEN_OPTS, ...lightJava].join(' ') };
+  const jars = await fetched(what, await readFile(pom, 'utf8'), (directory) =>
+    run('mvn', ['-B', '-q', '-f', pom, goal, `-DoutputDirectory=${directory}`], { env }),
+  );
+  if (!jars) return undefined;
+  // Java compiles a program of one file as it starts.
+  return positional('java', [...lightJava, '-cp', `${jars}/*`, source('java/SoakClient.java')]);
+}
+
+/** The directory in the user's cache that has what these pins name. It is filled once. */
+async function fetched(
+  what: string,
+  pins: string,
+  fill: (directory: string) => Promise<unknown>,
+): Promise<string | undefined> {
+  const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mokv-soak');
+  const directory = join(cache, createHash('sha256').update(pins).digest('hex').slice(0, 16));
+  if (existsSync(directory)) return directory;
+  await mkdir(cache, { recursive: true });
+  const unfinished = await mkdtemp(`${directory}.`);
+  try {
+    await fill(unfinished);
+    await rename(unfinished, directory);
+  } catch (error) {
+    await rm(unfinished, { recursive: true, force: true });
+    if (existsSync(directory)) return directory; // another run was faster
+    process.stderr.write(`${what} are skipped: their packages cannot be fetched\n${error}\n`);
+    return undefined;
+  }
+  return directory;
+}
+
+function positional(command: string, args: readonly string[]): Client['program'] {
+  return (url, { ca, cert, key }) => ({ command, args: [...args, url, ca, cert, key] });
+}
+
+function source(path: string): string {
+  return join(import.meta.dirname, path);
+}

@@ -1,0 +1,98 @@
+// Four clients keep watches, leases and locks on three nodes of mokv, and those of etcd do the same on three nodes of
+// etcd. Exit code 1 when a client notices something on mokv alone, and 2 when a client or etcd is not to be had.
+//   node scripts/build.ts && node test/interop/soak/main.ts [--minutes 70]
+import { parseArgs } from 'node:util';
+import {
+  type Cluster,
+  type MokvCluster,
+  startEtcdCluster,
+  startMokvCluster,
+} from '../etcd/clusters.ts';
+import { type Client, installClients } from './clients.ts';
+import { soak } from './workload.ts';
+
+const { values } = parseArgs({ options: { minutes: { type: 'string', default: '70' } } });
+const minutes = Number(values.minutes);
+if (!(minutes >= 2)) throw new Error('--minutes needs a number from 2 on');
+
+// The times are long, so that a busy machine does not look like a fault.
+const plan = {
+  seconds: minutes * 60,
+  restMs: 3000,
+  ttlSeconds: 60,
+  pauseSeconds: 100,
+  patienceSeconds: 120,
+};
+const electionMs = 5000;
+const shape = { nodes: 3, security: 'TLS' } as const;
+const reportMs = Math.min(5, minutes / 4) * 60_000;
+const metrics = [
+  'process_resident_memory_bytes',
+  'nodejs_heap_size_used_bytes',
+  'mokv_connections{limit="connections-max"}',
+  'mokv_operations_total{operation="watch",outcome="ok"}',
+  'mokv_raft_term',
+];
+
+const { clients, missing } = await installClients();
+// etcd is built from the module of clientv3.
+if (missing.includes('clientv3')) {
+  say('INCOMPLETE: without Go there is no etcd to compare with');
+  process.exit(2);
+}
+
+await using clusters = new AsyncDisposableStack();
+const end = (cluster: Cluster) => cluster.end();
+const etcdFlags = [`--election-timeout=${electionMs}`, `--heartbeat-interval=${electionMs / 10}`];
+const etcd = clusters.adopt(await startEtcdCluster(shape, etcdFlags), end);
+const mokv = clusters.adopt(
+  await startMokvCluster(shape, [`--election-timeout=${electionMs}ms`]),
+  end,
+);
+
+say(`${clients.map(({ name }) => name).join(', ')} run for ${minutes} minutes`);
+await reportNodes(mokv);
+const reports = setInterval(() => void reportNodes(mokv), reportMs);
+const ofEtcd = clients.filter(({ name }) => name !== 'mokv');
+const [onMokv, onEtcd] = await Promise.all([
+  noticedOn('mokv', mokv, clients),
+  noticedOn('etcd', etcd, ofEtcd),
+]);
+clearInterval(reports);
+await reportNodes(mokv);
+
+const differences = [...onMokv].filter((notice) => !onEtcd.has(notice));
+for (const notice of differences) say(`ONLY ON MOKV: ${notice}`);
+say(
+  `noticed on mokv: ${onMokv.size}, on etcd: ${onEtcd.size}, on mokv alone: ${differences.length}`,
+);
+if (missing.length > 0) say(`INCOMPLETE: ${missing.join(' and ')} did not run`);
+if (differences.length > 0) process.exitCode = 1;
+else if (missing.length > 0) process.exitCode = 2;
+
+/** Without the numbers, which differ from one cluster to the next. */
+async function noticedOn(store: string, cluster: Cluster, clients: readonly Client[]) {
+  const notices = new Set<string>();
+  await soak(cluster, clients, plan, {
+    noticed(client, part, text) {
+      say(`${client} on ${store}, ${part}: NOTICED ${text}`);
+      notices.add(`${client}, ${part}: ${text.replaceAll(/\b\d+\b/g, 'N')}`);
+    },
+    finished: (client, part, summary) => say(`${client} on ${store}, ${part}: ${summary}`),
+  });
+  return notices;
+}
+
+async function reportNodes({ processes }: MokvCluster): Promise<void> {
+  for (const [at, { ports }] of processes.entries()) {
+    const page = await fetch(`http://127.0.0.1:${ports.metrics}/metrics`)
+      .then((answer) => answer.text())
+      .catch(() => '');
+    const lines = page.split('\n').filter((line) => metrics.includes(line.split(' ')[0] ?? ''));
+    say(`n${at + 1}: ${lines.join(', ') || 'no metrics'}`);
+  }
+}
+
+function say(text: string): void {
+  process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${text}\n`);
+}

@@ -1,0 +1,85 @@
+// The program of the soak for mokv's own library. client-process.ts describes what it reads and prints.
+import { createInterface } from 'node:readline';
+import { setTimeout as delay } from 'node:timers/promises';
+import { connect, type KvClient, lock } from 'mokv';
+
+const [url = '', ca = '', cert = '', key = ''] = process.argv.slice(2);
+
+/** By the id of its request, the function that ends a watch or frees a lock. */
+const releases = new Map<string, () => unknown>();
+
+const client = await connected();
+for await (const line of createInterface(process.stdin)) {
+  const [id = '', command = '', name = '', number] = line.split(' ');
+  obey(id, command, name, Number(number)).catch((error) => say(id, 'error', error));
+}
+process.exit();
+
+function say(...words: unknown[]): void {
+  process.stdout.write(`${words.join(' ').replaceAll('\n', ' ')}\n`);
+}
+
+function connected(): Promise<KvClient> {
+  const onState = (state: string) => state !== 'ready' && say(0, 'error', `it is ${state}`);
+  return connect(new URL(url).host, { ca, cert, key, onState, timeoutMs: 60_000 });
+}
+
+async function obey(id: string, command: string, name: string, number: number): Promise<void> {
+  switch (command) {
+    case 'put':
+      return say(id, 'ok', (await client.set(name, 'x'.repeat(number))).revision);
+    case 'watch':
+      return follow(client, id, name, 0);
+    case 'slow-watch':
+      return follow(await connected(), id, name, number * 1000);
+    case 'register':
+      return register(id, name, number * 1000);
+    case 'lock':
+      return hold(id, name, number * 1000);
+    case 'release':
+      await releases.get(name)?.();
+      releases.delete(name);
+      return say(id, 'ok');
+  }
+  throw new Error(`there is no command "${command}"`);
+}
+
+async function follow(kv: KvClient, id: string, key: string, pauseMs: number): Promise<void> {
+  const released = new AbortController();
+  releases.set(id, () => released.abort());
+  let leftMs = pauseMs;
+  try {
+    for await (const message of kv.watch(
+      { start: key, end: `${key}\0` },
+      { signal: released.signal },
+    )) {
+      if (message.type === 'created') say(id, 'ok');
+      if (message.type !== 'changes') continue;
+      say(id, 'event', message.revision);
+      if (leftMs > 0) await delay(leftMs);
+      leftMs = 0;
+    }
+    throw new Error('the watch has ended');
+  } catch (error) {
+    if (!released.signal.aborted) throw error;
+  }
+}
+
+async function register(id: string, key: string, ttlMs: number): Promise<void> {
+  const { id: leaseId } = await client.grantLease(ttlMs);
+  await client.set(key, '', { leaseId });
+  const released = new AbortController();
+  releases.set(id, () => {
+    released.abort();
+    return client.revokeLease(leaseId);
+  });
+  say(id, 'ok');
+  await client.keepLeaseAlive(leaseId, released.signal);
+}
+
+async function hold(id: string, name: string, ttlMs: number): Promise<void> {
+  const held = await lock(client, name, { ttlMs });
+  held.lost.addEventListener('abort', () => say(id, 'error', held.lost.reason));
+  releases.set(id, () => held.release());
+  say(id, 'ok');
+}

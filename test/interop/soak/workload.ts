@@ -1,0 +1,175 @@
+import type { Cluster } from '../etcd/clusters.ts';
+import { ClientProcess, type Request } from './client-process.ts';
+import type { Client } from './clients.ts';
+import { Part, type Plan } from './part.ts';
+
+const load = {
+  /** More than 256, a usual limit on the streams of a connection. */
+  watchesAtOnce: 300,
+  /** 16 MiB, more than the buffers and windows between a node and a client take. */
+  flood: { key: 'flood', puts: 64, bytes: 256 * 1024 },
+  /** Java starts slowly on a busy machine. */
+  startSeconds: 120,
+} as const;
+
+export interface Listener {
+  noticed(client: string, part: string, text: string): void;
+  finished(client: string, part: string, summary: string): void;
+}
+
+/** Gives a summary of what it has done. */
+type Work = (part: Part) => Promise<string>;
+
+const parts: Record<string, Work> = {
+  'busy-watch': busyWatch,
+  'quiet-watch': quietWatch,
+  'many-watches': manyWatches,
+  'brief-watches': briefWatches,
+  lease,
+  'held-lock': heldLock,
+  'lock-in-turns': lockInTurns,
+};
+
+/** Has every client play every part, all at once. Each client is given one node, so that it has one connection. */
+export async function soak(
+  { nodes, tls }: Cluster,
+  clients: readonly Client[],
+  plan: Plan,
+  listener: Listener,
+): Promise<void> {
+  if (!tls) throw new Error('the soak needs a cluster with TLS');
+  const processes = clients.map(({ name, program }, at) => {
+    const complain = (text: string) => listener.noticed(name, 'connection', text);
+    return new ClientProcess(name, program(`${nodes[at % nodes.length]?.url}`, tls), complain);
+  });
+  const partOf = (client: ClientProcess, name: string) =>
+    new Part(client, name, plan, (text) => listener.noticed(client.name, name, text));
+  const play = async (client: ClientProcess, name: string, work: Work) => {
+    const summary = await partOf(client, name).run(work);
+    if (summary !== undefined) listener.finished(client.name, name, summary);
+  };
+  try {
+    await Promise.all(processes.map((client) => partOf(client, 'start').run(start)));
+    const all = Object.entries({ ...parts, 'slow-watch': slowWatches(processes.length) });
+    await Promise.all(
+      processes.flatMap((client) => all.map(([name, work]) => play(client, name, work))),
+    );
+  } finally {
+    await Promise.all(processes.map((client) => client.kill()));
+  }
+}
+
+function start(part: Part): Promise<number> {
+  return part.answerTo(part.send(`put ${part.key} 1`), load.startSeconds);
+}
+
+async function busyWatch(part: Part): Promise<string> {
+  const watch = await part.ask(`watch ${part.key}`);
+  const rounds = await part.repeat(part.plan.restMs, async () => {
+    const revisions = await Promise.all([1, 2, 3].map(() => part.put(part.key)));
+    for (const revision of revisions.sort((a, b) => a - b)) await part.expectEvent(watch, revision);
+  });
+  await part.release(watch);
+  return `${3 * rounds} events in order`;
+}
+
+async function quietWatch(part: Part): Promise<string> {
+  const watch = await part.ask(`watch ${part.key}`);
+  await part.untilTheEnd();
+  await part.expectEvent(watch, await part.put(part.key));
+  await part.release(watch);
+  return 'its first event at the end';
+}
+
+async function manyWatches(part: Part): Promise<string> {
+  const watches: Request[] = [];
+  while (watches.length < load.watchesAtOnce) watches.push(await part.ask(`watch ${part.key}`));
+  const reachAll = async () => {
+    const revision = await part.put(part.key);
+    for (const watch of watches) await part.expectEvent(watch, revision);
+  };
+  const rounds = await part.repeat(60_000, reachAll);
+  await reachAll();
+  for (const watch of watches) await part.release(watch);
+  return `${rounds + 1} events for each of ${watches.length} watches`;
+}
+
+async function briefWatches(part: Part): Promise<string> {
+  const rounds = await part.repeat(part.plan.restMs, async () => {
+    const watches = [await part.ask(`watch ${part.key}`), await part.ask(`watch ${part.key}`)];
+    const revision = await part.put(part.key);
+    for (const watch of watches) {
+      await part.expectEvent(watch, revision);
+      await part.release(watch);
+    }
+  });
+  return `${2 * rounds} watches opened and closed`;
+}
+
+/** All clients sleep through one flood. The quickest of them writes it, when all have their watch. */
+function slowWatches(clients: number): Work {
+  const flood = Promise.withResolvers<number[] | undefined>();
+  const watching: Part[] = [];
+  return async (part) => {
+    const { pauseSeconds, patienceSeconds } = part.plan;
+    const watch = await part.ask(`slow-watch ${load.flood.key} ${pauseSeconds}`).finally(() => {
+      watching.push(part);
+      if (watching.length === clients) flood.resolve(watching[0]?.run(writeFlood));
+    });
+    const revisions = await flood.promise;
+    if (!revisions) throw new Error('the client that wrote the flood has failed');
+    for (const revision of revisions) {
+      await part.expectEvent(watch, revision, pauseSeconds + patienceSeconds);
+    }
+    await part.release(watch);
+    return `${revisions.length} events, with a pause of ${pauseSeconds} s`;
+  };
+}
+
+/** One more put at the end shows that a watch which has caught up goes on. */
+async function writeFlood(part: Part): Promise<number[]> {
+  const { key, puts, bytes } = load.flood;
+  const revisions: number[] = [];
+  while (revisions.length < puts) revisions.push(await part.put(key, bytes));
+  await part.untilTheEnd();
+  return [...revisions, await part.put(key)];
+}
+
+async function lease(part: Part): Promise<string> {
+  const registration = await part.ask(`register ${part.key} ${part.plan.ttlSeconds}`);
+  const watch = await part.ask(`watch ${part.key}`);
+  await part.untilTheEnd();
+  // Had the key gone with its lease, that event would come first.
+  await part.expectEvent(watch, await part.put(part.key));
+  await part.release(watch);
+  await part.release(registration);
+  return 'its key was there throughout';
+}
+
+async function heldLock(part: Part): Promise<string> {
+  const { seconds, ttlSeconds, patienceSeconds } = part.plan;
+  const command = `lock ${part.key} ${ttlSeconds} ${seconds + 2 * patienceSeconds}`;
+  const holder = await part.ask(command);
+  await part.release(await handOver(part, holder, () => part.untilTheEnd()));
+  return 'handed to its waiter at the end';
+}
+
+async function lockInTurns(part: Part): Promise<string> {
+  const { restMs, ttlSeconds, patienceSeconds } = part.plan;
+  let holder = await part.ask(`lock ${part.key} ${ttlSeconds} ${patienceSeconds}`);
+  const rounds = await part.repeat(0, async () => {
+    holder = await handOver(part, holder, () => part.rest(3 * restMs));
+  });
+  await part.release(holder);
+  return `${rounds} turns, with one holder at a time`;
+}
+
+/** Gives the next holder, who has waited while the first one did its work. */
+async function handOver(part: Part, holder: Request, work: () => Promise<void>): Promise<Request> {
+  const waiter = part.send(holder.command);
+  await work();
+  if (waiter.answer !== undefined) throw new Error(`${holder.command}: it has two holders`);
+  await part.release(holder);
+  await part.answerTo(waiter);
+  return waiter;
+}
