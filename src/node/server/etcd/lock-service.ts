@@ -6,6 +6,7 @@ import {
 } from '../../../api/gen/etcd.js';
 import { byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { serialQueue } from '../../../shared/serial-queue.ts';
 import { boundsOfKey, boundsOfPrefix, type KeyBounds } from '../access/key-bounds.ts';
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -22,6 +23,11 @@ const { SortOrder, SortTarget } = pb.RangeRequest;
 const limits = {
   /** The seconds of the lease for a caller who names none, as in etcd. */
   ttl: 60,
+  /**
+   * The transactions of one user's contenders that are under way; others wait. Thousands may wake or leave together,
+   * and what goes beyond `writes-per-user-max` would be refused.
+   */
+  transactionsMax: 512,
 } as const;
 
 export const lockMethods = {
@@ -60,7 +66,13 @@ export const lockMethods = {
 /** The services Lock and Election, for clients that do not have these recipes themselves. */
 export function lockRpcs(context: EtcdContext): Rpc[] {
   const rules = usesKeys('lock');
-  const as = (call: ServedCall): Contender => new Contender(context, call);
+  const queue = serialQueue();
+  let contenders = 0;
+  const as = (call: ServedCall): Contender => {
+    contenders += 1;
+    const lane = `${contenders % limits.transactionsMax} ${call.user}`;
+    return new Contender(context, call, (work) => queue(work, lane));
+  };
   return [
     unary({
       ...{ method: lockMethods.lock, ...rules },
@@ -106,6 +118,8 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
   ];
 }
 
+type InTurn = (work: () => Promise<pb.TxnResponse>) => Promise<pb.TxnResponse>;
+
 type Place = election.ILeaderKey | null | undefined;
 
 interface Answer {
@@ -122,8 +136,10 @@ interface Answer {
 class Contender {
   readonly #context: EtcdContext;
   readonly #call: ServedCall;
+  readonly #inTurn: InTurn;
 
-  constructor(context: EtcdContext, call: ServedCall) {
+  constructor(context: EtcdContext, call: ServedCall, inTurn: InTurn) {
+    this.#inTurn = inTurn;
     this.#context = context;
     this.#call = call;
   }
@@ -187,9 +203,9 @@ class Contender {
 
   async transact(request: pb.ITxnRequest): Promise<Answer> {
     const { leaderCalls, member } = this.#context;
-    const { header, succeeded, responses } = await callLeader(leaderCalls, kvMethods.txn, request, {
-      caller: this.#call.caller,
-    });
+    const { header, succeeded, responses } = await this.#inTurn(() =>
+      callLeader(leaderCalls, kvMethods.txn, request, { caller: this.#call.caller }),
+    );
     const kv = responses.at(-1)?.responseRange?.kvs?.[0] ?? null;
     return { header: member.header(header?.revision ?? 0), succeeded, kv };
   }

@@ -9,7 +9,7 @@ import { kvMethods } from '../etcd/kv-service.ts';
 import { leaseMethods } from '../etcd/lease-service.ts';
 import { lockMethods } from '../etcd/lock-service.ts';
 import { watchMethod } from '../etcd/watch-service.ts';
-import type { WatchLimits } from './lasting-calls.ts';
+import type { ServiceLimits } from './per-user-limits.ts';
 
 const key = Buffer.from('k');
 const policy = 'p, app, *, consume\np, app, *, produce\np, other, *, consume\n';
@@ -24,7 +24,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-async function start(limits: Partial<WatchLimits> = {}): Promise<ClientHttp2Session> {
+async function start(limits: Partial<ServiceLimits> = {}): Promise<ClientHttp2Session> {
   server = await TestServer.start({ policy, limits });
   return connectAs('app');
 }
@@ -109,12 +109,22 @@ describe('a connection with a stream for each', () => {
     await untilLimit(session, 256);
   });
 
-  it('lock that it waits for can still write', async () => {
-    const session = await start();
-    const streams = times(300, () => open(session, lockMethods.lock, { name: key }).end());
-    await until('their keys', () => [...server.node.view().entries()].length === 300 || undefined);
+  it('lock that it waits for can still write, and leaves no key when it gives up on all', async () => {
+    const session = await start({ writesPerUserMax: 512 });
+    const untilKeys = (count: number) =>
+      until(`${count} keys`, () => [...server.node.view().entries()].length === count || undefined);
+    for (const ID of [1n, 2n])
+      await outcomeOf(open(session, leaseMethods.grant, { ID, TTL: 600 }).end());
+    const lock = (lease: bigint) =>
+      times(600, (at) =>
+        open(session, lockMethods.lock, { name: Buffer.from(`${at}`), lease }).end(),
+      );
+    expect(await counted(lock(1n))).toEqual({ answered: 600 });
+    const waiting = lock(2n);
+    await untilKeys(1200);
     expect(await put(session)).toBe('answered');
-    cancel(streams);
+    cancel(waiting);
+    await untilKeys(601);
     await untilLimit(session, 256);
   });
 
