@@ -1,11 +1,14 @@
 import { createPrivateKey } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { issued } from '../../../test/support/issued-certificate.ts';
 import { until } from '../../../test/support/poll.ts';
+import { TestServer } from '../../../test/support/server/test-server.ts';
 import {
   createAuthority,
   type Identity,
@@ -15,9 +18,11 @@ import {
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { loadConfig } from '../config/load-config.ts';
+import { listenRpc } from '../server/grpc/rpc-listener.ts';
 import { Shutdown } from '../start/shutdown.ts';
 import { certificateInfos } from './certificate-reports.ts';
 import { type Certificates, followCertificates } from './certificates.ts';
+import { startTlsGrpcServer } from './client-tls.ts';
 
 const dayMs = 86_400_000;
 const inDays = (days: number): Date => new Date(Date.now() + days * dayMs);
@@ -147,4 +152,32 @@ it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA behind th
   await writeFile(join(home, 'ca.pem'), ca.certificatePem + root.pem);
   const { server } = await follow();
   expect(server.content.trustedChain.map(({ subject }) => subject)).toEqual(['CN=company']);
+});
+
+it('ends the connection of a client when an intermediate CA that it has sent expires', async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  const company = await issued('company');
+  const office = await issued('office', company, { isCa: true, days: 1 });
+  const bob = await issued('bob', office);
+  await writeFile(join(home, 'ca.pem'), ca.certificatePem + company.pem);
+  const log = new CapturedLog();
+  const { server } = await follow(log);
+  await using parts = await TestServer.start({ policy: 'p, bob, *, consume\n' });
+  const { accept } = startTlsGrpcServer(
+    { rpcs: [], gate: parts.gate, limits: parts.limits, log },
+    server,
+    undefined,
+  );
+  const limits = { connectionsMax: 64, connectionsPerAddressMax: 32 };
+  const listener = await listenRpc({ host: '127.0.0.1', port: 0, log, limits, tls: accept });
+  shutdown.add(() => listener.close());
+  const identity = { cert: bob.pem + office.pem, key: bob.keyPem, rejectUnauthorized: false };
+  const session = connect(`https://127.0.0.1:${listener.port}`, identity);
+  await once(session, 'remoteSettings');
+  vi.setSystemTime(inDays(1));
+  vi.advanceTimersByTime(10_000);
+  session.destroy();
+  expect(log.lines.map(({ facts }) => facts.reason)).toContainEqual(
+    expect.stringContaining('"office" expires'),
+  );
 });

@@ -18,9 +18,9 @@ export function startTlsGrpcServer(
   const grpc = startGrpcServer({
     ...served,
     credentials: certificate.content.credentials,
-    refusalOf: (socket) => {
+    refusalOf: (socket, chain) => {
       const shown = socket.getPeerX509Certificate();
-      if (shown !== undefined) certificate.follow(socket, shown);
+      if (shown !== undefined) certificate.follow(socket, shown, chain);
       return (
         refusalOfNode(shown && nodeIdOfCertificate(shown)) ?? revocationOf(socket, revocations)
       );

@@ -27,7 +27,7 @@ function open(authorities: readonly X509Certificate[], nowMs = Date.now(), certi
   onRetired(socket, (reason) => {
     state = reason;
   });
-  connections.add(socket, certificate, authorities, nowMs);
+  connections.add(socket, { certificate, intermediates: [] }, authorities, nowMs);
   return (trusted: readonly X509Certificate[], atMs: number): string => {
     connections.look(trusted, atMs);
     return socket.destroyed ? 'closed' : state;

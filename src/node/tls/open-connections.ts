@@ -10,10 +10,17 @@ const limits = {
   graceMs: 5000,
 } as const;
 
+/** What the other side has sent in the handshake. */
+interface Shown {
+  readonly certificate: X509Certificate;
+  /** CAs above it that are not in the CA file. */
+  readonly intermediates: readonly X509Certificate[];
+}
+
 interface OpenConnection {
   /** The common name in the certificate of the other side. */
   readonly name: string;
-  readonly certificate: X509Certificate;
+  readonly shown: Shown;
   readonly openedMs: number;
   /** That certificate, or the CA above it that ends first. */
   ending: X509Certificate;
@@ -40,19 +47,14 @@ export class OpenConnections {
   }
 
   /** Takes a connection whose certificate TLS has verified by these CAs. */
-  add(
-    socket: Duplex,
-    certificate: X509Certificate,
-    authorities: readonly X509Certificate[],
-    nowMs: number,
-  ): void {
+  add(socket: Duplex, shown: Shown, authorities: readonly X509Certificate[], nowMs: number): void {
     if (socket.destroyed) return;
     this.#open.set(socket, {
-      name: nameOf(certificate),
-      certificate,
+      name: nameOf(shown.certificate),
+      shown,
       openedMs: nowMs,
-      ...expiryOf(certificate, authorities, nowMs),
-      issuer: issuerOf(certificate, authorities),
+      ...expiryOf(shown, authorities, nowMs),
+      issuer: issuerOf(shown.certificate, authorities),
       authorities,
     });
     socket.once('close', () => this.#open.delete(socket));
@@ -64,10 +66,7 @@ export class OpenConnections {
       if (connection.end === undefined) {
         // A CA may have been renewed since.
         if (nowMs >= connection.retireAtMs) {
-          Object.assign(
-            connection,
-            expiryOf(connection.certificate, authorities, connection.openedMs),
-          );
+          Object.assign(connection, expiryOf(connection.shown, authorities, connection.openedMs));
         }
         const reason = reasonToEnd(connection, authorities, nowMs);
         connection.authorities = authorities;
@@ -92,12 +91,12 @@ export class OpenConnections {
 }
 
 function expiryOf(
-  certificate: X509Certificate,
+  { certificate, intermediates }: Shown,
   authorities: readonly X509Certificate[],
   openedMs: number,
 ): Pick<OpenConnection, 'ending' | 'retireAtMs'> {
   // TLS has found a way around those that had expired already.
-  const valid = [...authorities, ...sentWith(certificate)].filter(
+  const valid = [...authorities, ...intermediates].filter(
     (one) => notAfterOf(one).getTime() > openedMs,
   );
   const ending = firstToEnd([certificate, ...chainAbove(certificate, valid)]) ?? certificate;
@@ -105,11 +104,6 @@ function expiryOf(
   const earlyMs = expiryMs - limits.graceMs;
   // Who connects this late has no newer certificate, and would only come again.
   return { ending, retireAtMs: openedMs < earlyMs ? earlyMs : expiryMs };
-}
-
-/** The intermediate CAs that the other side has sent with its certificate. */
-function sentWith({ issuerCertificate: next }: X509Certificate): X509Certificate[] {
-  return next === undefined ? [] : [next, ...sentWith(next)];
 }
 
 function nameOf({ subject }: X509Certificate): string {

@@ -92,6 +92,7 @@ export class TestServer {
   #authorization: Authorization | undefined;
   /** For services that are made before it is opened. */
   readonly #access = lateAuthorization(() => this.authorization);
+  #gate: Gate | undefined;
   #ownCalls: ForwardedCalls | undefined;
   #server: GrpcServer | undefined;
   #listener: RpcListener | undefined;
@@ -196,6 +197,10 @@ export class TestServer {
     return started(this.#authorization);
   }
 
+  get gate(): Gate {
+    return started(this.#gate);
+  }
+
   get server(): GrpcServer {
     return started(this.#server);
   }
@@ -269,6 +274,7 @@ export class TestServer {
         writeLine(call);
       },
     };
+    this.#gate = gate;
     this.#ownCalls = new ForwardedCalls(this.rpcs, gate);
     this.#server = startGrpcServer({
       credentials: await this.authority.server(),

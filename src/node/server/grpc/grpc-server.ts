@@ -1,6 +1,11 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { createServer, type PeerCertificate, type TLSSocket, type TlsOptions } from 'node:tls';
+import {
+  createServer,
+  type DetailedPeerCertificate,
+  type TLSSocket,
+  type TlsOptions,
+} from 'node:tls';
 import { defectOf } from '../../../shared/certificate-validity.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/file-error.ts';
@@ -12,7 +17,6 @@ import { CallServer } from './call-server.ts';
 import type { WatchLimits } from './lasting-calls.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
-import type { Connection } from './transport-call.ts';
 
 const limits = {
   /** How long a refused caller stays connected, so that it can read the reason. */
@@ -32,9 +36,9 @@ export interface GrpcServerOptions extends PlainGrpcServerOptions {
   readonly credentials: TlsCredentials;
   /**
    * Why a caller with a valid certificate is refused, for instance because it was revoked. All calls of that connection
-   * end with this error. Undefined when it may call.
+   * end with this error. Undefined when it may call. `chain` has the DER of the CAs above its certificate.
    */
-  readonly refusalOf?: (socket: TLSSocket) => MokvError | undefined;
+  readonly refusalOf?: (socket: TLSSocket, chain: readonly Buffer[]) => MokvError | undefined;
 }
 
 export interface PlainGrpcServer {
@@ -65,7 +69,8 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   const listening: TlsOptions = {
     ...tlsOptions(options.credentials),
     // Only here does Node hand over a socket before the end of its handshake. Once it has refused a
-    // certificate, the socket tells neither whose that was nor where it came from.
+    // certificate, the socket tells neither whose that was nor where it came from. Once it has
+    // accepted one, the CAs that came with it are gone.
     ALPNCallback(this: TLSSocket, { protocols }) {
       this.prependOnceListener('secure', () => shown.set(this, shownBy(this)));
       return ['h2', 'http/1.1'].find((protocol) => protocols.includes(protocol));
@@ -76,10 +81,12 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     socket.once('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
     handshakes.get(remoteName(socket))?.();
-    const refusal = options.refusalOf?.(socket);
+    const { certificate } = shown.get(socket) ?? shownBy(socket);
+    const auth = socket.authorized ? { sslPeerCertificate: certificate } : {};
+    const refusal = options.refusalOf?.(socket, chainOf(certificate));
     if (refusal !== undefined) setTimeout(() => socket.destroy(), limits.refusedMs).unref();
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
-    server.accept(socket, protocol, { ...authOf(socket, shown.get(socket)), refusal });
+    server.accept(socket, protocol, { ...auth, refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
     const { peer = socket.remoteAddress, certificate = {} } = shown.get(socket) ?? {};
@@ -108,15 +115,17 @@ const refused = 'TLS handshake refused';
 
 interface Shown {
   readonly peer: string | undefined;
-  readonly certificate: PeerCertificate;
+  readonly certificate: DetailedPeerCertificate;
 }
 
 function shownBy(socket: TLSSocket): Shown {
-  return { peer: socket.remoteAddress, certificate: socket.getPeerCertificate() };
+  return { peer: socket.remoteAddress, certificate: socket.getPeerCertificate(true) };
 }
 
-function authOf(socket: TLSSocket, shown = shownBy(socket)): Connection['auth'] {
-  return socket.authorized ? { sslPeerCertificate: shown.certificate } : {};
+/** Node makes a root its own issuer. */
+function chainOf(certificate: Partial<DetailedPeerCertificate>): Buffer[] {
+  const { issuerCertificate: issuer } = certificate;
+  return issuer === undefined || issuer === certificate ? [] : [issuer.raw, ...chainOf(issuer)];
 }
 
 function tlsOptions(credentials: TlsCredentials): TlsOptions {
