@@ -109,9 +109,12 @@ it.runIf(shortcoming === undefined).concurrent(
   },
 );
 
-const released = '1af3074';
+/** The release that takes least time to build. */
+const released = '321f01d';
 
-it.runIf(shortcoming === undefined && hasReleased(released, 'the tests of moving watches'))(
+it.runIf(
+  shortcoming === undefined && hasReleased(released, 'the tests of moving watches'),
+).concurrent(
   'a watch leaves a node that is cut off or frozen, and says so when there is no other',
   async (context) => {
     const build = buildReleased(released);

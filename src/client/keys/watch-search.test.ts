@@ -91,6 +91,29 @@ describe('with no server that is current', () => {
     expect(map.isInTouch).toBe(false);
   });
 
+  it('a watch takes the changes that they have, and stays out of touch', async () => {
+    const { store, servers } = context.cluster;
+    const { told, listeners } = contact();
+    const client = context.client([0, 1, 2]);
+    const watch = client.watch({}, listeners);
+    await watch.next();
+    const revisions: number[] = [];
+    const reading = (async () => {
+      for await (const { type, revision } of watch)
+        if (type === 'changes') revisions.push(revision);
+    })();
+    for (const server of servers) server.isBehind = true;
+    await expect.poll(() => told, patiently).toHaveLength(1);
+    store.put('a', '1');
+    await expect.poll(() => revisions, patiently).toEqual([1]);
+    expect([told.length, client.state]).toEqual([1, 'unreachable']);
+    for (const server of servers) server.isBehind = false;
+    store.put('a', '2');
+    await expect.poll(() => [told.at(-1), ...revisions], patiently).toEqual(['in', 1, 2]);
+    await watch.return();
+    await reading;
+  });
+
   it('a map is in touch only when it has read the keys whose changes are forgotten', async () => {
     const { store } = context.cluster;
     const map = await context.client([0, 1, 2]).text().follow();

@@ -76,6 +76,8 @@ export class ModelServer {
   readBarrier: () => Promise<void> = async () => undefined;
   /** A stream ends with UNAVAILABLE after so many messages. */
   streamMessagesMax = Number.POSITIVE_INFINITY;
+  /** It says that it has not been current for long, although it has all changes. */
+  isBehind = false;
   /** It behaves as mökv: it has no service of mokv.v1, and ignores fields that it does not know. */
   isMoekv = false;
   /** It behaves as the first release: it ignores the pattern of a range. */
@@ -165,8 +167,13 @@ export class ModelServer {
         this.#mustLead();
         return store.propose(command);
       });
+    const currency = (): LocalNode['currency'] =>
+      this.isBehind ? { lagMs: 9000, isCurrent: false, isOutOfTouch: true } : store.currency;
     return withOwn<LocalNode>(store, {
       id: this.id,
+      get currency() {
+        return currency();
+      },
       propose,
       submit: (command, done) =>
         void propose(command).then(
