@@ -151,7 +151,7 @@ const methods = {
   rangeAll: optionsOf(ofRange),
   count: optionsOf(ofRange),
   watch: optionsOf(ofWatch, ofPatterns),
-  follow: optionsOf({ timeoutMs: isTime, signal: isSignal }, ofPatterns),
+  follow: optionsOf({ ...ofContact, timeoutMs: isTime, signal: isSignal }, ofPatterns),
   set: optionsOf({ ...ofSet, ...ofCall }, restraints),
   delete: optionsOf({ ...ofDelete, ...ofCall }, restraints),
   touch: optionsOf({ ...ofKeyWrite, ...ofCall }, restraints),

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
-import type { Item, KeyCalls, WatchMessage } from '../kv-api.ts';
+import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { lateHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
 import { followRange } from './follow-range.ts';
@@ -11,17 +11,14 @@ interface FollowedEvents<Value> {
   change: [key: string, value: Value | undefined, old: Value | undefined];
   /** Somebody stored a value that cannot be decoded. The map keeps the last one that could. */
   invalid: [error: MokvError];
-  /** It finds no server that is current. It keeps its values, which may be outdated, and waits. */
-  outOfTouch: [reason: MokvError];
-  /** It has found one again, and takes the changes of the meantime. */
-  inTouch: [];
   /** The map is no longer updated, for instance because the caller lost the right to read these keys. */
   error: [error: unknown];
 }
 
 const limits = { timeoutMs: 30_000 } as const;
 
-export interface FollowOptions {
+/** A map that is out of touch keeps its values, which may be outdated. */
+export interface FollowOptions extends ContactListeners {
   readonly timeoutMs?: number | undefined;
   /** Closes the map, or ends the waiting for it. */
   readonly signal?: AbortSignal | undefined;
@@ -62,7 +59,7 @@ export class FollowedMap<Value>
     client: KeyCalls,
     prefix: string,
     codec: Codec<Value>,
-    { signal, timeoutMs = limits.timeoutMs }: FollowOptions,
+    { signal, timeoutMs = limits.timeoutMs, ...listeners }: FollowOptions,
   ): Promise<FollowedMap<Value>> {
     const map = new FollowedMap(client, prefix, codec, signal);
     const { promise: whole, resolve, reject } = Promise.withResolvers<void>();
@@ -71,7 +68,7 @@ export class FollowedMap<Value>
       isWhole = true;
       resolve();
     };
-    map.#follow(ready).catch((error: unknown) => {
+    map.#follow(listeners, ready).catch((error: unknown) => {
       map.#isInTouch = false;
       if (!isWhole) reject(error);
       else if (!map.#isClosed) map.emit('error', error);
@@ -88,7 +85,7 @@ export class FollowedMap<Value>
     }
   }
 
-  /** False from `outOfTouch` to `inTouch`, and after the map has stopped following. */
+  /** False from `onOutOfTouch` to `onInTouch`, and after the map has stopped following. */
   get isInTouch(): boolean {
     return this.#isInTouch && !this.#isClosed;
   }
@@ -138,17 +135,17 @@ export class FollowedMap<Value>
     return this.#end.aborted || this.#client.state === 'closed';
   }
 
-  async #follow(ready: () => void): Promise<void> {
+  async #follow({ onOutOfTouch, onInTouch }: ContactListeners, ready: () => void): Promise<void> {
     const range = this.#prefix === '' ? {} : { prefix: this.#prefix };
     const messages = followRange(this.#client, range, {
       signal: this.#end,
       onOutOfTouch: (reason) => {
         this.#isInTouch = false;
-        this.emit('outOfTouch', reason);
+        onOutOfTouch?.(reason);
       },
       onInTouch: () => {
         this.#isInTouch = true;
-        this.emit('inTouch');
+        onInTouch?.();
       },
     });
     for await (const message of messages) {

@@ -59,9 +59,8 @@ describe('with no server that is current', () => {
   it('watches, maps, observers and candidates say so, wait, and miss nothing', async () => {
     const client = context.client([0, 1, 2]);
     const held = await lock(client, 'lock');
-    const map = await client.text('m/').follow();
     const [ofWatch, ofMap, ofLeaders, ofLock] = [contact(), contact(), contact(), contact()];
-    map.on('outOfTouch', ofMap.listeners.onOutOfTouch).on('inTouch', ofMap.listeners.onInTouch);
+    const map = await client.text('m/').follow(ofMap.listeners);
     const watch = client.watch({ prefix: 'm/' }, ofWatch.listeners);
     const leaders = observe(client, 'lock', ofLeaders.listeners);
     await Promise.all([watch.next(), leaders.next()]);
@@ -116,9 +115,9 @@ describe('with no server that is current', () => {
 
   it('a map is in touch only when it has read the keys whose changes are forgotten', async () => {
     const { store } = context.cluster;
-    const map = await context.client([0, 1, 2]).text().follow();
     const seen: unknown[] = [];
-    map.on('inTouch', () => seen.push(map.get('a')));
+    const onInTouch = (): void => void seen.push(map.get('a'));
+    const map = await context.client([0, 1, 2]).text().follow({ onInTouch });
     await endWatches();
     await expect.poll(() => map.isInTouch, patiently).toBe(false);
     store.put('a', '1');
