@@ -39,15 +39,19 @@ export function translate(failure: CallStatus): CallStatus {
   const error = errorOfCallStatus(failure);
   const text = etcdTextOf(error);
   if (text === undefined) {
-    const details = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
     return {
       code: error.metadata.reason === 'recipe' ? statusCodes.UNKNOWN : failure.code,
-      details,
+      details: wordsOf(error),
     };
   }
   // To the clients of etcd UNAVAILABLE does not promise that nothing was written.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : failure.code;
   return { code, details: `etcdserver: ${text}` };
+}
+
+/** The clients of etcd show one text, so the hint is part of it. */
+export function wordsOf({ message, hint }: MokvError): string {
+  return hint === undefined ? message : `${message}; ${hint}`;
 }
 
 function etcdTextOf({ code, metadata }: MokvError): string | undefined {

@@ -108,7 +108,10 @@ describe("a watch of etcd's API", () => {
         .map(({ watchId, cancelReason }) => [watchId, cancelReason]),
     ).toEqual([
       [-1n, denied],
-      [-1n, 'user "reader" has 2 watches under way'],
+      [
+        -1n,
+        'user "reader" has 2 watches under way; end some of them, or raise watches-per-user-max',
+      ],
       [0n, denied],
     ]);
     stream.cancel();

@@ -9,7 +9,7 @@ import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
 import { checkContents } from '../refusals.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
-import { isCompacted, noRevision } from './errors.ts';
+import { isCompacted, noRevision, wordsOf } from './errors.ts';
 import { beginUse, checkUse, readOf, usesKeys } from './key-access.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -304,6 +304,6 @@ class WatchStream {
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof MokvError)) throw error;
-  if (error.code !== 'PERMISSION_DENIED') return error.message;
+  if (error.code !== 'PERMISSION_DENIED') return wordsOf(error);
   return 'rpc error: code = PermissionDenied desc = etcdserver: permission denied';
 }
