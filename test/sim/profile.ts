@@ -62,6 +62,8 @@ interface SessionProfile {
   readonly watchers: number;
   /** Clients that write thousands of keys. */
   readonly bulk: number;
+  /** Clients that fill the queues of watches, and compact the history. */
+  readonly history: number;
 }
 
 export function profileOf(seed: number, minutes: number): Profile {
@@ -71,6 +73,9 @@ export function profileOf(seed: number, minutes: number): Profile {
   const singleCommands = dice.chance(0.15);
   const preVote = diceOf(seed, 'preVote').chance(0.9);
   const sessions = sessionsOf(diceOf(seed, 'sessions'), singleCommands);
+  // A watch outlives a snapshot only if its node needs one within three election timeouts.
+  const hastensSnapshots = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
+  const intensity = swarmOf(diceOf(seed, 'swarm'));
   return {
     seed,
     voters: dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
@@ -79,9 +84,9 @@ export function profileOf(seed: number, minutes: number): Profile {
     settings: {
       ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }),
       preVote,
+      ...(hastensSnapshots && { trailingEntries: 0 }),
     },
-    // Each snapshot of a large store takes as long as hundreds of entries.
-    snapshotEntriesMax: Math.round(dice.magnitude(sessions.bulk > 0 ? 150 : 5, 500)),
+    snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
     tickMs,
     latencyMeanMs,
     syncMeanMs: dice.chance(0.3) ? dice.magnitude(1, 80) : 0.4,
@@ -90,11 +95,16 @@ export function profileOf(seed: number, minutes: number): Profile {
     clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
     workload: workloadOf(diceOf(seed, 'workload profile')),
     sessions,
-    intensity: swarmOf(diceOf(seed, 'swarm')),
+    intensity: hastensSnapshots ? new Map([...intensity, ['shortPartition', 2]]) : intensity,
     safetyMs: minutes * 60_000,
     // No node runs without pre-votes. A candidate with a fast disk would never wait for a voter with a slow one.
     trials: preVote ? Math.ceil(minutes * 8) : 0,
   };
+}
+
+/** Each snapshot of a large store or history takes as long as hundreds of entries. */
+function snapshotEntriesMin({ bulk, history }: SessionProfile): number {
+  return bulk + history > 0 ? 150 : 5;
 }
 
 /** Returns the time and kind of every fault. Each kind has its own stream of random numbers. */
@@ -175,10 +185,13 @@ function sessionsOf(dice: Dice, singleCommands: boolean): SessionProfile {
   const retrying = dice.chance(0.4) ? dice.integer(1, 2) : 0;
   const expiring = dice.chance(0.4);
   const staleReaders = dice.chance(0.3) ? dice.integer(1, 2) : 0;
-  const watchers = dice.chance(0.35) ? dice.integer(1, 2) : 0;
+  const drawn = dice.chance(0.35) ? dice.integer(2, 6) : 0;
   const bulk = dice.chance(0.12) ? 1 : 0;
-  const sessions = { retrying, expiring, staleReaders, watchers, bulk };
-  return singleCommands ? { ...sessions, retrying: 0, bulk: 0 } : sessions;
+  // Only a bulk client makes large revisions.
+  const watchers = Math.max(drawn, 3 * bulk);
+  const history = watchers > 0 && dice.chance(0.5) ? 1 : 0;
+  const sessions = { retrying, expiring, staleReaders, watchers, bulk, history };
+  return singleCommands ? { ...sessions, retrying: 0, bulk: 0, history: 0 } : sessions;
 }
 
 /**

@@ -8,6 +8,7 @@ import { Watch } from './checkers/watch.ts';
 import { BulkClient } from './clients/bulk-client.ts';
 import { ChangeWatcher } from './clients/change-watcher.ts';
 import { Client, type ClientOptions } from './clients/client.ts';
+import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
 import { diceOf } from './dice.ts';
@@ -40,7 +41,7 @@ export interface RunResult {
 }
 
 export interface Failure {
-  /** I1 to I28, or 'code' for an invariant of the code itself or any other exception. */
+  /** I1 to I30, or 'code' for an invariant of the code itself or any other exception. */
   readonly invariant: string;
   readonly message: string;
   readonly stack: string;
@@ -99,7 +100,6 @@ class Simulation {
   readonly #operator: Operator;
   readonly #clients: readonly Client[];
   readonly #sessions: readonly { stop(): void }[];
-  readonly #watchers: readonly ChangeWatcher[];
   readonly #nemesis: Nemesis;
   #known: KnownServers = { configuration: undefined, members: [] };
   #acknowledged = 0;
@@ -149,15 +149,15 @@ class Simulation {
     this.#clients = this.#clientsOf('client', profile.workload.clients).map(
       (options) => new Client(options),
     );
-    const { retrying, staleReaders, watchers, bulk } = profile.sessions;
+    const { retrying, staleReaders, watchers, bulk, history } = profile.sessions;
     this.#sessions = [
       ...this.#clientsOf('retrying client', retrying).map((options) => new RetryingClient(options)),
       ...this.#clientsOf('stale reader', staleReaders).map((options) => new StaleReader(options)),
       ...this.#clientsOf('bulk client', bulk).map((options) => new BulkClient(options)),
+      ...this.#clientsOf('history client', history).map((options) => new HistoryClient(options)),
     ];
-    this.#watchers = this.#clientsOf('watcher', watchers).map(
-      (options) => new ChangeWatcher(options),
-    );
+    for (const options of this.#clientsOf('watcher', watchers)) new ChangeWatcher(options).start();
+    if (watchers > 0) watch.lags.start();
     this.#admitOthers();
     const parts = { world, network, watch, machines, outsiders };
     this.#nemesis = new Nemesis({ ...parts, operator: this.#operator, clients: this.#clients });
@@ -225,7 +225,6 @@ class Simulation {
 
   checkEnd(): void {
     this.#checkConvergence();
-    for (const watcher of this.#watchers) watcher.checkEnd();
     const operations = this.#history.operations;
     checkHistory(operations, this.#watch.committedLog.mutations);
     this.#undecided = checkKeys(operations);
@@ -270,15 +269,17 @@ class Simulation {
   }
 
   #schedule(faults: readonly ScheduledFault[]): void {
-    for (const { timeMs, fault, id } of faults) {
+    for (const { timeMs, fault, id, trial } of faults) {
       this.#scheduler.after(timeMs, () => {
         this.#trace.record(this.#scheduler.now, `fault ${fault.type}`, '', [id, 0]);
+        this.#watch.lags.faultStruck(trial !== undefined);
         this.#nemesis.strike(fault);
       });
     }
   }
 
   #heal(): void {
+    this.#watch.lags.healed();
     this.#network.heal();
     this.#world.knownAddresses.heal();
     for (const machine of this.#machines) machine.heal();

@@ -7,6 +7,9 @@ import type { Raft } from '../../src/node/raft/raft.ts';
 import type { Done, ReplicaDisk, ReplicaObserver } from '../../src/node/replica/ports.ts';
 import type { Replica } from '../../src/node/replica/replica.ts';
 import type { StoreReads } from '../../src/node/server/keys/store-reads.ts';
+import type { LocalNode } from '../../src/node/server/local-node.ts';
+import type { Watch, WatchEncoder } from '../../src/node/server/watch/watch.ts';
+import type { WatchHub } from '../../src/node/server/watch/watch-hub.ts';
 import type { ChangeFeed } from '../../src/node/start/local-node.ts';
 import type { LogView } from './checkers/log-view.ts';
 import type { Dice } from './dice.ts';
@@ -87,7 +90,9 @@ export interface RunningProcess {
   readonly raft: Raft;
   readonly replica: Replica;
   readonly disk: SnapshotReceivingDisk;
+  readonly node: LocalNode;
   readonly reads: StoreReads;
+  readonly watchHub: WatchHub & { watchOf(encoder: WatchEncoder): Watch | undefined };
   /** Whether it has applied everything that was acknowledged before it started, as far as it knows. */
   readonly hasCaughtUp: boolean;
   /** The changes of this process's store, for watchers. */
@@ -96,7 +101,11 @@ export interface RunningProcess {
   readonly inbound: Map<number, (response: RaftResponse) => void>;
   readonly isAlive: boolean;
   readonly isPaused: boolean;
+  /** When its last pause ended, in virtual time. */
+  readonly awakeSinceMs: number;
   run(work: () => void): void;
+  /** The same for production code that settles promises or sets timers. */
+  enter(work: () => void): void;
   /** Runs production code that has promises. Only a MokvError reaches `done`: any other ends the run. */
   call<Result>(work: () => Promise<Result | undefined>, done: Done<Result>): void;
   receive(message: RaftRequest | RaftResponse): void;
@@ -104,6 +113,8 @@ export interface RunningProcess {
 }
 
 export interface SnapshotReceivingDisk extends ReplicaDisk {
+  /** How long the last write took by the clock of the machine, or the one under way if that is longer. */
+  readonly writeMs: number;
   /**
    * A peer sends a snapshot, which is complete in memory. `done` is called when the file is
    * durable.

@@ -1,71 +1,136 @@
+import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/events.ts';
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
+import type { Item } from '../../../src/node/kv/items.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
-/**
- * I17, for one watcher over all its connections: it receives every change of the log once and in
- * order. Otherwise it gets COMPACTED, and only from a node that has not seen the change happen.
- */
-export class ChangeStream {
-  readonly #watcher: string;
-  readonly #log: StateHistory;
-  #revision = 0;
+const { Kind } = mokv.v1.WatchResponse;
+const { Type } = mokv.v1.WatchEvent;
 
-  constructor(watcher: string, log: StateHistory) {
-    this.#watcher = watcher;
-    this.#log = log;
-  }
-
-  /** The revision of the last change that it received, or of the state that it started with. */
-  get revision(): number {
-    return this.#revision;
-  }
-
-  beganAnew(revision: number): void {
-    check(
-      revision >= this.#revision,
-      'I17',
-      () => `${this.#watcher} begins anew at ${revision}, it was at ${this.#revision}`,
-    );
-    this.#revision = revision;
-  }
-
-  delivered({ revision, events }: RevisionChange): void {
-    check(
-      revision === this.#revision + 1,
-      'I17',
-      () => `${this.#watcher} hears of revision ${revision} after revision ${this.#revision}`,
-    );
-    const expected = [...(this.#log.changeAt(revision)?.events ?? [])];
-    const isSame =
-      events.length === expected.length &&
-      [...events].every((event, position) => isSameEvent(event, expected[position]));
-    check(
-      isSame,
-      'I17',
-      () => `${this.#watcher} hears something else of revision ${revision} than the log has`,
-    );
-    this.#revision = revision;
-  }
-
-  /** @param snapshotIndex where the memory of the node begins */
-  compacted(node: string, compactedRevision: number, snapshotIndex: number): void {
-    const known = this.#log.revisionAt(snapshotIndex) ?? 0;
-    check(
-      compactedRevision <= known,
-      'I17',
-      () => `${node} has forgotten revision ${compactedRevision}, and started from ${known}`,
-    );
-  }
+/** What a watch has asked for. */
+export interface Wanted {
+  /** Whether the key is in its range, and its user may read it. */
+  has(key: string): boolean;
+  readonly keysOnly: boolean;
+  readonly previous: boolean;
 }
 
-function isSameEvent(one: KeyEvent, other: KeyEvent | undefined): boolean {
-  return (
-    one.key === other?.key &&
-    one.expired === other.expired &&
-    one.item?.modRevision === other.item?.modRevision &&
-    one.item?.value === other.item?.value &&
-    one.previous?.modRevision === other.previous?.modRevision
-  );
+/**
+ * I17, for the responses of one watch: they have every wanted change of the log once and in order, and nothing else.
+ * They say truly where a revision is cut and how far the watch has come.
+ */
+export class ChangeStream {
+  readonly #name: string;
+  readonly #log: StateHistory;
+  readonly #wanted: Wanted;
+  /** All changes up to this revision are sent. */
+  #revision: number;
+  /** The next wanted events, the first one last. They are all of `#readRevision`. */
+  #due: KeyEvent[] = [];
+  #readRevision: number;
+  readonly #initial: mokv.v1.IWatchEvent[] = [];
+
+  /** The watch begins after `revision`. */
+  constructor(name: string, log: StateHistory, wanted: Wanted, revision: number) {
+    this.#name = name;
+    this.#log = log;
+    this.#wanted = wanted;
+    this.#revision = revision;
+    this.#readRevision = revision;
+  }
+
+  /** The first committed revision with a wanted change that is not sent. */
+  get dueRevision(): number | undefined {
+    while (this.#due.length === 0 && this.#readRevision < this.#log.revision) {
+      this.#readRevision += 1;
+      const events = [...(this.#log.changeAt(this.#readRevision)?.events ?? [])];
+      this.#due = events.filter(({ key }) => this.#wanted.has(key)).reverse();
+    }
+    return this.#due.length > 0 ? this.#readRevision : undefined;
+  }
+
+  sent(response: mokv.v1.WatchResponse): void {
+    const { kind, revision, events } = response;
+    if (kind === Kind.CHANGES) this.#changes(response);
+    else if (kind === Kind.PROGRESS) this.#progress(revision);
+    else {
+      this.#check(revision === this.#revision, () => `begins after ${revision}`);
+      if (kind === Kind.INITIAL) this.#initial.push(...events);
+      if (kind === Kind.INITIAL_END) this.#checkInitial();
+    }
+  }
+
+  /** The reader has room, so a watch of quiet keys keeps up with its node without a response. */
+  passed(revision: number): void {
+    const isSent = (this.dueRevision ?? Number.POSITIVE_INFINITY) > revision;
+    if (isSent) this.#revision = Math.max(this.#revision, revision);
+  }
+
+  /** The watch has ended with COMPACTED, at a node that need not remember the changes up to this revision. */
+  compacted(forgottenRevision: number): void {
+    this.#check(
+      this.#revision < forgottenRevision,
+      () => `gets COMPACTED from a node that must know all after ${forgottenRevision}`,
+    );
+  }
+
+  #changes({ events, revision, partial }: mokv.v1.WatchResponse): void {
+    for (const event of events) this.#event(event);
+    const last = events.at(-1)?.item?.modRevision;
+    this.#check(revision === last, () => `gets changes up to ${last} as those up to ${revision}`);
+    this.#check(
+      partial === this.#due.length > 0,
+      () => `is told that revision ${revision} ${partial ? 'goes on' : 'is whole'}`,
+    );
+    this.#revision = partial ? revision - 1 : revision;
+  }
+
+  #event({ type, item, previous, expired }: mokv.v1.IWatchEvent): void {
+    const { dueRevision } = this;
+    const due = this.#due.pop();
+    const got = (): string => `gets ${item?.key} of revision ${item?.modRevision}`;
+    this.#check(
+      due?.key === item?.key && dueRevision === item?.modRevision,
+      () => `${got()}, due is ${due === undefined ? 'nothing' : `${due.key} of ${dueRevision}`}`,
+    );
+    this.#check(
+      this.#isSame(type === Type.DELETE ? undefined : item, due?.item) &&
+        this.#isSame(previous, this.#wanted.previous ? due?.previous : undefined) &&
+        expired === due?.expired,
+      () => `${got()}, but not as the log has it`,
+    );
+  }
+
+  #progress(revision: number): void {
+    const due = this.dueRevision ?? this.#log.revision + 1;
+    this.#check(
+      this.#revision <= revision && revision < due,
+      () => `is told that it has come to ${revision}, and lacks ${due}`,
+    );
+    this.#revision = revision;
+  }
+
+  #checkInitial(): void {
+    const keys = this.#log.keysAt(this.#revision).filter((key) => this.#wanted.has(key));
+    const isSame = keys.every((key, at) => {
+      const item = this.#initial[at]?.item;
+      return item?.key === key && this.#isSame(item, this.#log.itemAt(key, this.#revision));
+    });
+    this.#check(
+      isSame && keys.length === this.#initial.length,
+      () => 'gets other initial keys than the log has',
+    );
+  }
+
+  #isSame(got: api.IItem | null | undefined, item: Item | undefined): boolean {
+    if (!got || !item) return !got && !item;
+    const value = Buffer.from(got.value ?? []).toString('latin1');
+    return (
+      got.modRevision === item.modRevision && value === (this.#wanted.keysOnly ? '' : item.value)
+    );
+  }
+
+  #check(isTrue: boolean, what: () => string): void {
+    check(isTrue, 'I17', () => `${this.#name}, at revision ${this.#revision}, ${what()}`);
+  }
 }

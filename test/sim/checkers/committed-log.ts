@@ -36,6 +36,8 @@ export class CommittedLog {
   readonly #entries: Entry[] = [];
   readonly #digests: Digest[] = [{ appliedHash: emptyHash, content: 0 }];
   readonly #store = new Store();
+  /** Of its history, after index 0, 1, ... */
+  readonly #compactedRevisions: number[] = [0];
   readonly #keys = new KeyMap();
   readonly #versions: { readonly index: number; readonly version: number }[] = [];
   readonly #configurations: { readonly index: number; readonly configuration: Configuration }[] =
@@ -53,6 +55,15 @@ export class CommittedLog {
   versionAt(index: number): number {
     const raised = this.#versions.findLast((one) => one.index <= index);
     return raised?.version ?? clusterVersions.first;
+  }
+
+  /** The last revision whose changes a node need not remember. Older cluster versions keep none in snapshots. */
+  forgottenRevision(appliedIndex: number, snapshotIndex: number): number {
+    const raised = this.#versions.find(({ version }) => version >= clusterVersions.etcd);
+    const unshared = this.history.revisionAt(
+      Math.min(snapshotIndex, raised?.index ?? snapshotIndex),
+    );
+    return Math.max(this.#compactedRevisions[appliedIndex] ?? 0, unshared ?? 0);
   }
 
   entryAt(index: number): Entry | undefined {
@@ -132,6 +143,7 @@ export class CommittedLog {
       this.#digests.push(before);
       this.history.applied(entry.index, []);
     }
+    this.#compactedRevisions.push(this.#store.history.compactedRevision);
     if (entry.type !== entryTypes.configuration) return;
     const configuration = decodeConfiguration(entry.data);
     const previous = this.#configurations.at(-1)?.configuration;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { mokv } from '../../../src/api/gen/messages.js';
 import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command.ts';
 import { Events } from '../../../src/node/kv/events.ts';
 import type { RevisionChange } from '../../../src/node/kv/history.ts';
@@ -113,28 +114,54 @@ describe('StaleReads (I16)', () => {
 });
 
 describe('ChangeStream (I17)', () => {
-  const streamAt = (revision: number): ChangeStream => {
-    const stream = new ChangeStream('watcher 0', historyOfThree());
-    stream.beganAnew(revision);
-    return stream;
+  const { Kind } = mokv.v1.WatchResponse;
+  const streamAfter = (revision: number, has = () => true): ChangeStream => {
+    const wanted = { has, keysOnly: false, previous: false };
+    return new ChangeStream('watcher 0', historyOfThree(), wanted, revision);
   };
+  const response = (kind: number, revision: number, more: mokv.v1.IWatchResponse = {}) =>
+    new mokv.v1.WatchResponse({ kind, revision, ...more });
+  const eventsOf = (modRevision: number, text = `v${modRevision}`) => [
+    new mokv.v1.WatchEvent({ item: { key, value: Buffer.from(text), modRevision } }),
+  ];
+  const changes = (revision: number, more: mokv.v1.IWatchResponse = {}) =>
+    response(Kind.CHANGES, revision, { events: eventsOf(revision), ...more });
 
-  it('wants every change, once, in order, as the log has it', () => {
-    const stream = streamAt(0);
-    stream.delivered(changeOf(1));
-    stream.delivered(changeOf(2));
-    expect(stream.revision).toBe(2);
-    const again = 'I17: watcher 0 hears of revision 2 after revision 2';
-    expect(() => stream.delivered(changeOf(2))).toThrow(again);
-    expect(() => stream.delivered(changeOf(4))).toThrow('I17: watcher 0 hears of revision 4');
-    expect(() => stream.delivered(changeOf(3, 'x'))).toThrow('I17: watcher 0 hears something else');
-    expect(() => stream.beganAnew(1)).toThrow('I17: watcher 0 begins anew at 1, it was at 2');
+  it('accepts the initial keys, every later change, and progress up to there', () => {
+    const stream = streamAfter(1);
+    stream.sent(response(Kind.CREATED, 1));
+    stream.sent(response(Kind.INITIAL, 1, { events: eventsOf(1) }));
+    stream.sent(response(Kind.INITIAL_END, 1));
+    stream.sent(changes(2));
+    stream.sent(response(Kind.PROGRESS, 2));
+    expect(stream.dueRevision).toBe(3);
+    stream.sent(changes(3));
+    expect(stream.dueRevision).toBeUndefined();
   });
 
-  it('wants COMPACTED only from nodes that began behind the change', () => {
-    const stream = streamAt(0);
-    expect(() => stream.compacted('n1', 1, 2)).not.toThrow();
-    const problem = 'I17: n1 has forgotten revision 2, and started from 1';
-    expect(() => stream.compacted('n1', 2, 2)).toThrow(problem);
+  it.each([
+    ['gets k of revision 1, due is k of 2', changes(1)],
+    ['gets k of revision 3, due is k of 2', changes(3)],
+    ['gets k of revision 2, but not as the log has it', changes(2, { events: eventsOf(2, 'x') })],
+    ['gets changes up to 2 as those up to 3', changes(3, { events: eventsOf(2) })],
+    ['is told that revision 2 goes on', changes(2, { partial: true })],
+    ['is told that it has come to 2', response(Kind.PROGRESS, 2)],
+    ['is told that it has come to 0', response(Kind.PROGRESS, 0)],
+    ['begins after 2', response(Kind.CREATED, 2)],
+    ['gets other initial keys', response(Kind.INITIAL_END, 1)],
+  ])('notices: %s', (problem, wrong) => {
+    expect(() => streamAfter(1).sent(wrong)).toThrow(`I17: watcher 0, at revision 1, ${problem}`);
+  });
+
+  it('notices a key that is not wanted', () => {
+    expect(() => streamAfter(1, () => false).sent(changes(2))).toThrow('due is nothing');
+  });
+
+  it('accepts COMPACTED only if the node may lack a revision that the watch has not passed', () => {
+    const [busy, quiet] = [streamAfter(1), streamAfter(1, () => false)];
+    for (const stream of [busy, quiet]) stream.passed(2);
+    expect(() => busy.compacted(2)).not.toThrow();
+    expect(() => busy.compacted(1)).toThrow('a node that must know all after 1');
+    expect(() => quiet.compacted(2)).toThrow('a node that must know all after 2');
   });
 });

@@ -41,6 +41,11 @@ export class StateHistory {
     return this.#changes[revision - 1];
   }
 
+  /** In byte order. */
+  keysAt(revision: number): readonly string[] {
+    return [...this.#versions.keys()].filter((key) => this.itemAt(key, revision)).sort();
+  }
+
   itemAt(key: string, revision: number): Item | undefined {
     const versions = this.#versions.get(key) ?? [];
     return versions.findLast((version) => version.revision <= revision)?.item;

@@ -11,6 +11,7 @@ import type { Found, Observer, RunningProcess, SimMachine, World } from '../worl
 import { Commits } from './commits.ts';
 import { CommittedLog } from './committed-log.ts';
 import { Elections } from './elections.ts';
+import { Lags } from './lags.ts';
 import { LogMatching } from './log-matching.ts';
 import { type ConfigurationEntry, LogView } from './log-view.ts';
 import { arrivals, departures } from './message-names.ts';
@@ -28,6 +29,7 @@ export class Watch implements Observer {
   readonly committedLog = new CommittedLog();
   readonly elections = new Elections();
   readonly commits: Commits;
+  readonly lags: Lags;
   /** The highest index whose effect a client has seen. */
   answeredIndex = 0;
   /** Lost disks stay here, because what they acknowledged was synced and counted. */
@@ -46,6 +48,7 @@ export class Watch implements Observer {
   constructor(world: () => World) {
     this.#world = world;
     this.commits = new Commits(this.#disks);
+    this.lags = new Lags(this, world);
   }
 
   diskOf(machine: SimMachine): LogView {
@@ -216,8 +219,9 @@ export class Watch implements Observer {
     }
   }
 
-  stepped(process: RunningProcess, { type }: RaftMessage): void {
-    if (!signsOfLeader.has(type)) return;
+  stepped(process: RunningProcess, message: RaftMessage): void {
+    this.lags.stepped(process, message);
+    if (!signsOfLeader.has(message.type)) return;
     this.viewOf(process).leaderSignMs = process.machine.clock.now();
   }
 

@@ -10,7 +10,10 @@ import type { ClientOptions } from './client.ts';
 import { TreeMarks } from './tree-marks.ts';
 
 const limits = {
-  /** A branch splits at 65 leaves, which is at 3,600 keys at the latest. A lease is large from 1,025 keys on. */
+  /**
+   * A branch splits at 65 leaves, which is at 3,600 keys at the latest. A lease is large from 1,025 keys on, and its end
+   * is a large revision for watches from 2,049 on.
+   */
   keys: 4096,
   /** The lease ends soon after the last write, so that the end of a run is quiet. */
   ttlMs: 1500,
@@ -51,13 +54,13 @@ export class BulkClient {
     // An odd stride meets every key. Keys that come in order split a node at its end.
     const stride = dice.chance(0.3) ? 1 : 2 * dice.integer(1, limits.keys / 2) + 1;
     const numbers = Array.from({ length: limits.keys }, (_, at) => (at * stride) % limits.keys);
-    const lasting = numbers.filter((number) => number % 3 !== 0);
+    const lasting = numbers.filter((number) => number % 5 < 2);
     for (const part of partsOf(lasting, 1024)) yield this.#sets(part);
     const granted = yield [{ type: 'grantLease', ttlMs: limits.ttlMs, owner: keyOf('bulk') }];
     if (granted?.type === 'lease') {
       // Its keys lie between the others, so they are hidden when it ends, and swept later.
       const { leaseId } = granted;
-      const leased = numbers.filter((number) => number % 3 === 0);
+      const leased = numbers.filter((number) => number % 5 >= 2);
       yield this.#sets(leased, { leaseId });
       yield this.#sets(leased.slice(0, 50));
       if (dice.chance(0.7)) yield [{ type: 'revokeLease', leaseId }];

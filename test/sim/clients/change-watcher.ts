@@ -1,150 +1,152 @@
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import { ChangeStream } from '../checkers/change-stream.ts';
-import { Violation } from '../checkers/violation.ts';
+import { mokv } from '../../../src/api/gen/messages.js';
+import { MokvError } from '../../../src/shared/errors.ts';
 import type { RunningProcess } from '../world.ts';
 import type { ClientOptions } from './client.ts';
+import { ServedWatch, type users } from './served-watch.ts';
+
+const { Kind } = mokv.v1.WatchResponse;
 
 const limits = {
-  /** From client to server or back. */
-  latencyMeanMs: 0.3,
-  /** The average time until the client notices that its connection has ended, and dials again. */
+  /** The average time until the client notices that its watch has ended, and dials again. */
   noticeMs: 100,
-  /** The chance, at each check, that the client changes to another server without need. */
-  leaveChance: 0.01,
+  /** The chance, at each such look, that the client changes to another server without need. */
+  leaveChance: 0.005,
+  /** How far back a watch begins, and how far ahead. */
+  pastRevisionsMax: 1000,
+  futureRevisionsMax: 20,
+  pauseMsMin: 100,
+  /** A node calls a reader stalled after 30 s. */
+  pauseMsMax: 60_000,
 } as const;
 
-/** A watch on one process, served as in src/node/server/watch/watcher.ts. */
-interface Session {
-  readonly process: RunningProcess;
-  /** The server has sent all changes up to this revision. */
-  sentRevision: number;
-  unfollow(): void;
-  isEnded: boolean;
-}
+/** Most watchers have the same range, so that they meet in one group. The keys are those of the other clients. */
+const ranges: readonly mokv.v1.IKeyRange[] = [
+  ...Array.from({ length: 6 }, () => ({})),
+  { prefix: 'k' },
+  { prefix: 'x' },
+  { start: 'k1', end: 'x/2' },
+  { start: 'k0', end: 'k0\0' },
+  { start: 'x/1001', end: 'x/1002' },
+  { prefix: 'quiet' },
+];
 
-type ChangeWatcherOptions = Pick<ClientOptions, 'number' | 'dice' | 'world' | 'watch' | 'servers'>;
+const never = Number.POSITIVE_INFINITY;
+const fast = { unreadMax: Number.POSITIVE_INFINITY, readMeanMs: 0.3, pausesAfterMs: never };
+const readers = [
+  fast,
+  fast,
+  { unreadMax: 2, readMeanMs: 20, pausesAfterMs: never },
+  { unreadMax: 1, readMeanMs: 0.3, pausesAfterMs: 1000 },
+] as const;
 
 /**
- * Watches all keys: first the history of a store, then the feed of the process. When its connection
- * ends, it continues on another server after the last revision that it has received. When no server
- * remembers the next change, it starts again with the state of one of them.
+ * Watches a range, and reads fast, slowly or with long pauses. When its watch ends, it goes on at any server after the
+ * last revision that it has read. After COMPACTED it begins anew.
  */
 export class ChangeWatcher {
-  readonly #options: ChangeWatcherOptions;
-  readonly #stream: ChangeStream;
-  #session: Session | undefined;
-  #lastNode: string | undefined;
-  /** Servers that have answered COMPACTED since the last change was received. */
-  readonly #forgetful = new Set<string>();
-  #lastArrival = 0;
+  readonly #options: ClientOptions;
+  readonly #user: keyof typeof users;
+  readonly #request: mokv.v1.IWatchRequest;
+  /** Undefined until a watch has begun. */
+  #revision: number | undefined;
+  #watch: ServedWatch | undefined;
+  #last: { readonly node: string; wasTold: boolean } | undefined;
 
-  constructor(options: ChangeWatcherOptions) {
+  constructor(options: ClientOptions) {
     this.#options = options;
-    const { history } = options.watch.committedLog;
-    this.#stream = new ChangeStream(`watcher ${options.number}`, history);
-    this.#lookLater();
+    const { dice } = options;
+    this.#user = dice.chance(0.2) ? 'limited' : 'root';
+    this.#request = {
+      range: dice.pick(ranges),
+      keysOnly: dice.chance(0.1),
+      previous: dice.chance(0.15),
+      progressIntervalMs: dice.pick([100, 1000, 0]),
+    };
   }
 
-  /** I17: a server that has applied the whole log has sent all of its changes. */
-  checkEnd(): void {
-    const session = this.#session;
-    if (session === undefined || session.isEnded || !session.process.isAlive) return;
-    const { revision } = session.process.replica.store;
-    if (session.sentRevision >= revision) return;
-    const { id } = session.process.machine;
-    throw new Violation(
-      'I17',
-      `${id} is at revision ${revision}, told were ${session.sentRevision}`,
-    );
-  }
-
-  #lookLater(): void {
-    const { world, dice } = this.#options;
-    world.scheduler.after(dice.exponential(limits.noticeMs), () => {
-      const session = this.#session;
-      const hasEnded = session === undefined || session.isEnded || !session.process.isAlive;
-      if (hasEnded || dice.chance(limits.leaveChance)) this.#connect();
-      this.#lookLater();
-    });
-  }
-
-  #connect(): void {
+  /** It watches until the run ends. */
+  start(): void {
     const { world, dice, servers } = this.#options;
-    this.#session?.unfollow();
-    this.#session = undefined;
-    const known = servers();
-    const wanted = known.filter(({ id }) => !this.#forgetful.has(id));
-    const { process } = dice.pick(wanted.length > 0 ? wanted : known);
-    const beginsAnew = wanted.length === 0;
-    world.scheduler.after(dice.exponential(limits.latencyMeanMs), () => {
-      process?.run(() => {
-        if (this.#session !== undefined) return;
-        if (beginsAnew) this.#beginAnew(process);
-        else this.#resume(process);
-      });
-    });
-  }
-
-  #resume(process: RunningProcess): void {
-    const { world, watch } = this.#options;
-    const { history } = process.replica.store;
-    const { id } = process.machine;
-    const { revision } = this.#stream;
-    if (revision < history.compactedRevision) {
-      world.marks.hit('watcherCompacted');
-      const { snapshotIndex } = watch.viewOf(process);
-      this.#stream.compacted(id, history.compactedRevision, snapshotIndex);
-      this.#forgetful.add(id);
-      return;
-    }
-    if (revision > 0 && id !== this.#lastNode) world.marks.hit('watcherResumedElsewhere');
-    const session = this.#open(process, revision);
-    this.#send(session, [...history.since(revision + 1)]);
-  }
-
-  #beginAnew(process: RunningProcess): void {
-    const view = process.replica.store.view();
-    // The node may lag behind what the client has received from another server.
-    if (view.revision < this.#stream.revision) return;
-    this.#options.watch.committedLog.compare(process.machine.id, view);
-    this.#stream.beganAnew(view.revision);
-    this.#open(process, view.revision);
-  }
-
-  #open(process: RunningProcess, revision: number): Session {
-    const unfollow = process.changes.follow({
-      changed: (changes) => this.#send(session, changes),
-      // This node does not know the changes in between. It answers COMPACTED, and the client
-      // continues elsewhere.
-      restored: () => {
-        session.isEnded = true;
-        unfollow();
-      },
-    });
-    const session: Session = { process, sentRevision: revision, unfollow, isEnded: false };
-    this.#session = session;
-    this.#lastNode = process.machine.id;
-    this.#lastArrival = this.#options.world.scheduler.now;
-    this.#forgetful.clear();
-    return session;
-  }
-
-  /** Sends the changes that the client has not received, in their order. */
-  #send(session: Session, changes: readonly RevisionChange[]): void {
-    const { world, dice } = this.#options;
-    const news = changes.filter(({ revision }) => revision > session.sentRevision);
-    const last = news.at(-1);
-    if (last === undefined) return;
-    session.sentRevision = last.revision;
-    const { scheduler } = world;
-    const arrival = scheduler.now + dice.exponential(limits.latencyMeanMs);
-    this.#lastArrival = Math.max(this.#lastArrival, arrival);
-    scheduler.after(this.#lastArrival - scheduler.now, () => {
-      if (this.#session !== session) return;
-      for (const change of news) {
-        if ([...change.events].some(({ expired }) => expired)) world.marks.hit('watchedKeyExpired');
-        this.#stream.delivered(change);
+    world.scheduler.after(dice.exponential(limits.noticeMs), () => {
+      if (this.#watch?.process.isAlive && !dice.chance(limits.leaveChance)) this.#watch.look();
+      else {
+        this.#watch?.cancel();
+        const { process } = dice.pick(servers());
+        this.#watch = process && this.#open(process);
       }
+      this.start();
     });
+  }
+
+  #open(process: RunningProcess): ServedWatch {
+    const { world, dice } = this.#options;
+    const { unreadMax, readMeanMs, pausesAfterMs } = dice.pick(readers);
+    const request = new mokv.v1.WatchRequest({ ...this.#request, ...this.#start() });
+    const { scheduler } = world;
+    let readAtMs = 0;
+    let pauseAtMs = scheduler.now + pausesAfterMs;
+    /** What the server sends arrives in order, and only while the client has not left. */
+    const arrive = (work: () => void): void => {
+      readAtMs = Math.max(readAtMs, scheduler.now) + dice.exponential(readMeanMs);
+      if (readAtMs >= pauseAtMs) {
+        readAtMs += dice.magnitude(limits.pauseMsMin, limits.pauseMsMax);
+        pauseAtMs = readAtMs + pausesAfterMs;
+      }
+      scheduler.after(readAtMs - scheduler.now, () => this.#watch === watch && work());
+    };
+    const watch: ServedWatch = new ServedWatch(this.#options, process, {
+      user: this.#user,
+      request,
+      unreadMax,
+      sent: (response, read) =>
+        arrive(() => {
+          this.#received(response, request, process.machine.id);
+          read();
+        }),
+      ended: (error) => arrive(() => this.#ended(error)),
+    });
+    return watch;
+  }
+
+  #start(): mokv.v1.IWatchRequest {
+    const { dice, watch } = this.#options;
+    if (this.#revision !== undefined && dice.chance(0.8))
+      return { fromRevision: this.#revision + 1 };
+    this.#revision = undefined;
+    this.#last = undefined;
+    const { revision } = watch.committedLog.history;
+    const past = revision - Math.floor(dice.magnitude(1, limits.pastRevisionsMax));
+    const future = revision + dice.integer(1, limits.futureRevisionsMax);
+    return dice.pick([
+      { fromRevision: Math.max(past, 1) },
+      { fromRevision: future },
+      { initial: true },
+      {},
+    ]);
+  }
+
+  #received(
+    { kind, revision, partial }: mokv.v1.WatchResponse,
+    { initial }: mokv.v1.WatchRequest,
+    node: string,
+  ): void {
+    const { marks } = this.#options.world;
+    if (kind === Kind.CREATED) {
+      const last = this.#last;
+      if (last && last.node !== node)
+        marks.hit(last.wasTold ? 'watcherMovedWhenTold' : 'watcherResumedElsewhere');
+      this.#last = { node, wasTold: false };
+    }
+    const lacksKeys = kind === Kind.INITIAL || (kind === Kind.CREATED && initial);
+    if (!lacksKeys) this.#revision = partial ? revision - 1 : revision;
+  }
+
+  #ended(error: Error): void {
+    if (!(error instanceof MokvError)) throw error;
+    if (error.code === 'COMPACTED') this.#revision = undefined;
+    const last = this.#last;
+    if (last && last.node === this.#watch?.process.machine.id)
+      last.wasTold = error.metadata.reason === 'behind';
+    this.#watch = undefined;
   }
 }

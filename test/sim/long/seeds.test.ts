@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { MarkName } from '../marks.ts';
+import { type MarkName, markNames } from '../marks.ts';
 import { runApart } from '../run-apart.ts';
 import { seedsFrom } from '../run-seeds.ts';
 
@@ -19,6 +19,7 @@ const expectedMarks: MarkName[] = [
   'trialSparedLeader',
   'trialReplacedLeader',
   'trialOfEquallySlowDisks',
+  ...markNames.filter((name) => name.startsWith('watch')),
 ];
 
 describe('the simulator', () => {

@@ -21,6 +21,8 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   readonly #received: ReceivedStores = new WeakMap();
   readonly #disk: ReplicaDisk;
   #isRenewing = false;
+  #writingSinceMs: number | undefined;
+  #lastWriteMs = 0;
 
   constructor(process: RunningProcess, storage: Storage, world: World) {
     this.#process = process;
@@ -29,14 +31,23 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     this.#disk = replicaDisk(storage, undefined, this.#received);
   }
 
+  get writeMs(): number {
+    const nowMs = this.#process.machine.clock.now();
+    return Math.max(this.#lastWriteMs, nowMs - (this.#writingSinceMs ?? nowMs));
+  }
+
   write(write: Write, done: Done<void>): void {
     const { machine } = this.#process;
     const { watch } = this.#world;
     if (!this.#process.isAlive || machine.reached('beforeWrite')) return;
     watch.writeStarted(this.#process, write);
+    const sinceMs = machine.clock.now();
+    this.#writingSinceMs = sinceMs;
     this.#call<void>(
       (written) => this.#disk.write(write, written),
       (error) => {
+        this.#lastWriteMs = machine.clock.now() - sinceMs;
+        this.#writingSinceMs = undefined;
         if (error === undefined) watch.writeDurable(machine, write);
         if (!machine.reached('afterWriteBeforeAnswer')) done(error, undefined);
       },

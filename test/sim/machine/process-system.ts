@@ -51,11 +51,13 @@ export class ProcessSystem implements System {
   setTimer(delayMs: number, work: () => void): () => void {
     const { scheduler } = this.#world;
     let isCancelled = false;
-    scheduler.after(delayMs / this.clock.rate, () => {
+    const event = scheduler.after(delayMs / this.clock.rate, () => {
       this.process?.run(() => isCancelled || this.enter(work));
     });
     return () => {
+      // A timer that was due during a pause has left the scheduler.
       isCancelled = true;
+      scheduler.cancel(event);
     };
   }
 

@@ -9,7 +9,11 @@ import type { Output } from '../../../src/node/raft/output.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
+import type { KeyBounds } from '../../../src/node/server/access/key-bounds.ts';
 import { StoreReads } from '../../../src/node/server/keys/store-reads.ts';
+import type { LocalNode } from '../../../src/node/server/local-node.ts';
+import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
+import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
 import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
@@ -25,8 +29,8 @@ export interface Opened extends Found {
 }
 
 /**
- * One process of a node, from its start to its crash: the production loop, core, store, storage and read path, with
- * simulated ports. Callbacks that arrive after the crash do nothing.
+ * One process of a node, from its start to its crash: the production loop, core, store, storage, read path and
+ * watch engine, with simulated ports. Callbacks that arrive after the crash do nothing.
  */
 export class SimProcess implements RunningProcess {
   readonly machine: SimMachine;
@@ -34,10 +38,13 @@ export class SimProcess implements RunningProcess {
   readonly raft: ObservedRaft;
   readonly replica: Replica;
   readonly disk: ProcessDisk;
+  readonly node: LocalNode;
   readonly reads: StoreReads;
+  readonly watchHub: ObservedHub;
   readonly changes = new ChangeFeed();
   /** Responses to the received requests, by the ids that these got when they arrived. */
   readonly inbound = new Map<number, (response: RaftResponse) => void>();
+  awakeSinceMs = 0;
   #lastInboundId = 0;
   #state: 'running' | 'paused' | 'dead' = 'running';
   #held: (() => void)[] = [];
@@ -80,6 +87,14 @@ export class SimProcess implements RunningProcess {
       isOutvoted: () => false,
     });
     node.readBarrier = () => this.#readBarrier();
+    // The loop runs outside of the system, and the watch engine within.
+    node.followChanges = (listener) =>
+      this.changes.follow({
+        changed: (changes) => this.#system.enter(() => listener.changed(changes)),
+        restored: () => this.#system.enter(() => listener.restored()),
+      });
+    this.node = node;
+    this.watchHub = new ObservedHub(node);
     this.#readiness = new Readiness(node);
     this.reads = new StoreReads(
       node,
@@ -111,6 +126,10 @@ export class SimProcess implements RunningProcess {
     }
   }
 
+  enter(work: () => void): void {
+    this.run(() => this.#system.enter(work));
+  }
+
   call<Result>(work: () => Promise<Result | undefined>, done: Done<Result>): void {
     const answered = this.#system.enter(work).then(
       (result) => this.run(() => done(undefined, result)),
@@ -136,6 +155,7 @@ export class SimProcess implements RunningProcess {
     const held = this.#held;
     this.#held = [];
     const { scheduler, dice } = this.#world;
+    this.awakeSinceMs = scheduler.now;
     const tickComesFirst = dice.process.chance(0.5);
     if (this.#tickDue && tickComesFirst) this.run(() => this.#tick());
     for (const work of held) scheduler.after(0, () => this.run(work));
@@ -231,6 +251,21 @@ export class SimProcess implements RunningProcess {
     this.#tickDue = false;
     this.replica.tick();
     this.#scheduleTick();
+  }
+}
+
+/** The production watch engine, which shows its watches to the marks. */
+class ObservedHub extends WatchHub {
+  readonly #watches = new WeakMap<WatchEncoder, Watch>();
+
+  override open(bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder): Watch {
+    const watch = super.open(bounds, firstRevision, encoder);
+    this.#watches.set(encoder, watch);
+    return watch;
+  }
+
+  watchOf(encoder: WatchEncoder): Watch | undefined {
+    return this.#watches.get(encoder);
   }
 }
 

@@ -1,17 +1,5 @@
-/** An exact text of one file, whose path is relative to the repository, and its replacement. */
-export interface Patch {
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
-}
-
-/** A bug that a Raft implementation may have, planted into this one. */
-export interface Mutant {
-  readonly name: string;
-  readonly patches: readonly Patch[];
-  /** Why the change has no observable effect, if it has none. */
-  readonly harmless?: string;
-}
+import { type Mutant, one } from './mutant.ts';
+import { watchMutants } from './watch-mutants.ts';
 
 const raft = 'src/node/raft';
 const replica = 'src/node/replica';
@@ -318,16 +306,6 @@ export const mutants: readonly Mutant[] = [
       },
     ],
   },
-  one('watchers are not told of a restored snapshot', `${replica}/applier.ts`, {
-    'this.#ports.observer.snapshotRestored(meta);\n    this.#ports.observer.storeReplaced();':
-      'this.#ports.observer.snapshotRestored(meta);',
-  }),
-  one('a store from a snapshot claims to know all its past', `${kv}/history.ts`, {
-    'this.#compactedRevision = compactedRevision;': 'this.#compactedRevision = 0;',
-  }),
-  one('of the changes of an entry watchers hear of the last', `${replica}/applier.ts`, {
-    'this.#ports.observer.changed(changes);': 'this.#ports.observer.changed(changes.slice(-1));',
-  }),
   one('a condition on an older revision holds', `${kv}/condition.ts`, {
     'if (isGiven(revision)) return item?.modRevision === revision;':
       'if (isGiven(revision)) return item !== undefined && item.modRevision >= revision;',
@@ -359,14 +337,5 @@ export const mutants: readonly Mutant[] = [
     'of terms.values()) this.#index(term);':
       'of terms.values()) { this.#index(term); this.#expiries.delete(term.expiresAtMs, term.id); }',
   }),
+  ...watchMutants,
 ];
-
-function one(
-  name: string,
-  file: string,
-  replacements: Readonly<Record<string, string>>,
-  harmless?: string,
-): Mutant {
-  const patches = Object.entries(replacements).map(([find, replace]) => ({ file, find, replace }));
-  return { name, patches, ...(harmless === undefined ? {} : { harmless }) };
-}

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { RunResult } from '../run.ts';
 import { runInWorkers, type SeedRange } from '../run-seeds.ts';
-import { type Mutant, mutants, type Patch } from './mutants.ts';
+import type { Mutant, Patch } from './mutant.ts';
+import { mutants } from './mutants.ts';
 
 export interface MutantOptions extends SeedRange {
   readonly only: string;

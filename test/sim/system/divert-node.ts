@@ -9,7 +9,7 @@ let diverted: Promise<unknown> | undefined;
 
 /**
  * From now on Node's files, timers and clocks are those of the simulated system, for the code that runs in one. So the
- * storage and the read path run as they are shipped. All other code gets the real ones, except for LevelDB.
+ * storage, the read path and watches run as they are shipped. All other code gets the real ones, except for LevelDB.
  */
 export async function divertNode(): Promise<void> {
   diverted ??= divertAll();
@@ -83,24 +83,35 @@ function divert(owner: object, name: string, simulated: Simulated): void {
 
 /** Stands for `NodeJS.Timeout`. */
 class Timer {
-  cancel = (): void => {};
+  readonly #set: () => () => void;
+  #cancel: (() => void) | undefined;
 
   static once(system: System, delayMs: number, work: () => void): Timer {
-    const timer = new Timer();
-    timer.cancel = system.setTimer(delayMs, work);
-    return timer;
+    return new Timer(() => system.setTimer(delayMs, work));
   }
 
   static every(system: System, intervalMs: number, work: () => void): Timer {
-    const timer = new Timer();
-    const again = (): void => {
-      timer.cancel = system.setTimer(intervalMs, () => {
-        again();
-        work();
-      });
-    };
-    again();
+    const timer = Timer.once(system, intervalMs, () => {
+      timer.refresh();
+      work();
+    });
     return timer;
+  }
+
+  private constructor(set: () => () => void) {
+    this.#set = set;
+    this.#cancel = set();
+  }
+
+  cancel(): void {
+    this.#cancel?.();
+    this.#cancel = undefined;
+  }
+
+  /** Begins the delay anew, unless the timer was cancelled. */
+  refresh(): void {
+    this.#cancel?.();
+    this.#cancel &&= this.#set();
   }
 
   unref(): this {

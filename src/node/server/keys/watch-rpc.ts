@@ -50,9 +50,11 @@ export function watchRpc(context: KeyContext): Rpc {
   });
 }
 
+type WatchContext = Pick<KeyContext, 'node' | 'authorization' | 'reads' | 'watchHub'>;
+
 /** One call: the initial keys if it asks for them, and then the changes that its user may read. */
-class WatchCall implements WatchEncoder {
-  readonly #context: KeyContext;
+export class WatchCall implements WatchEncoder {
+  readonly #context: WatchContext;
   readonly #user: string;
   readonly #request: mokv.v1.WatchRequest;
   readonly #stream: ResponseStream<Buffer>;
@@ -70,7 +72,7 @@ class WatchCall implements WatchEncoder {
   #progress: NodeJS.Timeout | undefined;
 
   constructor(
-    context: KeyContext,
+    context: WatchContext,
     user: string,
     request: mokv.v1.WatchRequest,
     stream: ResponseStream<Buffer>,

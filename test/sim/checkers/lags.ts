@@ -1,0 +1,165 @@
+import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
+import { isRequest, type RaftMessage } from '../../../src/node/raft/messages.ts';
+import type { RunningProcess, World } from '../world.ts';
+import type { CommittedLog } from './committed-log.ts';
+import type { ProcessView } from './process-view.ts';
+import { check } from './violation.ts';
+
+/** In election timeouts, unless the name says otherwise. */
+const limits = {
+  looksPerTimeout: 4,
+  /** One in which a deposed leader may go on, three of lag, and one to spare. */
+  lagTimeouts: 5,
+  /** A node looks at its watches so often. */
+  watchLookMs: 500,
+  /** A slow disk adds so many of its writes, but no more than so many timeouts. */
+  writes: 3,
+  writesTimeoutsMax: 15,
+  /** The slowest clock that a fault makes. */
+  clockRateMin: 0.5,
+  /** A cluster is calm so long after it was healed, and a node so long after it was last seen to lag. */
+  calmTimeouts: 10,
+  wellTimeouts: 5,
+} as const;
+
+/** What the observer knows. */
+interface Cluster {
+  readonly committedLog: CommittedLog;
+  leaderOf(): RunningProcess | undefined;
+  viewOf(process: RunningProcess): ProcessView;
+}
+
+/** Times are virtual. */
+interface Seen {
+  /** When it last heard of a commit index that was out of date. It cannot know that. */
+  misledAtMs: number;
+  wellSinceMs: number;
+}
+
+/**
+ * Judges from outside how far nodes lag, and never asks them. I29: no node passes for current while it lacks an old
+ * change. I30: in a calm cluster no node that keeps up says that it is behind.
+ */
+export class Lags {
+  readonly #cluster: Cluster;
+  readonly #world: () => World;
+  /** When each index and each revision was first seen to be committed. */
+  readonly #indexTimes: number[] = [];
+  readonly #revisionTimes: number[] = [];
+  readonly #seen = new WeakMap<RunningProcess, Seen>();
+  #leader: RunningProcess | undefined;
+  #slowUntilMs = 0;
+  #calmFromMs = 0;
+  #doFaultsLast = false;
+
+  constructor(cluster: Cluster, world: () => World) {
+    this.#cluster = cluster;
+    this.#world = world;
+  }
+
+  start(): void {
+    this.#world().scheduler.after(this.#timeouts(1 / limits.looksPerTimeout), () => {
+      this.#look();
+      this.start();
+    });
+  }
+
+  faultStruck(doesLast: boolean): void {
+    this.#calmFromMs = Number.POSITIVE_INFINITY;
+    this.#doFaultsLast = doesLast;
+  }
+
+  healed(): void {
+    this.#calmFromMs = this.#now + this.#timeouts(limits.calmTimeouts);
+    this.#doFaultsLast = false;
+  }
+
+  /** Faults that come and go deliver old messages. Faults that last do not, so then nothing misleads a node. */
+  stepped(process: RunningProcess, message: RaftMessage): void {
+    if (this.#doFaultsLast) return;
+    const isConfirmed = !isRequest(message) && this.#cluster.viewOf(process).leaderTerm > 0;
+    const told = message.type === 'appendEntries' ? message.commitBound : undefined;
+    const index = isConfirmed ? process.raft.commitIndex : told;
+    if (index !== undefined && this.#isOld(index + 1)) this.#seenOf(process).misledAtMs = this.#now;
+  }
+
+  /** The process has left a client without this revision since `sinceMs`, and `what` is the name for that. */
+  lacks(process: RunningProcess, revision: number, sinceMs: number, what: () => string): void {
+    const committedMs = this.#revisionTimes[revision];
+    if (committedMs === undefined) return;
+    const { misledAtMs } = this.#seenOf(process);
+    const startMs = Math.max(committedMs, sinceMs, misledAtMs, process.awakeSinceMs);
+    const usualMs = this.#timeouts(limits.lagTimeouts) + limits.watchLookMs;
+    const diskMs = Math.min(
+      Math.max(this.#slowUntilMs - startMs, 0),
+      this.#onSlowClock(this.#timeouts(limits.writesTimeoutsMax)),
+    );
+    check(
+      this.#now - startMs <= this.#onSlowClock(usualMs) + diskMs,
+      'I29',
+      () => `${what()} ${Math.round(this.#now - committedMs)} ms after revision ${revision}`,
+    );
+  }
+
+  /** The process has ended or refused a watch, or has told it that it is behind. */
+  disturbs(process: RunningProcess, what: () => string): void {
+    const wellFromMs = this.#seenOf(process).wellSinceMs + this.#timeouts(limits.wellTimeouts);
+    check(
+      this.#now < Math.max(this.#calmFromMs, wellFromMs) || !this.#isWell(process),
+      'I30',
+      () => `${what()}, although the cluster is calm and the node keeps up`,
+    );
+  }
+
+  #look(): void {
+    const now = this.#now;
+    const { lastIndex, history } = this.#cluster.committedLog;
+    while (this.#indexTimes.length <= lastIndex) this.#indexTimes.push(now);
+    while (this.#revisionTimes.length <= history.revision) this.#revisionTimes.push(now);
+    for (const { process } of this.#world().machines) {
+      if (process === undefined) continue;
+      if (!this.#isWell(process)) this.#seenOf(process).wellSinceMs = now;
+      const slowMs = this.#onSlowClock(limits.writes * process.disk.writeMs);
+      const slowMsMax = this.#onSlowClock(this.#timeouts(limits.writesTimeoutsMax));
+      this.#slowUntilMs = Math.max(this.#slowUntilMs, now + Math.min(slowMs, slowMsMax));
+    }
+    this.#leader = this.#cluster.leaderOf();
+  }
+
+  /** It is a member under the leader of the last look, and less than an election timeout behind. */
+  #isWell(process: RunningProcess): boolean {
+    const { machine, replica } = process;
+    const leader = this.#cluster.leaderOf();
+    if (leader === undefined || leader !== this.#leader) return false;
+    const silenceMs = machine.clock.now() - this.#cluster.viewOf(process).leaderSignMs;
+    return (
+      serverOf(leader.raft.configuration, machine.id) !== undefined &&
+      (process === leader || silenceMs < this.#timeouts(1)) &&
+      !this.#isOld(replica.store.appliedIndex + 1)
+    );
+  }
+
+  /** Whether the entry was committed more than an election timeout ago. */
+  #isOld(index: number): boolean {
+    return this.#now - (this.#indexTimes[index] ?? this.#now) > this.#timeouts(1);
+  }
+
+  #seenOf(process: RunningProcess): Seen {
+    const seen = this.#seen.get(process) ?? { misledAtMs: 0, wellSinceMs: this.#now };
+    this.#seen.set(process, seen);
+    return seen;
+  }
+
+  #onSlowClock(ms: number): number {
+    const mayBeSlow = !this.#doFaultsLast && this.#world().profile.intensity.has('clockRate');
+    return mayBeSlow ? ms / limits.clockRateMin : ms;
+  }
+
+  #timeouts(count: number): number {
+    return count * this.#world().profile.settings.electionTimeoutMs;
+  }
+
+  get #now(): number {
+    return this.#world().scheduler.now;
+  }
+}

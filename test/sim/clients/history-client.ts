@@ -1,0 +1,67 @@
+import type { Command } from '../../../src/node/kv/command.ts';
+import { unrecordedPrefix } from '../history.ts';
+import { keyOf } from './answers.ts';
+import type { ClientOptions } from './client.ts';
+
+const limits = {
+  /** An event counts with its value and the previous one, so 32 touches fill the queue of a watch. */
+  valueBytes: 64 * 1024,
+  touches: 10,
+  rounds: 4,
+  floodMeanMs: 15_000,
+  roundMeanMs: 30,
+  compactMeanMs: 3000,
+  keptRevisionsMax: 300,
+} as const;
+
+const key = keyOf(`${unrecordedPrefix}+`);
+
+/** Makes megabytes of events with few bytes in the log, and compacts the history. It does not wait for answers. */
+export class HistoryClient {
+  readonly #options: ClientOptions;
+  #isStopped = false;
+
+  constructor(options: ClientOptions) {
+    this.#options = options;
+    this.#after(limits.floodMeanMs / 4, () => this.#flood());
+    this.#after(limits.compactMeanMs, () => this.#compact());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #flood(): void {
+    this.#propose({ type: 'set', key, value: Buffer.alloc(limits.valueBytes) });
+    this.#after(limits.roundMeanMs, () => this.#touch(limits.rounds));
+    this.#after(limits.floodMeanMs, () => this.#flood());
+  }
+
+  #touch(rounds: number): void {
+    for (let count = 0; count < limits.touches; count += 1) {
+      this.#propose({ type: 'touch', key, ttlMs: 0 });
+    }
+    if (rounds > 1) this.#after(limits.roundMeanMs, () => this.#touch(rounds - 1));
+    else this.#propose({ type: 'delete', key });
+  }
+
+  #compact(): void {
+    const { dice, watch } = this.#options;
+    const kept = Math.floor(dice.magnitude(1, limits.keptRevisionsMax));
+    const revision = watch.committedLog.history.revision - kept;
+    if (revision > 0) this.#propose({ type: 'compact', revision });
+    this.#after(limits.compactMeanMs, () => this.#compact());
+  }
+
+  #propose(command: Command): void {
+    const process = this.#options.watch.leaderOf();
+    process?.run(() => process.replica.propose(command, () => {}));
+  }
+
+  #after(meanMs: number, work: () => void): void {
+    const { world, dice } = this.#options;
+    world.scheduler.after(dice.exponential(meanMs), () => {
+      if (!this.#isStopped) work();
+    });
+  }
+}

@@ -1,0 +1,248 @@
+import { EventEmitter } from 'node:events';
+import { mokv } from '../../../src/api/gen/messages.js';
+import { keysService } from '../../../src/api/services.ts';
+import { compilePolicy } from '../../../src/node/server/access/policy.ts';
+import { UserMemory } from '../../../src/node/server/grpc/per-user-limits.ts';
+import { ResponseStream } from '../../../src/node/server/grpc/response-stream.ts';
+import { WatchCall } from '../../../src/node/server/keys/watch-rpc.ts';
+import { modelText } from '../../../src/pki/default-acl.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
+import { ChangeStream } from '../checkers/change-stream.ts';
+import { check } from '../checkers/violation.ts';
+import type { RunningProcess } from '../world.ts';
+import type { ClientOptions } from './client.ts';
+
+const { Kind } = mokv.v1.WatchResponse;
+
+const limits = {
+  /** As in src/node/server/watch/watch-hub.ts. Only a mark depends on it. */
+  eventsAtOnceMax: 2048,
+} as const;
+
+/** The beginnings of the keys that each user may read. */
+export const users = { root: [''], limited: ['k0', 'k2', 'quiet', 'x0', 'x/1', 'x/30'] } as const;
+
+const policy = await compilePolicy({
+  modelFile: 'model.conf',
+  model: modelText,
+  policyFile: 'policy.csv',
+  policy: Object.entries(users)
+    .flatMap(([user, prefixes]) => prefixes.map((prefix) => `p, ${user}, ${prefix}*, consume\n`))
+    .join(''),
+});
+
+/** The responses that some watch has written. */
+const written = new WeakSet<Buffer>();
+
+interface Caller {
+  readonly user: keyof typeof users;
+  readonly request: mokv.v1.WatchRequest;
+  /** The reader has no room while so many responses are unread. */
+  readonly unreadMax: number;
+  sent(response: mokv.v1.WatchResponse, read: () => void): void;
+  ended(error: Error): void;
+}
+
+/** One call of mokv.v1.KV/Watch, served by the production code. The checkers see each response as it is written. */
+export class ServedWatch {
+  readonly process: RunningProcess;
+  readonly #options: ClientOptions;
+  readonly #caller: Caller;
+  readonly #name: string;
+  readonly #connection: Connection;
+  readonly #call: WatchCall;
+  /** What clients had been answered when the call was made. */
+  readonly #answeredRevision: number;
+  /** Undefined until it is known where the watch begins. */
+  #changes: ChangeStream | undefined;
+  /** Of the node, when the watch was created. */
+  #created: { readonly revision: number; readonly snapshotIndex: number } | undefined;
+  #roomSinceMs: number;
+  #isOver = false;
+  #wasBehind = false;
+
+  constructor(options: ClientOptions, process: RunningProcess, caller: Caller) {
+    const { number, world, watch } = options;
+    const { user, request } = caller;
+    this.process = process;
+    this.#options = options;
+    this.#caller = caller;
+    this.#name = `watcher ${number} on ${process.machine.id}`;
+    this.#answeredRevision = watch.committedLog.history.revisionAt(watch.answeredIndex) ?? 0;
+    this.#roomSinceMs = world.scheduler.now;
+    if (request.fromRevision > 0) this.#changes = this.#changesAfter(request.fromRevision - 1);
+    this.#connection = new Connection(caller.unreadMax, (bytes, read) => this.#sent(bytes, read));
+    const { node, reads, watchHub } = process;
+    const context = { node, reads, watchHub, authorization: { policy } };
+    this.#call = new WatchCall(context, user, request, this.#connection.stream);
+    process.run(() => {
+      process.call(
+        () => this.#call.run(),
+        (error) => error && this.#ended(error),
+      );
+    });
+  }
+
+  cancel(): void {
+    this.process.enter(() => this.#connection.cancel());
+  }
+
+  /** I29: a watch whose reader has room gets each change, or is ended. */
+  look(): void {
+    const { process } = this;
+    if (this.#isOver || process.isPaused || !this.#connection.stream.isReady) return;
+    if (this.#created) this.#changes?.passed(process.node.revision);
+    const due = this.#changes?.dueRevision;
+    if (due === undefined) return;
+    this.#options.watch.lags.lacks(
+      process,
+      due,
+      this.#roomSinceMs,
+      () => `${this.#name} has room, and is neither served nor told`,
+    );
+  }
+
+  #changesAfter(revision: number): ChangeStream {
+    const { user, request } = this.#caller;
+    const { keysOnly, previous, range } = request;
+    const has = (key: string): boolean =>
+      key.startsWith(range?.prefix ?? '') &&
+      key >= (range?.start ?? '') &&
+      (!range?.end || key < range.end) &&
+      users[user].some((prefix) => key.startsWith(prefix));
+    const { history } = this.#options.watch.committedLog;
+    return new ChangeStream(this.#name, history, { has, keysOnly, previous }, revision);
+  }
+
+  #sent(bytes: Buffer, read: () => void): void {
+    const { world } = this.#options;
+    const response = keysService.watch.responseDeserialize(bytes);
+    const { kind, revision, events } = response;
+    world.trace.record(world.scheduler.now, `watch ${Kind[kind]}`, this.process.machine.id, [
+      this.#options.number,
+      revision,
+    ]);
+    if (kind === Kind.CREATED) this.#begin(response);
+    this.#changes?.sent(response);
+    if (kind === Kind.CREATED || kind === Kind.PROGRESS) this.#checkCurrency(response);
+    if (kind === Kind.CHANGES) this.#markChanges(response);
+    if (kind === Kind.INITIAL && events.length > 0) world.marks.hit('watchedInitialKeys');
+    if (written.has(bytes)) world.marks.hit('watchesSharedResponse');
+    written.add(bytes);
+    this.#caller.sent(response, () => {
+      this.process.enter(() => {
+        if (!this.#connection.stream.isReady) this.#roomSinceMs = world.scheduler.now;
+        read();
+      });
+    });
+  }
+
+  #begin({ revision, behind }: mokv.v1.WatchResponse): void {
+    const { world, watch } = this.#options;
+    const { process } = this;
+    check(
+      this.#changes !== undefined || revision >= this.#answeredRevision,
+      'I17',
+      () => `${this.#name} begins at ${revision}, but ${this.#answeredRevision} was answered`,
+    );
+    this.#changes ??= this.#changesAfter(revision);
+    const { snapshotIndex } = watch.viewOf(process);
+    this.#created = { revision: process.node.revision, snapshotIndex };
+    if (behind) world.marks.hit('watchBeganBehind');
+    if (revision < process.node.revision) world.marks.hit('watchBeganInPast');
+    if (revision > process.node.revision) world.marks.hit('watchBeganInFuture');
+  }
+
+  /** A client takes CREATED and PROGRESS without `behind` for a sign that the node is current. */
+  #checkCurrency({ kind, behind }: mokv.v1.WatchResponse): void {
+    const { process } = this;
+    const { lags } = this.#options.watch;
+    const what = (): string => `${this.#name} gets ${Kind[kind]}${behind ? ' with behind' : ''}`;
+    if (!behind) lags.lacks(process, process.node.revision + 1, 0, what);
+    else if (!this.#wasBehind) lags.disturbs(process, what);
+    this.#wasBehind ||= behind;
+  }
+
+  #markChanges({ revision, events, partial }: mokv.v1.WatchResponse): void {
+    const { world, watch } = this.#options;
+    const { marks } = world;
+    const { process } = this;
+    const { history } = watch.committedLog;
+    const isLarge = (at: number): boolean =>
+      (history.changeAt(at)?.events.length ?? 0) > limits.eventsAtOnceMax;
+    if (partial) marks.hit('watchedRevisionInParts');
+    if (events.some(({ expired }) => expired)) marks.hit('watchedKeyExpired');
+    if (this.#created === undefined || revision <= this.#created.revision) return;
+    // These are the three reasons for a replay of what came after the start of a watch.
+    const { snapshotIndex } = watch.viewOf(process);
+    const replayRevision = process.watchHub.watchOf(this.#call)?.replayRevision;
+    if (isLarge(revision)) marks.hit('watchedLargeRevision');
+    else if (snapshotIndex > this.#created.snapshotIndex) {
+      const isInstalled = process.replica.store.appliedIndex >= snapshotIndex;
+      if (isInstalled && revision >= (history.revisionAt(snapshotIndex) ?? 0))
+        marks.hit('watchOutlivedSnapshot');
+    } else if (replayRevision !== undefined && !isLarge(replayRevision)) {
+      marks.hit('watchCaughtUpAfterFullQueue');
+    }
+  }
+
+  #ended(error: Error): void {
+    const { world, watch } = this.#options;
+    const { process } = this;
+    this.#isOver = true;
+    world.trace.record(world.scheduler.now, 'watch ended', process.machine.id, [
+      this.#options.number,
+      0,
+    ]);
+    if (!(error instanceof MokvError)) throw error;
+    if (error.code === 'COMPACTED') {
+      const { snapshotIndex } = watch.viewOf(process);
+      const { appliedIndex } = process.replica.store;
+      this.#changes?.compacted(watch.committedLog.forgottenRevision(appliedIndex, snapshotIndex));
+      world.marks.hit(this.#created ? 'watchEndedAsCompacted' : 'watchRefusedAsCompacted');
+    } else if (!this.#wasBehind) {
+      watch.lags.disturbs(process, () => `${this.#name} ends with "${error.message}"`);
+    }
+    if (error.metadata.reason === 'behind')
+      world.marks.hit(this.#created ? 'watchEndedAsBehind' : 'watchRefusedAsBehind');
+    this.#caller.ended(error);
+  }
+}
+
+/** Stands for the stream of HTTP/2 below a call. */
+class Connection extends EventEmitter {
+  readonly memory = new UserMemory();
+  readonly stream: ResponseStream<Buffer>;
+  cancelled = false;
+  #unread = 0;
+  readonly #send: (response: Buffer, read: () => void) => void;
+
+  constructor(unreadMax: number, send: (response: Buffer, read: () => void) => void) {
+    super();
+    this.#send = send;
+    const hasRoom = (): boolean => this.#unread < unreadMax;
+    // Most values here are too small to fill the bytes that a stream lets wait, so it also counts responses.
+    this.stream = new (class extends ResponseStream<Buffer> {
+      override get isReady(): boolean {
+        return super.isReady && hasRoom();
+      }
+    })(this);
+  }
+
+  sendHead(): void {}
+
+  write(response: Buffer, read: () => void): boolean {
+    if (this.cancelled) return false;
+    this.#unread += 1;
+    this.#send(response, () => {
+      this.#unread -= 1;
+      read();
+    });
+    return true;
+  }
+
+  cancel(): void {
+    this.cancelled = true;
+    this.emit('cancelled');
+  }
+}

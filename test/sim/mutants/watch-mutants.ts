@@ -1,0 +1,66 @@
+import { type Mutant, one } from './mutant.ts';
+
+const applier = 'src/node/replica/applier.ts';
+const status = 'src/node/raft/status.ts';
+const watch = 'src/node/server/watch';
+const watchRpc = 'src/node/server/keys/watch-rpc.ts';
+
+export const watchMutants: readonly Mutant[] = [
+  one('watchers are not told of a restored snapshot', applier, {
+    'this.#ports.observer.snapshotRestored(meta);\n    this.#ports.observer.storeReplaced();':
+      'this.#ports.observer.snapshotRestored(meta);',
+  }),
+  one('a store from a snapshot claims to know all its past', 'src/node/kv/history.ts', {
+    'this.#compactedRevision = compactedRevision;': 'this.#compactedRevision = 0;',
+  }),
+  one('of the changes of an entry watchers hear of the last', applier, {
+    'this.#ports.observer.changed(changes);': 'this.#ports.observer.changed(changes.slice(-1));',
+  }),
+  one('a watch skips the revision at which its queue was full', `${watch}/watch.ts`, {
+    'this.#missedRevision = revision;': 'this.#missedRevision = revision + 1;',
+  }),
+  one('a watch repeats a revision after a snapshot', `${watch}/watch-hub.ts`, {
+    'watch.missed(this.#revision + 1);': 'watch.missed(this.#revision);',
+  }),
+  one('a watch joins a group whose batch is open', `${watch}/watch-hub.ts`, {
+    'group.endBatch();\n    group.members.add(watch);': 'group.members.add(watch);',
+  }),
+  one('a watch of the future gets earlier changes', `${watch}/watch.ts`, {
+    'batch.events.length > 0 && batch.revision < first;': 'false;',
+  }),
+  one('a watch replays keys after its range', `${watch}/replay.ts`, {
+    'events.between(lo, hi)': 'events.between(lo, undefined)',
+  }),
+  one('a watch is not offered a large revision', `${watch}/watch-hub.ts`, {
+    'for (const watch of this.members) watch.offerLarge(change);': '',
+  }),
+  one('a watch passes a part of a revision for the whole', `${watch}/event-batch.ts`, {
+    'this.#isPartial = goesOn;': '',
+  }),
+  one('a watch tells progress while changes are due', `${watch}/watch.ts`, {
+    '!(this.isDue || this.#isClosed) &&': '!this.#isClosed &&',
+  }),
+  one('a watch tells progress without a leader', `${watch}/watch-hub.ts`, {
+    'this.#node.currency.isCurrent && !this.#node.isOutvoted': '!this.#node.isOutvoted',
+  }),
+  one('a watch begins at a node that has just started', watchRpc, {
+    'if (fromRevision > 0) await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);': '',
+  }),
+  one('a watch gets COMPACTED for the oldest revision that is known', watchRpc, {
+    '\n    if (first <= node.history.compactedRevision)':
+      '\n    if (first <= node.history.compactedRevision + 1)',
+  }),
+  one('a watch that is open is never told', `${watch}/watch-hub.ts`, {
+    'watch.look(behind);': 'watch.look(undefined);',
+  }),
+  one('a watch is told only by a node without a leader', status, {
+    'isOutOfTouch: !isCurrent(': 'isOutOfTouch: knownLeader(state) === undefined && !isCurrent(',
+  }),
+  one('a watch is not woken when its reader has room again', `${watch}/watch.ts`, {
+    '() => this.#scheduleAgain(),': '() => {},',
+  }),
+  one('a watch is told whenever a follower lags', status, {
+    'isOutOfTouch: !isCurrent(state, lagMs ?? now - state.startedAt),':
+      'isOutOfTouch: (lagMs ?? now - state.startedAt) > state.settings.heartbeatIntervalMs,',
+  }),
+];
