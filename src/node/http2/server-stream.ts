@@ -19,6 +19,7 @@ export interface StreamHost {
   sendData(stream: ServerStream, bytes: Uint8Array, sent: (() => void) | undefined): void;
   sendEnd(stream: ServerStream, block: Uint8Array): void;
   sendingEnded(stream: ServerStream): void;
+  giveUp(stream: ServerStream): void;
   read(stream: ServerStream, bytes: number): void;
 }
 
@@ -76,6 +77,11 @@ export class ServerStream implements SendingStream {
     if (this.isClosed || this.isAnswered) return;
     this.isAnswered = true;
     this.#host.sendEnd(this, block);
+  }
+
+  /** Resets the stream, and drops what it has not sent. */
+  giveUp(): void {
+    if (!this.isClosed) this.#host.giveUp(this);
   }
 
   sendingEnded(): void {

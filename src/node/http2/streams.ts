@@ -175,6 +175,12 @@ export class Streams implements StreamHost {
     this.sendFlow.end(stream, block);
   }
 
+  giveUp(stream: ServerStream, code: ErrorCode = errorCode.enhanceYourCalm): void {
+    this.#writer.reset(stream.id, code);
+    this.#streams.ignore(stream.id);
+    this.#abort(stream);
+  }
+
   sendingEnded(stream: ServerStream): void {
     if (stream.receive.hasEnded) this.#forget(stream);
     else this.#answered.push(stream);
@@ -261,9 +267,7 @@ export class Streams implements StreamHost {
   }
 
   #resetStream(stream: ServerStream, code: ErrorCode): void {
-    this.#writer.reset(stream.id, code);
-    this.#streams.ignore(stream.id);
-    this.#abort(stream);
+    this.giveUp(stream, code);
     this.#abuse.countFault();
   }
 

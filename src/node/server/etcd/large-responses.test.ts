@@ -3,7 +3,7 @@ import { serialQueue } from '../../../shared/serial-queue.ts';
 import { ResponseRoom } from './large-responses.ts';
 
 const large = 3 * 2 ** 20;
-const callOf = (user: string) => ({ user, cancelled: false, hasTooMuchUnread: false });
+const callOf = (user: string) => ({ user, cancelled: false, makeRoom: (): boolean => true });
 
 describe('large responses', () => {
   it('to a user wait for each other and for their reader, and hold up nothing else', async () => {
@@ -20,11 +20,11 @@ describe('large responses', () => {
     const second = new ResponseRoom(responses, call).grow(large)?.then(() => order.push('second'));
     expect(new ResponseRoom(responses, call).grow(1)).toBeUndefined();
     await ofOther();
-    call.hasTooMuchUnread = true;
+    call.makeRoom = () => false;
     first[Symbol.dispose]();
     await ofOther();
     await ofOther();
-    call.hasTooMuchUnread = false;
+    call.makeRoom = () => true;
     await second;
     expect(order).toEqual(['other', 'other', 'other', 'second']);
   });

@@ -10,7 +10,7 @@ const limits = {
   waitMs: 30_000,
 } as const;
 
-type Call = Pick<ServedCall, 'user' | 'cancelled' | 'hasTooMuchUnread'>;
+type Call = Pick<ServedCall, 'user' | 'cancelled' | 'makeRoom'>;
 
 /** A small request can ask for hundreds of megabytes, so the large responses to a user are made one after the other. */
 export type LargeResponses = ReturnType<typeof serialQueue>;
@@ -47,7 +47,7 @@ export class ResponseRoom {
 
   async #take(released: Promise<void>): Promise<void> {
     const call = this.#call;
-    const hasRoom = (): true | undefined => call.cancelled || !call.hasTooMuchUnread || undefined;
+    const hasRoom = (): true | undefined => call.cancelled || call.makeRoom() || undefined;
     const waited = this.#queue(() => poll(limits.waitMs, hasRoom), call.user);
     void this.#queue(() => released, call.user);
     if (!(await waited)) {

@@ -83,6 +83,10 @@ export class HttpCall implements CallStream {
     });
   }
 
+  giveUp(): void {
+    this.#exchange.giveUp();
+  }
+
   #stop(): void {
     this.isOver = true;
     this.#body.drop();

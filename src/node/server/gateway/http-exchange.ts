@@ -20,6 +20,7 @@ export interface HttpExchange {
   /** Resolves when the bytes were handed to the socket, or never will be. */
   sendData(bytes: Buffer): Promise<void>;
   end(): void;
+  giveUp(): void;
 }
 
 const noTrailers = Buffer.alloc(0);
@@ -40,5 +41,6 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
       stream.sendHead(encodeHeaderBlock([[':status', `${status}`], ...Object.entries(headers)])),
     sendData: (bytes) => new Promise((sent) => stream.sendData(bytes, sent)),
     end: () => stream.sendEnd(noTrailers),
+    giveUp: () => stream.giveUp(),
   };
 }

@@ -115,6 +115,10 @@ class Http1Exchange implements HttpExchange {
     });
   }
 
+  giveUp(): void {
+    this.#response.destroy();
+  }
+
   end(): void {
     this.#response.end();
   }

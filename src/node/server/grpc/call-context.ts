@@ -185,9 +185,9 @@ export class CallContext {
     if (this.#findsLeader) throw notLeader(this.#gate.node.leader);
   }
 
-  /** Whether so many responses wait for this user that no large one should be added. */
-  get hasTooMuchUnread(): boolean {
-    return this.#call.memory?.hasTooMuchUnread === true;
+  /** Returns false if so many responses wait for this user that no large one should be added. */
+  makeRoom(): boolean {
+    return this.#call.memory?.makeRoom() !== false;
   }
 
   /** Whether the method has begun. */

@@ -23,6 +23,8 @@ export interface CallStream {
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void;
   /** Undefined stands for success. */
   sendEnd(failure: CallStatus | undefined): void;
+  /** Ends the call without a status, which would wait behind the responses. Those are dropped. */
+  giveUp(): void;
 }
 
 type Field = readonly [name: string, value: string];
@@ -77,6 +79,10 @@ export class GrpcStream implements CallStream {
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void {
     this.sendHead();
     this.#stream.sendData(frames, sent);
+  }
+
+  giveUp(): void {
+    this.#stream.giveUp();
   }
 
   sendEnd(failure: CallStatus | undefined): void {

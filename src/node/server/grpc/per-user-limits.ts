@@ -7,6 +7,8 @@ const limits = {
   arrivingBytesMax: 512 * 1024 * 1024,
   /** Limit for messages that one user's calls have not read yet. */
   unreadBytesMax: 512 * 1024 * 1024,
+  /** Beyond that limit, a watch whose caller has read nothing for so long makes room for the others. */
+  stalledMs: 5000,
 } as const;
 
 /** The limits that the configuration sets. Only for store-bytes-max, 0 means no limit. */
@@ -74,10 +76,19 @@ export class UserSemaphore {
   }
 }
 
+/** A stream that waits for its caller without a limit of time. */
+export interface PatientStream {
+  /** For how long the caller has read nothing of what waits for it. */
+  readonly stalledMs: number;
+  giveUp(): void;
+}
+
 /** The memory that a node uses for one user because the connections of that user are slow. */
 export class UserMemory {
   connections = 0;
   unreadBytes = 0;
+  /** Those with unread responses, in the order in which their callers last read. */
+  readonly patientStreams = new Set<PatientStream>();
   #arrivingBytes = 0;
 
   /**
@@ -107,7 +118,18 @@ export class UserMemory {
     };
   }
 
-  get hasTooMuchUnread(): boolean {
-    return this.unreadBytes > limits.unreadBytesMax;
+  /**
+   * Whether more may wait for this user to read it. If not, its stalled watches are given up: a fleet shares a user, and
+   * a few programs that hang must not stop the others.
+   */
+  makeRoom(): boolean {
+    const hasRoom = (): boolean => this.unreadBytes <= limits.unreadBytesMax;
+    if (hasRoom()) return true;
+    for (const stream of this.patientStreams) {
+      if (hasRoom() || stream.stalledMs < limits.stalledMs) break;
+      this.patientStreams.delete(stream);
+      stream.giveUp();
+    }
+    return hasRoom();
   }
 }

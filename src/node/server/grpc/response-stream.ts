@@ -1,14 +1,14 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { poll } from '../../../shared/poll.ts';
 import { within } from '../../../shared/within.ts';
-import type { UserMemory } from './per-user-limits.ts';
+import type { PatientStream, UserMemory } from './per-user-limits.ts';
 
 const limits = {
   /** Bytes that the caller has not read yet. One message more may be written. */
   unreadBytesMax: 256 * 1024,
-  stalledMs: 30_000,
-  /** How often a call that waits for its caller looks at the memory of its user, and one that waits for that memory. */
-  lookMs: 1000,
-  othersReadMs: 50,
+  stalledMsMax: 30_000,
+  /** How often a call looks whether the other calls of its user have made room. */
+  lookMs: 50,
 } as const;
 
 /** The part of a streaming call that a ResponseStream needs. */
@@ -16,24 +16,26 @@ interface StreamingCall<Response> {
   readonly cancelled: boolean;
   readonly memory: UserMemory;
   sendHead(): void;
+  giveUp(): void;
   write(response: Response, read: () => void): boolean;
   once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
 
 /** The responses of a streaming call, written no faster than the caller reads them. */
-export class ResponseStream<Response> {
+export class ResponseStream<Response> implements PatientStream {
   readonly #call: StreamingCall<Response>;
-  readonly #stalledMs: number;
+  readonly #stalledMsMax: number;
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #readMore: (() => void) | undefined;
   #room: Promise<void> | undefined;
-  /** While `room` waits: when that began, or the caller read last. */
+  #isPatient = false;
+  /** When the caller read last, or was given something after it had read everything. */
   #readAt = 0;
 
-  constructor(call: StreamingCall<Response>, stalledMs: number = limits.stalledMs) {
+  constructor(call: StreamingCall<Response>, stalledMsMax: number = limits.stalledMsMax) {
     this.#call = call;
-    this.#stalledMs = stalledMs;
+    this.#stalledMsMax = stalledMsMax;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
     void this.#cancelled.then(() => this.#readMore?.());
   }
@@ -67,21 +69,27 @@ export class ResponseStream<Response> {
     return this.#unreadBytes < limits.unreadBytesMax;
   }
 
+  get stalledMs(): number {
+    return this.#unreadBytes === 0 ? 0 : performance.now() - this.#readAt;
+  }
+
   /** Whether responses wait for the caller, and it has read nothing for 30 seconds. */
   get isStalled(): boolean {
-    return this.#room !== undefined && performance.now() - this.#readAt >= this.#stalledMs;
+    return this.stalledMs >= this.#stalledMsMax;
   }
 
   /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
-    this.#unreadBytes += sizeBytes;
-    this.memory.unreadBytes += sizeBytes;
+    this.#count(sizeBytes);
     this.#call.write(response, () => {
-      this.#unreadBytes -= sizeBytes;
-      this.memory.unreadBytes -= sizeBytes;
+      this.#count(-sizeBytes);
       this.#readMore?.();
     });
     return this.isReady;
+  }
+
+  giveUp(): void {
+    this.#call.giveUp();
   }
 
   /**
@@ -90,38 +98,44 @@ export class ResponseStream<Response> {
    */
   async drained(): Promise<void> {
     while (!this.cancelled && !this.isReady) {
-      if (await this.#readsWithin(this.#stalledMs)) continue;
-      const seconds = this.#stalledMs / 1000;
+      if (await this.#readsWithin(this.#stalledMsMax)) continue;
+      const seconds = this.#stalledMsMax / 1000;
       throw new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`);
     }
   }
 
   /**
    * In place of `drained`, for a call that may wait for its caller for ever. Undefined while it may write. Rejects with
-   * RESOURCE_EXHAUSTED only if it is stalled while too much waits for its user.
+   * RESOURCE_EXHAUSTED only if too much has waited for the other calls of its user for 30 seconds.
    */
   room(): Promise<void> | undefined {
-    if (this.#hasRoom) return undefined;
+    this.#isPatient = true;
+    if (this.cancelled || (this.isReady && this.memory.makeRoom())) return undefined;
     this.#room ??= this.#untilRoom().finally(() => {
       this.#room = undefined;
     });
     return this.#room;
   }
 
-  get #hasRoom(): boolean {
-    return this.cancelled || (this.isReady && !this.memory.hasTooMuchUnread);
+  async #untilRoom(): Promise<void> {
+    const { memory } = this;
+    while (!this.cancelled && !this.isReady) await this.#readsWithin(this.#stalledMsMax);
+    const hasRoom = (): true | undefined => this.cancelled || memory.makeRoom() || undefined;
+    if (await poll(this.#stalledMsMax, hasRoom, limits.lookMs)) return;
+    const message = `${memory.unreadBytes} bytes of this user's calls wait for somebody to read`;
+    throw new MokvError('RESOURCE_EXHAUSTED', message);
   }
 
-  async #untilRoom(): Promise<void> {
+  #count(bytes: number): void {
+    const { memory } = this;
+    const isNews = bytes < 0 || this.#unreadBytes === 0;
+    this.#unreadBytes += bytes;
+    memory.unreadBytes += bytes;
+    if (!(isNews && this.#isPatient)) return;
+    memory.patientStreams.delete(this);
+    if (this.#unreadBytes === 0) return;
     this.#readAt = performance.now();
-    while (!this.#hasRoom) {
-      if (this.isStalled && this.memory.hasTooMuchUnread) {
-        const message = `${this.memory.unreadBytes} bytes of this user's calls wait for somebody to read`;
-        throw new MokvError('RESOURCE_EXHAUSTED', message);
-      }
-      const lookMs = this.isReady ? limits.othersReadMs : limits.lookMs;
-      if (await this.#readsWithin(lookMs)) this.#readAt = performance.now();
-    }
+    memory.patientStreams.add(this);
   }
 
   /** Resolves with true as soon as the caller reads something or disconnects. */

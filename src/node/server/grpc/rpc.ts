@@ -53,7 +53,7 @@ export type ServedCall = Pick<
   | 'checkLeader'
   | 'requiresLeader'
   | 'countAsLasting'
-  | 'hasTooMuchUnread'
+  | 'makeRoom'
   | 'leaderCalls'
   | 'repeatsItself'
   | 'deadline'
@@ -300,7 +300,7 @@ async function isForwarded(exchange: ForwardedExchange): Promise<boolean> {
     if (
       ending.type === 'response' &&
       ending.response.length > relayedBytesMax &&
-      context.hasTooMuchUnread
+      !context.makeRoom()
     ) {
       if (exchange.isHeldUp) return false;
       throw new MokvError(

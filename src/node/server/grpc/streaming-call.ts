@@ -95,6 +95,10 @@ export class StreamingCall<Request, Response> extends Duplex {
     this.#transport.sendStatus(failure);
   }
 
+  giveUp(): void {
+    this.#transport.giveUp();
+  }
+
   /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */
   breakOff(reason: string): void {
     this.emit('breakOff');

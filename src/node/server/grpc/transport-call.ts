@@ -173,6 +173,11 @@ export class TransportCall {
     this.#cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
   }
 
+  /** Drops the responses that the caller has not read, also after the call has ended. */
+  giveUp(): void {
+    this.#stream.giveUp();
+  }
+
   /** Ends the call with this status; undefined stands for success. Only the first status is sent. */
   sendStatus(answer: CallStatus | undefined): void {
     if (this.#stream.isOver) return;
