@@ -4,7 +4,7 @@ import { startMokvCluster } from './etcd/clusters.ts';
 import { installClients } from './soak/clients.ts';
 import { soak } from './soak/workload.ts';
 
-const plan = { seconds: 35, restMs: 2000, ttlSeconds: 20, pauseSeconds: 35, patienceSeconds: 30 };
+const plan = { seconds: 35, restMs: 5000, ttlSeconds: 20, pauseSeconds: 35, patienceSeconds: 30 };
 const fastClock = `NODE_OPTIONS=--import=${new URL('soak/fast-clock.ts', import.meta.url)}`;
 
 const { clients, missing } = await installClients();

@@ -18,7 +18,7 @@ if (!(minutes >= 2)) throw new Error('--minutes needs a number from 2 on');
 // The times are long, so that a busy machine does not look like a fault.
 const plan = {
   seconds: minutes * 60,
-  restMs: 3000,
+  restMs: 10_000,
   ttlSeconds: 60,
   pauseSeconds: 100,
   patienceSeconds: 120,

@@ -4,6 +4,9 @@ import type { Client } from './clients.ts';
 import { Part, type Plan } from './part.ts';
 
 const load = {
+  /** Of each round. Writes in a burst share their log entries, and so cost the nodes little. */
+  busyPuts: 8,
+  briefWatches: 5,
   /** More than 256, a usual limit on the streams of a connection. */
   watchesAtOnce: 300,
   /** 16 MiB, more than the buffers and windows between a node and a client take. */
@@ -66,11 +69,11 @@ function start(part: Part): Promise<number> {
 async function busyWatch(part: Part): Promise<string> {
   const watch = await part.ask(`watch ${part.key}`);
   const rounds = await part.repeat(part.plan.restMs, async () => {
-    const revisions = await Promise.all([1, 2, 3].map(() => part.put(part.key)));
+    const revisions = await atOnce(load.busyPuts, () => part.put(part.key));
     for (const revision of revisions.sort((a, b) => a - b)) await part.expectEvent(watch, revision);
   });
   await part.release(watch);
-  return `${3 * rounds} events in order`;
+  return `${load.busyPuts * rounds} events in order`;
 }
 
 async function quietWatch(part: Part): Promise<string> {
@@ -96,14 +99,14 @@ async function manyWatches(part: Part): Promise<string> {
 
 async function briefWatches(part: Part): Promise<string> {
   const rounds = await part.repeat(part.plan.restMs, async () => {
-    const watches = [await part.ask(`watch ${part.key}`), await part.ask(`watch ${part.key}`)];
+    const watches = await atOnce(load.briefWatches, () => part.ask(`watch ${part.key}`));
     const revision = await part.put(part.key);
     for (const watch of watches) {
       await part.expectEvent(watch, revision);
       await part.release(watch);
     }
   });
-  return `${2 * rounds} watches opened and closed`;
+  return `${load.briefWatches * rounds} watches opened and closed`;
 }
 
 /** All clients sleep through one flood. The quickest of them writes it, when all have their watch. */
@@ -158,7 +161,7 @@ async function lockInTurns(part: Part): Promise<string> {
   const { restMs, ttlSeconds, patienceSeconds } = part.plan;
   let holder = await part.ask(`lock ${part.key} ${ttlSeconds} ${patienceSeconds}`);
   const rounds = await part.repeat(0, async () => {
-    holder = await handOver(part, holder, () => part.rest(3 * restMs));
+    holder = await handOver(part, holder, () => part.rest(2 * restMs));
   });
   await part.release(holder);
   return `${rounds} turns, with one holder at a time`;
@@ -172,4 +175,8 @@ async function handOver(part: Part, holder: Request, work: () => Promise<void>):
   await part.release(holder);
   await part.answerTo(waiter);
   return waiter;
+}
+
+function atOnce<Result>(count: number, call: () => Promise<Result>): Promise<Result[]> {
+  return Promise.all(Array.from({ length: count }, call));
 }
