@@ -15,7 +15,8 @@ import { type Program, ProgramProcess } from '../../support/processes/program-pr
  *     lock NAME TTL PATIENCE      answers when it holds the lock; a library that needs a time limit takes PATIENCE
  *     release ID                  ends the watch, the lease or the lock of that request
  *
- * It prints `ID ok [REVISION]`, `ID event REVISION` and, at any time, `ID error TEXT`. The id 0 is the connection.
+ * It prints `ID ok [REVISION]`, `ID event REVISION` and, at any time, `ID error TEXT`. The id 0 is the connection, of
+ * which `0 remark TEXT` tells what is no fault.
  */
 export class ClientProcess extends ProgramProcess {
   readonly name: string;
@@ -23,8 +24,12 @@ export class ClientProcess extends ProgramProcess {
   readonly #stdin: Writable | null;
   #lastId = 0;
 
-  /** `complain` hears of errors that belong to no request. */
-  constructor(name: string, program: Program, complain: (text: string) => void) {
+  /** The listeners hear what belongs to no request. */
+  constructor(
+    name: string,
+    program: Program,
+    { complain, remark }: Record<'complain' | 'remark', (text: string) => void>,
+  ) {
     super(program);
     this.name = name;
     const child = this.spawn([]);
@@ -36,8 +41,10 @@ export class ClientProcess extends ProgramProcess {
     createInterface(child.stdout).on('line', (line) => {
       const [id, kind = '', ...words] = line.split(' ');
       const request = this.#requests.get(Number(id));
-      if (request) request.hear(kind, words.join(' '));
-      else complain(line);
+      const text = words.join(' ');
+      if (request) request.hear(kind, text);
+      else if (kind === 'remark') remark(text);
+      else complain(kind === 'error' ? text : line);
     });
   }
 

@@ -78,6 +78,7 @@ async function noticedOn(store: string, cluster: Cluster, clients: readonly Clie
       say(`${client} on ${store}, ${part}: NOTICED ${text}`);
       notices.add(`${client}, ${part}: ${text.replaceAll(/\b\d+\b/g, 'N')}`);
     },
+    remarked: (client, text) => say(`${client} on ${store}: REMARK ${text}`),
     finished: (client, part, summary) => say(`${client} on ${store}, ${part}: ${summary}`),
   });
   return notices;

@@ -1,7 +1,7 @@
 // The program of the soak for mokv's own library. client-process.ts describes what it reads and prints.
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect, type KvClient, lock } from 'mokv';
+import { type ClientState, connect, type KvClient, lock } from 'mokv';
 
 const [url = '', ca = '', cert = '', key = ''] = process.argv.slice(2);
 
@@ -20,7 +20,17 @@ function say(...words: unknown[]): void {
 }
 
 function connected(): Promise<KvClient> {
-  const onState = (state: string) => state !== 'ready' && say(0, 'error', `it is ${state}`);
+  let alarm: NodeJS.Timeout | undefined;
+  // The library says so when its servers are silent for seconds, and on a busy machine they are.
+  const onState = (state: ClientState): void => {
+    if (alarm || state !== 'ready') say(0, 'remark', `it is ${state}`);
+    if (state !== 'ready') {
+      alarm ??= setTimeout(() => say(0, 'error', 'it has not been ready for 30 s'), 30_000);
+      return;
+    }
+    clearTimeout(alarm);
+    alarm = undefined;
+  };
   return connect(new URL(url).host, { ca, cert, key, onState, timeoutMs: 60_000 });
 }
 

@@ -17,6 +17,7 @@ const load = {
 
 export interface Listener {
   noticed(client: string, part: string, text: string): void;
+  remarked(client: string, text: string): void;
   finished(client: string, part: string, summary: string): void;
 }
 
@@ -42,8 +43,10 @@ export async function soak(
 ): Promise<void> {
   if (!tls) throw new Error('the soak needs a cluster with TLS');
   const processes = clients.map(({ name, program }, at) => {
-    const complain = (text: string) => listener.noticed(name, 'connection', text);
-    return new ClientProcess(name, program(`${nodes[at % nodes.length]?.url}`, tls), complain);
+    return new ClientProcess(name, program(`${nodes[at % nodes.length]?.url}`, tls), {
+      complain: (text) => listener.noticed(name, 'connection', text),
+      remark: (text) => listener.remarked(name, text),
+    });
   });
   const partOf = (client: ClientProcess, name: string) =>
     new Part(client, name, plan, (text) => listener.noticed(client.name, name, text));

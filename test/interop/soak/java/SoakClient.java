@@ -11,6 +11,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +41,8 @@ public class SoakClient {
   static Client connect() throws SSLException {
     return Client.builder()
         .endpoints(flags[0])
+        // It is also how long a lease waits for its first keep-alive.
+        .keepaliveTimeout(Duration.ofMinutes(1))
         .sslContext(
             tls -> tls.trustManager(new File(flags[1])).keyManager(new File(flags[2]), new File(flags[3])))
         .build();

@@ -67,13 +67,15 @@ func main() {
 
 func endpoints() []string { return strings.Split(*endpointList, ",") }
 
-func connect(urls ...string) *clientv3.Client {
+func connect(urls ...string) *clientv3.Client { return must(clientv3.New(configFor(urls))) }
+
+func configFor(urls []string) clientv3.Config {
 	config := clientv3.Config{Endpoints: urls, Context: ctx, Logger: zap.NewNop()}
 	if strings.HasPrefix(urls[0], "https:") {
 		files := transport.TLSInfo{TrustedCAFile: *caFile, CertFile: *certFile, KeyFile: *keyFile}
 		config.TLS = must(files.ClientConfig())
 	}
-	return must(clientv3.New(config))
+	return config
 }
 
 // connectEach gives a client for each node, which talks to no other.

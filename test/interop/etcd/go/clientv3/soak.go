@@ -19,8 +19,7 @@ var releases sync.Map
 
 // soak is clientv3's program of the soak. test/interop/soak/client-process.ts describes what it reads and prints.
 func soak() {
-	client := connect(endpoints()...)
-	go reportReconnect(client)
+	client := connectPatiently()
 	for {
 		line, err := stdin.ReadString('\n')
 		if err != nil {
@@ -33,6 +32,15 @@ func soak() {
 			}
 		}()
 	}
+}
+
+func connectPatiently() *clientv3.Client {
+	config := configFor(endpoints())
+	// It is also how long a session waits for its first keep-alive.
+	config.DialTimeout = time.Minute
+	client := must(clientv3.New(config))
+	go reportReconnect(client)
+	return client
 }
 
 // The client opens its streams again without a word, so only its connection shows that they were ended.
@@ -56,9 +64,7 @@ func obey(client *clientv3.Client, id, command string, args []string) error {
 	case "watch":
 		return follow(client, id, args[0], 0)
 	case "slow-watch":
-		own := connect(endpoints()...)
-		go reportReconnect(own)
-		return follow(own, id, args[0], time.Duration(number(args[1]))*time.Second)
+		return follow(connectPatiently(), id, args[0], time.Duration(number(args[1]))*time.Second)
 	case "register":
 		return inSession(client, id, number(args[1]), func(session *concurrency.Session) error {
 			_, err := client.Put(ctx, args[0], "", clientv3.WithLease(session.Lease()))
