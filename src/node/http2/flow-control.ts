@@ -34,6 +34,7 @@ interface Waiting {
 export class SendState {
   windowBytes: number;
   waiting: Waiting[] = [];
+  sentBytes = 0;
   /** To be sent after all data. */
   trailers: Uint8Array | undefined;
   hasEnded = false;
@@ -192,6 +193,7 @@ export class SendFlow {
   }
 
   #write({ id, send }: SendingStream, bytes: Uint8Array): void {
+    send.sentBytes += bytes.length;
     send.windowBytes -= bytes.length;
     this.#windowBytes -= bytes.length;
     if (bytes.length <= payloadBytesMax) {

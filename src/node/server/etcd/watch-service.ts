@@ -153,7 +153,7 @@ class WatchStream {
       knownRevision: request.startRevision || node.revision,
       watch: watchHub.open(bounds, request.startRevision || node.revision + 1, {
         room: () => (this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room()),
-        isStalled: () => this.#stream.isStalled,
+        isStalled: () => this.#stream.isStalled(),
         send: (batch) => this.#deliver(open, batch),
         // The stream looks at the node for all of its watches, and also while it has none.
         look: () => {},

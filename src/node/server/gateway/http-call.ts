@@ -40,6 +40,7 @@ export class HttpCall implements CallStream {
   #sending = Promise.resolve();
   #hasHead = false;
   isOver = false;
+  sentBytes = 0;
 
   constructor(exchange: HttpExchange, body: RequestBody, form: HttpForm) {
     this.#exchange = exchange;
@@ -135,11 +136,12 @@ export class HttpCall implements CallStream {
   }
 
   /** The status and the headers are those of the first chunk. */
-  #sendChunk({ status, contentType }: Page, bytes: Buffer, headers: object): Promise<void> {
+  async #sendChunk({ status, contentType }: Page, bytes: Buffer, headers: object): Promise<void> {
     if (!this.#hasHead)
       this.#exchange.sendHead(status, { 'content-type': contentType, ...headers });
     this.#hasHead = true;
-    return this.#exchange.sendData(bytes);
+    await this.#exchange.sendData(bytes);
+    this.sentBytes += bytes.length;
   }
 }
 

@@ -9,6 +9,8 @@ import type { RequestReader } from './request-reader.ts';
 export interface CallStream {
   /** Whether the call has ended, or its caller has left. */
   readonly isOver: boolean;
+  /** How much of the responses was handed to the socket. It also grows in the middle of a large one. */
+  readonly sentBytes: number;
   /** Hands the requests to the reader, none of them before this returns. */
   readBy(reader: RequestReader): void;
   /** The reader has read this many bytes, so as many more may arrive. */
@@ -51,6 +53,10 @@ export class GrpcStream implements CallStream {
 
   get isOver(): boolean {
     return this.#stream.isAnswered || this.#stream.isClosed;
+  }
+
+  get sentBytes(): number {
+    return this.#stream.send.sentBytes;
   }
 
   readBy(reader: RequestReader): void {

@@ -1,3 +1,4 @@
+import { ChurningMap } from '../../../shared/churning-map.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 const limits = {
@@ -7,8 +8,10 @@ const limits = {
   arrivingBytesMax: 512 * 1024 * 1024,
   /** Limit for messages that one user's calls have not read yet. */
   unreadBytesMax: 512 * 1024 * 1024,
-  /** Beyond that limit, a watch whose caller has read nothing for so long makes room for the others. */
+  /** Beyond that limit, a call whose caller has read nothing for so long makes room for the others. */
   stalledMs: 5000,
+  /** How often, at most, all calls of the user are looked at for that. */
+  lookMs: 100,
 } as const;
 
 /** The limits that the configuration sets. Only for store-bytes-max, 0 means no limit. */
@@ -76,10 +79,9 @@ export class UserSemaphore {
   }
 }
 
-/** A stream that waits for its caller without a limit of time. */
-export interface PatientStream {
-  /** For how long the caller has read nothing of what waits for it. */
-  readonly stalledMs: number;
+/** A call with responses that its caller has not read. */
+export interface SendingCall {
+  stalledMs(): number;
   giveUp(): void;
 }
 
@@ -87,8 +89,8 @@ export interface PatientStream {
 export class UserMemory {
   connections = 0;
   unreadBytes = 0;
-  /** Those with unread responses, in the order in which their callers last read. */
-  readonly patientStreams = new Set<PatientStream>();
+  readonly sendingCalls = new ChurningMap<SendingCall, SendingCall>();
+  #lookedAtMs = Number.NEGATIVE_INFINITY;
   #arrivingBytes = 0;
 
   /**
@@ -119,16 +121,16 @@ export class UserMemory {
   }
 
   /**
-   * Whether more may wait for this user to read it. If not, its stalled watches are given up: a fleet shares a user, and
+   * Whether more may wait for this user to read it. If not, its stalled calls are given up: a fleet shares a user, and
    * a few programs that hang must not stop the others.
    */
   makeRoom(): boolean {
     const hasRoom = (): boolean => this.unreadBytes <= limits.unreadBytesMax;
     if (hasRoom()) return true;
-    for (const stream of this.patientStreams) {
-      if (hasRoom() || stream.stalledMs < limits.stalledMs) break;
-      this.patientStreams.delete(stream);
-      stream.giveUp();
+    if (performance.now() - this.#lookedAtMs < limits.lookMs) return false;
+    this.#lookedAtMs = performance.now();
+    for (const call of [...this.sendingCalls.values()]) {
+      if (call.stalledMs() >= limits.stalledMs && !hasRoom()) call.giveUp();
     }
     return hasRoom();
   }

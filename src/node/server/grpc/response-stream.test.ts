@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { google } from '../../../api/gen/messages.js';
@@ -51,16 +51,18 @@ describe('ResponseStream', () => {
     expect(call.unread.length).toBe(unreadChunksMax - 1);
   });
 
-  it('has room again whenever the reader goes on, and says meanwhile that it is stalled', async () => {
+  it('has room again whenever the reader goes on, however late', async () => {
     const call = new FakeCall();
-    const stream = new ResponseStream<Buffer>(call, 10);
-    expect([stream.room(), stream.isStalled]).toEqual([undefined, false]);
+    const stream = new ResponseStream<Buffer>(call, 1);
+    expect(stream.room()).toBeUndefined();
     stream.write(chunk, 1024 * 1024);
     const waits = [stream.room(), stream.room()];
-    await until('the stall', () => stream.isStalled || undefined);
+    const other = new ResponseStream<Buffer>(new FakeCall(), 5);
+    other.write(chunk, 1024 * 1024);
+    await expect(other.drained()).rejects.toThrow();
     call.readOne();
     await Promise.all(waits);
-    expect([stream.room(), stream.isStalled]).toEqual([undefined, false]);
+    expect(stream.room()).toBeUndefined();
   });
 
   it('has no room while too much waits for its user, and gives up if that lasts', async () => {
@@ -72,24 +74,6 @@ describe('ResponseStream', () => {
     await expect(room).resolves.toBeUndefined();
     call.memory.countUnread(2 ** 30);
     await expect(stream.room()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
-  });
-
-  it('gives up the streams of its user that are stalled, if too much waits', async () => {
-    vi.useFakeTimers({ toFake: ['performance'] });
-    onTestFinished(() => void vi.useRealTimers());
-    const memory = new UserMemory();
-    const calls = [0, 1, 2].map(() => Object.assign(new FakeCall(), { memory }));
-    const streams = calls.map((call) => new ResponseStream<Buffer>(call));
-    for (const stream of streams) await stream.room();
-    streams[0]?.write(chunk, 1);
-    streams[0]?.write(chunk, 2 ** 28);
-    streams[1]?.write(chunk, 2 ** 29);
-    vi.advanceTimersByTime(5000);
-    calls[0]?.readOne();
-    await streams[2]?.room();
-    expect(calls.map(({ cancelled }) => cancelled)).toEqual([false, true, false]);
-    calls[0]?.readOne();
-    expect(memory.patientStreams.size).toBe(0);
   });
 
   it('waits for nobody when the caller is gone', async () => {
@@ -153,18 +137,14 @@ describe('a stream to a client that does not read', () => {
 
 class FakeCall extends EventEmitter {
   readonly unread: (() => void)[] = [];
-  memory = new UserMemory();
+  readonly memory = new UserMemory();
+  readonly stalledMs = () => 0;
   readonly sendHead = () => {};
   cancelled = false;
 
   write(_: Buffer, read: () => void): boolean {
     this.unread.push(read);
     return true;
-  }
-
-  giveUp(): void {
-    this.cancelled = true;
-    for (const read of this.unread.splice(0)) read();
   }
 
   readOne(): void {

@@ -1,12 +1,12 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { within } from '../../../shared/within.ts';
-import type { PatientStream, UserMemory } from './per-user-limits.ts';
+import type { UserMemory } from './per-user-limits.ts';
 
 const limits = {
   /** Bytes that the caller has not read yet. One message more may be written. */
   unreadBytesMax: 256 * 1024,
-  stalledMsMax: 30_000,
+  stalledMs: 30_000,
   /** How often a call looks whether the other calls of its user have made room. */
   lookMs: 50,
 } as const;
@@ -16,26 +16,23 @@ interface StreamingCall<Response> {
   readonly cancelled: boolean;
   readonly memory: UserMemory;
   sendHead(): void;
-  giveUp(): void;
+  stalledMs(): number;
   write(response: Response, read: () => void): boolean;
   once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
 
 /** The responses of a streaming call, written no faster than the caller reads them. */
-export class ResponseStream<Response> implements PatientStream {
+export class ResponseStream<Response> {
   readonly #call: StreamingCall<Response>;
-  readonly #stalledMsMax: number;
+  readonly #stalledMs: number;
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
   #readMore: (() => void) | undefined;
   #room: Promise<void> | undefined;
-  #isPatient = false;
-  /** When the caller read last, or was given something after it had read everything. */
-  #readAt = 0;
 
-  constructor(call: StreamingCall<Response>, stalledMsMax: number = limits.stalledMsMax) {
+  constructor(call: StreamingCall<Response>, stalledMs: number = limits.stalledMs) {
     this.#call = call;
-    this.#stalledMsMax = stalledMsMax;
+    this.#stalledMs = stalledMs;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
     void this.#cancelled.then(() => this.#readMore?.());
   }
@@ -69,27 +66,21 @@ export class ResponseStream<Response> implements PatientStream {
     return this.#unreadBytes < limits.unreadBytesMax;
   }
 
-  get stalledMs(): number {
-    return this.#unreadBytes === 0 ? 0 : performance.now() - this.#readAt;
-  }
-
-  /** Whether responses wait for the caller, and it has read nothing for 30 seconds. */
-  get isStalled(): boolean {
-    return this.stalledMs >= this.#stalledMsMax;
+  /** Whether responses wait for the caller, and it has read nothing for 30 seconds since this was first asked. */
+  isStalled(): boolean {
+    return this.#call.stalledMs() >= this.#stalledMs;
   }
 
   /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
-    this.#count(sizeBytes);
+    this.#unreadBytes += sizeBytes;
+    this.memory.unreadBytes += sizeBytes;
     this.#call.write(response, () => {
-      this.#count(-sizeBytes);
+      this.#unreadBytes -= sizeBytes;
+      this.memory.unreadBytes -= sizeBytes;
       this.#readMore?.();
     });
     return this.isReady;
-  }
-
-  giveUp(): void {
-    this.#call.giveUp();
   }
 
   /**
@@ -98,8 +89,8 @@ export class ResponseStream<Response> implements PatientStream {
    */
   async drained(): Promise<void> {
     while (!this.cancelled && !this.isReady) {
-      if (await this.#readsWithin(this.#stalledMsMax)) continue;
-      const seconds = this.#stalledMsMax / 1000;
+      if (await this.#readsWithin(this.#stalledMs)) continue;
+      const seconds = this.#stalledMs / 1000;
       throw new MokvError('RESOURCE_EXHAUSTED', `the caller read nothing for ${seconds} s`);
     }
   }
@@ -109,7 +100,6 @@ export class ResponseStream<Response> implements PatientStream {
    * RESOURCE_EXHAUSTED only if too much has waited for the other calls of its user for 30 seconds.
    */
   room(): Promise<void> | undefined {
-    this.#isPatient = true;
     if (this.cancelled || (this.isReady && this.memory.makeRoom())) return undefined;
     this.#room ??= this.#untilRoom().finally(() => {
       this.#room = undefined;
@@ -119,23 +109,11 @@ export class ResponseStream<Response> implements PatientStream {
 
   async #untilRoom(): Promise<void> {
     const { memory } = this;
-    while (!this.cancelled && !this.isReady) await this.#readsWithin(this.#stalledMsMax);
+    while (!this.cancelled && !this.isReady) await this.#readsWithin(this.#stalledMs);
     const hasRoom = (): true | undefined => this.cancelled || memory.makeRoom() || undefined;
-    if (await poll(this.#stalledMsMax, hasRoom, limits.lookMs)) return;
+    if (await poll(this.#stalledMs, hasRoom, limits.lookMs)) return;
     const message = `${memory.unreadBytes} bytes of this user's calls wait for somebody to read`;
     throw new MokvError('RESOURCE_EXHAUSTED', message);
-  }
-
-  #count(bytes: number): void {
-    const { memory } = this;
-    const isNews = bytes < 0 || this.#unreadBytes === 0;
-    this.#unreadBytes += bytes;
-    memory.unreadBytes += bytes;
-    if (!(isNews && this.#isPatient)) return;
-    memory.patientStreams.delete(this);
-    if (this.#unreadBytes === 0) return;
-    this.#readAt = performance.now();
-    memory.patientStreams.add(this);
   }
 
   /** Resolves with true as soon as the caller reads something or disconnects. */

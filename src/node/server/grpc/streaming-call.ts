@@ -95,8 +95,8 @@ export class StreamingCall<Request, Response> extends Duplex {
     this.#transport.sendStatus(failure);
   }
 
-  giveUp(): void {
-    this.#transport.giveUp();
+  stalledMs(): number {
+    return this.#transport.stalledMs();
   }
 
   /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */

@@ -6,7 +6,7 @@ import type { AuthenticatedCall } from '../access/authentication.ts';
 import type { CallStream } from './call-stream.ts';
 import type { LastingCalls, LastingKind } from './lasting-calls.ts';
 import { answerFrameOf } from './message-frames.ts';
-import type { UserMemory } from './per-user-limits.ts';
+import type { SendingCall, UserMemory } from './per-user-limits.ts';
 import { RequestReader } from './request-reader.ts';
 
 /** The properties of a connection that its calls share. */
@@ -36,7 +36,7 @@ const timerMsMax = 2 ** 31 - 1;
  * One call on its stream: its headers, its requests and its responses. After the call has ended or its
  * caller has disconnected, sending has no effect and is no error.
  */
-export class TransportCall {
+export class TransportCall implements SendingCall {
   /** The cluster that the caller names in `clusterHeader`. */
   readonly clusterId: string | undefined;
   /** It names its cluster, and wants the call forwarded all the same. */
@@ -50,6 +50,9 @@ export class TransportCall {
   #deadlineMs = Number.POSITIVE_INFINITY;
   #deadline: NodeJS.Timeout | undefined;
   #isCancelled = false;
+  #isSending = false;
+  /** How much was sent at the last look, and when a look first found that. */
+  #seen: { readonly sentBytes: number; readonly atMs: number } | undefined;
   #isLasting = false;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
@@ -150,16 +153,34 @@ export class TransportCall {
     this.#stream.sendHead?.();
   }
 
-  /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. */
+  /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. Then more may follow. */
   sendFrames(frames: Buffer, sent: () => void): void {
-    this.#stream.sendFrames(frames, sent);
+    const { sendingCalls } = this.memory;
+    this.#isSending = true;
+    sendingCalls.set(this, this);
+    this.#stream.sendFrames(frames, () => {
+      this.#isSending = false;
+      sendingCalls.delete(this);
+      sent();
+    });
+  }
+
+  /** For how long the caller has read nothing of what waits for it, counted from the first time that somebody asks. */
+  stalledMs(): number {
+    if (!this.#isSending) return 0;
+    const { sentBytes } = this.#stream;
+    const atMs = performance.now();
+    if (this.#seen?.sentBytes !== sentBytes) this.#seen = { sentBytes, atMs };
+    return atMs - this.#seen.atMs;
   }
 
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
   sendOnly(message: Uint8Array): void {
     const frame = answerFrameOf(message, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
-    this.#stream.sendFrames(frame, this.memory.countUnread(frame.length));
+    const read = this.memory.countUnread(frame.length);
+    if (read === undefined) this.#stream.sendFrames(frame, undefined);
+    else this.sendFrames(frame, read);
     this.sendStatus(undefined);
   }
 

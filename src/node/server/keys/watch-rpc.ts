@@ -119,7 +119,7 @@ export class WatchCall implements WatchEncoder {
   }
 
   isStalled(): boolean {
-    return this.#stream.isStalled;
+    return this.#stream.isStalled();
   }
 
   send(batch: EventBatch): void {
@@ -136,7 +136,7 @@ export class WatchCall implements WatchEncoder {
     this.#mayAll();
     // The view of the initial keys holds everything that has changed since.
     const first = this.#watch?.firstRevision ?? 0;
-    if (this.#initial && this.isStalled() && first <= node.history.compactedRevision) {
+    if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
       throw compacted(node, first);
     }
     if (behind === undefined) return;
