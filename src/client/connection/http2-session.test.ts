@@ -47,6 +47,15 @@ it('ends its watches after 4 s of silence, and other calls after 15 s', async ()
   expect(other.destroyed).toBe(true);
 });
 
+it('lets a call finish after a GOAWAY, when it can send no ping', async () => {
+  const [watch, other] = [await open('watch'), await open('brief')];
+  served.session?.goaway(0, served.id);
+  while (session.state !== 'retired') await nextTurn();
+  await seconds(20);
+  expect(watch.errored?.message).toBe(`${link.endpoint} closes the connection`);
+  expect([other.destroyed, session.wasSilent]).toEqual([false, false]);
+});
+
 it('keeps any number of idle watches with one ping in 2 s', async () => {
   const watches = [await open('watch'), await open('watch'), await open('watch')];
   for (let round = 1; round <= 5; round += 1) {

@@ -159,15 +159,18 @@ export class Http2Session {
     const { pingMs, msMax } = hasWatches ? limits.watchSilence : limits.silence;
     if (this.#silentMs === pingMs) this.#session.ping(() => undefined);
     if (this.#silentMs < msMax) return;
-    if (hasWatches) this.#endWatches();
-    else this.#destroy();
+    // After a GOAWAY Node sends no ping, so silence says nothing. Watches move all the same.
+    if (this.#session.closed) this.#endWatches('closes the connection');
+    else if (hasWatches) {
+      this.wasSilent = true;
+      this.#endWatches('does not answer');
+    } else this.#destroy();
   }
 
   /** Other calls stay: a large write on a slow line may be the cause of the silence. */
-  #endWatches(): void {
-    this.wasSilent = true;
+  #endWatches(why: string): void {
     this.retire();
-    const failure = lostCall(`${formatHostPort(this.#endpoint)} does not answer`);
+    const failure = lostCall(`${formatHostPort(this.#endpoint)} ${why}`);
     for (const stream of this.#watches) stream.destroy(failure);
   }
 

@@ -15,18 +15,25 @@ export async function* followRange(
   for (;;) {
     let hasMessages = false;
     let hasItems = false;
+    let hasServer = true;
     const messages = client.watch(range, {
       initial: true,
       signal: options.signal,
-      onOutOfTouch: contact.onOutOfTouch,
-      onInTouch: () => hasItems && contact.onInTouch(),
+      onOutOfTouch: (reason) => {
+        hasServer = false;
+        contact.onOutOfTouch(reason);
+      },
+      onInTouch: () => {
+        hasServer = true;
+        if (hasItems) contact.onInTouch();
+      },
     });
     try {
       for await (const message of messages) {
         hasMessages = true;
         hasItems ||= message.type === 'initialEnd';
         yield message;
-        if (message.type === 'initialEnd') contact.onInTouch();
+        if (message.type === 'initialEnd' && hasServer) contact.onInTouch();
       }
       return;
     } catch (error) {

@@ -149,7 +149,6 @@ export class FollowedMap<Value>
       },
     });
     for await (const message of messages) {
-      this.#isInTouch ||= message.type === 'initialEnd';
       this.#take(message);
       if (message.type === 'initialEnd') ready();
     }

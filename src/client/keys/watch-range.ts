@@ -59,7 +59,7 @@ export class Watches {
     { position, search }: { readonly position: WatchPosition; readonly search: WatchSearch },
   ): Watch {
     for await (const message of restOfInitial(this.#calls, range, options, position)) {
-      search.found();
+      search.progressed();
       yield message;
     }
     const request = watchRequest(range, options, position.from);

@@ -44,6 +44,11 @@ export class WatchSearch implements Disposable {
     await this.#turns.next(this.#signal);
   }
 
+  /** Initial items have come, which a server that is behind has too. It is no time to tell, and no proof of a server. */
+  progressed(): void {
+    if (this.#releaseState === undefined) this.#timer?.refresh();
+  }
+
   found(): void {
     this[Symbol.dispose]();
     this.#contact.onInTouch();

@@ -359,7 +359,7 @@ export class RoutedCalls {
     if (canResume(failure) || isOfOtherCluster(failure)) this.#discovery.soon();
     // A forwarded pipeline may last for ever, and only discovery finds the short way for it.
     if (leader !== undefined) this.#discovery.start();
-    if (!kind.isWatch || !canResume(failure)) return;
+    if (!kind.isWatch || !(canResume(failure) || failure.code === 'RESOURCE_EXHAUSTED')) return;
     this.#table.avoid(address);
     // The only server that the client knows may be behind, and still name the others.
     if (this.#table.wasReached) this.#discovery.start();
