@@ -215,6 +215,7 @@ class Connection extends EventEmitter {
   readonly stream: ResponseStream<Buffer>;
   cancelled = false;
   #unread = 0;
+  #readAt = 0;
   readonly #send: (response: Buffer, read: () => void) => void;
 
   constructor(unreadMax: number, send: (response: Buffer, read: () => void) => void) {
@@ -231,11 +232,17 @@ class Connection extends EventEmitter {
 
   sendHead(): void {}
 
+  stalledMs(): number {
+    return this.#unread === 0 ? 0 : performance.now() - this.#readAt;
+  }
+
   write(response: Buffer, read: () => void): boolean {
     if (this.cancelled) return false;
+    if (this.#unread === 0) this.#readAt = performance.now();
     this.#unread += 1;
     this.#send(response, () => {
       this.#unread -= 1;
+      this.#readAt = performance.now();
       read();
     });
     return true;
