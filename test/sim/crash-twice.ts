@@ -37,6 +37,7 @@ async function live(root: Directory, syncs: number, work = async (_: OpenedStora
     clock: new Clock(scheduler, 0),
     isAlive: true,
     isFull: () => false,
+    turnMs: () => 0,
     setTimer: () => () => {},
     sync: async ({ isDirty, end }) => {
       if (isDirty) left -= 1;

@@ -76,6 +76,7 @@ export interface SimMachine {
   readonly condition: Condition;
   /** Its data was damaged, so it may refuse to start. */
   readonly isRotten: boolean;
+  readonly isBlank: boolean;
   readonly clusterVersion: number;
   lateTimersMs(): number;
   /** Returns whether the machine has just crashed at this point. */

@@ -1,11 +1,11 @@
-import { serverOf } from '../../../src/node/raft/membership/configuration.ts';
+import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
 import { isRequest, type RaftMessage } from '../../../src/node/raft/messages.ts';
+import { majorityOf } from '../../../src/shared/majority.ts';
 import type { RunningProcess, World } from '../world.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { ProcessView } from './process-view.ts';
 import { check } from './violation.ts';
 
-/** In election timeouts, unless the name says otherwise. */
 const limits = {
   looksPerTimeout: 4,
   /** One in which a deposed leader may go on, three of lag, and one to spare. */
@@ -47,8 +47,9 @@ export class Lags {
   readonly #indexTimes: number[] = [];
   readonly #revisionTimes: number[] = [];
   readonly #seen = new WeakMap<RunningProcess, Seen>();
+  /** The slowest write that counts, at each look. */
+  readonly #paces: { readonly atMs: number; readonly writeMs: number }[] = [];
   #leader: RunningProcess | undefined;
-  #slowUntilMs = 0;
   #calmFromMs = 0;
   #doFaultsLast = false;
 
@@ -89,13 +90,12 @@ export class Lags {
     if (committedMs === undefined) return;
     const { misledAtMs } = this.#seenOf(process);
     const startMs = Math.max(committedMs, sinceMs, misledAtMs, process.awakeSinceMs);
-    const usualMs = this.#timeouts(limits.lagTimeouts) + limits.watchLookMs;
-    const diskMs = Math.min(
-      Math.max(this.#slowUntilMs - startMs, 0),
-      this.#onSlowClock(this.#timeouts(limits.writesTimeoutsMax)),
-    );
+    const overMs =
+      this.#now -
+      startMs -
+      this.#onSlowClock(this.#timeouts(limits.lagTimeouts) + limits.watchLookMs);
     check(
-      this.#now - startMs <= this.#onSlowClock(usualMs) + diskMs,
+      overMs <= 0 || overMs <= this.#diskMsFrom(startMs),
       'I29',
       () => `${what()} ${Math.round(this.#now - committedMs)} ms after revision ${revision}`,
     );
@@ -116,14 +116,41 @@ export class Lags {
     const { lastIndex, history } = this.#cluster.committedLog;
     while (this.#indexTimes.length <= lastIndex) this.#indexTimes.push(now);
     while (this.#revisionTimes.length <= history.revision) this.#revisionTimes.push(now);
-    for (const { process } of this.#world().machines) {
-      if (process === undefined) continue;
+    const processes = this.#world().machines.flatMap(({ process }) => process ?? []);
+    for (const process of processes) {
       if (!this.#isWell(process)) this.#seenOf(process).wellSinceMs = now;
-      const slowMs = this.#onSlowClock(limits.writes * process.disk.writeMs);
-      const slowMsMax = this.#onSlowClock(this.#timeouts(limits.writesTimeoutsMax));
-      this.#slowUntilMs = Math.max(this.#slowUntilMs, now + Math.min(slowMs, slowMsMax));
     }
+    const disks = (this.#doFaultsLast && this.#fastestMajority(processes)) || processes;
+    this.#paces.push({ atMs: now, writeMs: Math.max(0, ...disks.map(({ disk }) => disk.writeMs)) });
     this.#leader = this.#cluster.leaderOf();
+  }
+
+  /** Only while faults last is it known whom the leader reaches. At other times it may need any disk. */
+  #fastestMajority(processes: readonly RunningProcess[]): readonly RunningProcess[] | undefined {
+    const leader = this.#cluster.leaderOf();
+    if (leader === undefined || leader !== this.#leader) return undefined;
+    const { links } = this.#world().network;
+    const voters = votersOf(leader.raft.configuration);
+    const from = leader.machine.number;
+    const reached = processes.filter(
+      ({ machine: { id, number, isBlank } }) =>
+        voters.some((voter) => voter.id === id) &&
+        !isBlank &&
+        links.passes(from, number, 0) &&
+        links.passes(number, from, 0),
+    );
+    const count = majorityOf(voters.length);
+    if (reached.length < count) return undefined;
+    return reached.sort((a, b) => a.disk.writeMs - b.disk.writeMs).slice(0, count);
+  }
+
+  /** What slow disks add to a bound. A node that is cut off keeps the pace of which it has heard last. */
+  #diskMsFrom(startMs: number): number {
+    const addedMsMax = this.#timeouts(limits.writesTimeoutsMax);
+    return this.#paces.reduce((mostMs, { atMs, writeMs }) => {
+      const addedMs = this.#onSlowClock(Math.min(limits.writes * writeMs, addedMsMax));
+      return Math.max(mostMs, addedMs - Math.max(startMs - atMs, 0));
+    }, 0);
   }
 
   /** It is a member under the leader of the last look, and less than an election timeout behind. */

@@ -17,6 +17,8 @@ const { Kind } = mokv.v1.WatchResponse;
 const limits = {
   /** As in src/node/server/watch/watch-hub.ts. Only a mark depends on it. */
   eventsAtOnceMax: 2048,
+  /** Several turns of the event loop. */
+  turnsMs: 100,
 } as const;
 
 /** The beginnings of the keys that each user may read. */
@@ -57,6 +59,8 @@ export class ServedWatch {
   #changes: ChangeStream | undefined;
   /** Of the node, when the watch was created. */
   #created: { readonly revision: number; readonly snapshotIndex: number } | undefined;
+  /** The revision of the node at an earlier look. */
+  #had: { readonly revision: number; readonly atMs: number } | undefined;
   #roomSinceMs: number;
   #isOver = false;
   #wasBehind = false;
@@ -91,7 +95,7 @@ export class ServedWatch {
   look(): void {
     const { process } = this;
     if (this.#isOver || process.isPaused || !this.#connection.stream.isReady) return;
-    if (this.#created) this.#changes?.passed(process.node.revision);
+    if (this.#created) this.#notePassed();
     const due = this.#changes?.dueRevision;
     if (due === undefined) return;
     this.#options.watch.lags.lacks(
@@ -100,6 +104,18 @@ export class ServedWatch {
       this.#roomSinceMs,
       () => `${this.#name} has room, and is neither served nor told`,
     );
+  }
+
+  /** A watch has dealt with what its node had a while ago, if nothing has held it up since. */
+  #notePassed(): void {
+    const { now } = this.#options.world.scheduler;
+    const { node, awakeSinceMs } = this.process;
+    const had = this.#had;
+    if (had !== undefined && now - had.atMs < limits.turnsMs) return;
+    if (had !== undefined && had.atMs > Math.max(this.#roomSinceMs, awakeSinceMs)) {
+      this.#changes?.passed(had.revision);
+    }
+    this.#had = { revision: node.revision, atMs: now };
   }
 
   #changesAfter(revision: number): ChangeStream {

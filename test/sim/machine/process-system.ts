@@ -11,6 +11,8 @@ const limits = {
   slowShareMin: 0.8,
   /** The chance of each sync of a start to be the one at which an armed crash strikes. */
   crashChance: 0.15,
+  turnMsMin: 0.01,
+  turnMsMax: 10,
 } as const;
 
 /** The system under one process, from before it opens its storage until it dies. */
@@ -46,6 +48,10 @@ export class ProcessSystem implements System {
 
   die(): void {
     this.#isAlive = false;
+  }
+
+  turnMs(): number {
+    return this.#world.dice.process.magnitude(limits.turnMsMin, limits.turnMsMax);
   }
 
   setTimer(delayMs: number, work: () => void): () => void {

@@ -58,11 +58,9 @@ function divertTime(): void {
       divert(owner, name, (_, timer: Timer | undefined) => timer?.cancel());
     }
   }
-  for (const name of ['setTimeout', 'setImmediate']) {
-    divert(timers.promises, name, (system, ms: number = 0) => {
-      return new Promise<void>((resolve) => system.setTimer(ms, resolve));
-    });
-  }
+  const delay = (system: System, ms = 0) => new Promise<void>((done) => system.setTimer(ms, done));
+  divert(timers.promises, 'setTimeout', delay);
+  divert(timers.promises, 'setImmediate', (system) => delay(system, system.turnMs()));
   divert(Date, 'now', ({ clock }) => clock.wall());
   divert(performance, 'now', ({ clock }) => clock.now());
   // Code takes no virtual time.

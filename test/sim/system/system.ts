@@ -12,6 +12,8 @@ export interface System {
   isFull(path: string): boolean;
   /** Waits for the disk. Rejects if the sync fails. */
   sync(sync: Sync): Promise<void>;
+  /** How long work that has given way waits for the next turn of the event loop. */
+  turnMs(): number;
   /** Returns a function that cancels the timer. */
   setTimer(delayMs: number, work: () => void): () => void;
 }
