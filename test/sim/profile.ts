@@ -73,10 +73,7 @@ export function profileOf(seed: number, minutes: number): Profile {
   const singleCommands = dice.chance(0.15);
   const preVote = diceOf(seed, 'preVote').chance(0.9);
   const sessions = sessionsOf(diceOf(seed, 'sessions'), singleCommands);
-  // A watch outlives a snapshot only if its node needs one within three election timeouts.
-  const hastensSnapshots = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
-  const intensity = swarmOf(diceOf(seed, 'swarm'));
-  return {
+  const profile: Profile = {
     seed,
     voters: dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
     nonvoters: dice.chance(0.2) ? 1 : 0,
@@ -84,7 +81,6 @@ export function profileOf(seed: number, minutes: number): Profile {
     settings: {
       ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }),
       preVote,
-      ...(hastensSnapshots && { trailingEntries: 0 }),
     },
     snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
     tickMs,
@@ -95,10 +91,24 @@ export function profileOf(seed: number, minutes: number): Profile {
     clusterVersion: diceOf(seed, 'versions').pick([clusterVersions.first, clusterVersions.current]),
     workload: workloadOf(diceOf(seed, 'workload profile')),
     sessions,
-    intensity: hastensSnapshots ? new Map([...intensity, ['shortPartition', 2]]) : intensity,
+    intensity: swarmOf(diceOf(seed, 'swarm')),
     safetyMs: minutes * 60_000,
     // No node runs without pre-votes. A candidate with a fast disk would never wait for a voter with a slow one.
     trials: preVote ? Math.ceil(minutes * 8) : 0,
+  };
+  const hastens = sessions.watchers > 0 && diceOf(seed, 'snapshots').chance(0.3);
+  return hastens ? withEarlySnapshots(profile) : profile;
+}
+
+/** A watch outlives a snapshot only if that has the history, and comes before its node is out of touch. */
+function withEarlySnapshots(profile: Profile): Profile {
+  const { settings, sessions, snapshotEntriesMax, intensity } = profile;
+  return {
+    ...profile,
+    settings: { ...settings, trailingEntries: 0 },
+    snapshotEntriesMax: Math.min(snapshotEntriesMax, Math.max(snapshotEntriesMin(sessions), 30)),
+    clusterVersion: clusterVersions.current,
+    intensity: new Map([...intensity, ['shortPartition', 2]]),
   };
 }
 
