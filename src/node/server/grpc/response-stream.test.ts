@@ -1,9 +1,11 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
+import { openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { google } from '../../../api/gen/messages.js';
-import type { Method } from '../../../api/services.ts';
+import { keysService, type Method } from '../../../api/services.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { UserMemory } from './per-user-limits.ts';
 import { ResponseStream } from './response-stream.ts';
 import { serverStream } from './rpc.ts';
@@ -133,6 +135,26 @@ describe('a stream to a client that does not read', () => {
     const record = await until('the end of the call', () => server.calls[0]);
     expect(record).toMatchObject({ code: 1, user: 'reader' });
   });
+});
+
+it('tells a handler that only waits for its caller when a response cannot be sent', async () => {
+  const responseSerialize = (): never => {
+    throw new MokvError('RESOURCE_EXHAUSTED', 'too large');
+  };
+  const method = { ...keysService.watch, path: '/test.Stream/Wait' };
+  const waiting = serverStream({
+    method: { ...method, responseSerialize },
+    requires: { type: 'authenticated' },
+    handle: async (_, stream) => {
+      stream.write({}, 0);
+      await stream.whenCancelled();
+    },
+  });
+  const policy = 'p, root, cluster, admin\n';
+  await using server = await TestServer.start({ policy, moreRpcs: [waiting] });
+  const { code } = await openStream(await server.connectAs('root'), method, {}).ended;
+  expect(code).toBe('RESOURCE_EXHAUSTED');
+  await until('the end of the handler', () => server.calls[0]);
 });
 
 class FakeCall extends EventEmitter {

@@ -168,7 +168,9 @@ export class StreamingCall<Request, Response> extends Duplex {
         if (bytes >= limits.sendBytesMin) break;
       }
     } catch (error) {
-      done(errorOf(error));
+      // A handler that waits for nothing but its caller must learn that the call is over.
+      this.#transport.cutOff(statusOf(errorOf(error)));
+      done();
       return;
     }
     const [first] = frames;

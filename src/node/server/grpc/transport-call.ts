@@ -191,7 +191,7 @@ export class TransportCall implements SendingCall {
 
   /** Ends the call although there may be more to send. The caller can continue with another call. */
   breakOff(reason: string): void {
-    this.#cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
+    this.cutOff(statusOf(new MokvError('UNAVAILABLE', reason)));
   }
 
   /** Drops the responses that the caller has not read, also after the call has ended. */
@@ -207,16 +207,16 @@ export class TransportCall implements SendingCall {
     this.#request.stop();
   }
 
-  #expire(): void {
-    this.#cutOff({ code: statusCodes.DEADLINE_EXCEEDED, details: 'Deadline exceeded' });
-  }
-
   /** Ends the call. Its handler sees the same as when the caller disconnects. */
-  #cutOff(reason: CallStatus): void {
+  cutOff(reason: CallStatus): void {
     if (this.#stream.isOver) return;
     this.#isCancelled = true;
     this.sendStatus(reason);
     this.#abandon();
+  }
+
+  #expire(): void {
+    this.cutOff({ code: statusCodes.DEADLINE_EXCEEDED, details: 'Deadline exceeded' });
   }
 
   #cancel(): void {
