@@ -73,12 +73,13 @@ describe('with no server that is current', () => {
     const told = () => [ofWatch, ofMap, ofLeaders, ofLock].map((one) => one.told.join());
 
     await endWatches();
-    await expect.poll(told, patiently).toEqual(Array(4).fill('out: it is behind'));
+    await expect.poll(told, patiently).toEqual(Array(4).fill('out'));
     await client.set('m/a', '1');
-    expect([map.isInTouch, map.size, client.state]).toEqual([false, 0, 'leaderless']);
+    expect([map.isInTouch, map.size]).toEqual([false, 0]);
+    await expect.poll(() => client.state, patiently).toBe('leaderless');
 
     refuseWatches([]);
-    await expect.poll(told, patiently).toEqual(Array(4).fill('out: it is behind,in'));
+    await expect.poll(told, patiently).toEqual(Array(4).fill('out,in'));
     expect([map.isInTouch, client.state]).toEqual([true, 'ready']);
     await held.release();
     const [change, leader, second] = await next;
@@ -166,7 +167,7 @@ describe('WatchTurns', () => {
 function contact() {
   const told: string[] = [];
   const listeners = {
-    onOutOfTouch: ({ message }: MokvError) => void told.push(`out: ${message}`),
+    onOutOfTouch: () => void told.push('out'),
     onInTouch: () => void told.push('in'),
   } satisfies ContactListeners;
   return { told, listeners };

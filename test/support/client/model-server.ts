@@ -351,9 +351,7 @@ function cutOff<Request, Response>(
     if (messages > messagesMax) return true;
     return call.write(message, () => {
       if (typeof written === 'function') written();
-      if (messages >= messagesMax) {
-        call.sendStatus(statusOf(new MokvError('UNAVAILABLE', 'the server ends')));
-      }
+      if (messages >= messagesMax) call.breakOff('the server ends');
     });
   };
   return withOwn<StreamingCall<Request, Response>>(call, { write });

@@ -244,6 +244,7 @@ export class TestServer {
     for (const client of this.#clients) client.close();
     await this.#listener?.close();
     await this.#server?.close(0);
+    await until('the end of all watches', () => this.node.listeners.size === 0 || undefined);
     this.#authorization?.close();
     this.readiness.close();
     this.statistics.close();

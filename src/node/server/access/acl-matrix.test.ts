@@ -132,7 +132,6 @@ const endless = new Set([
   healthService.watch.path,
   gossipService.events.path,
   keysService.watch.path,
-  watchMethod.path,
   lockMethods.observe.path,
 ]);
 
@@ -183,7 +182,7 @@ const etcdKeys = [
   ['nested range', kvMethods.txn, nested({ requestRange: beyondApp }), ofRoot(ok)],
   ['compact', kvMethods.compact, { revision: 1 }, ofAdmin(ok)],
   // Each watch of the stream is checked when it is created (watch-service.test.ts).
-  ['watch stream', watchMethod, {}, [unknown, denied, open, open, denied, denied, open, denied]],
+  ['watch stream', watchMethod, {}, [unknown, denied, ok, ok, denied, denied, ok, denied]],
   ['grant', leaseMethods.grant, {}, ofWriter(ok)],
   ['revoke', leaseMethods.revoke, {}, ofAnyGrant.map((code) => (code === ok ? absent : code))],
   ['keep alive', leaseMethods.keepAlive, {}, ofAnyGrant],
