@@ -181,6 +181,19 @@ describe("a watch of etcd's API", () => {
     },
   );
 
+  it('gets progress early, and once, if it asks for that and the history has moved on', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const stream = await watch(app, { ...app, progressNotify: true });
+    server.node.putAll(from(0, 9).map((at) => ['x', `${at}`]));
+    server.node.apply({ type: 'compact', revision: 8 });
+    vi.advanceTimersByTime(3000);
+    server.node.put('app/a', '');
+    await stream.through(11);
+    const marks = stream.messages.slice(2).filter(({ events }) => events.length === 0);
+    expect(marks).toMatchObject([{ watchId: 1n, header: { revision: 10 } }]);
+  });
+
   it('gets progress every five seconds if it asks for that, while its node is current', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());

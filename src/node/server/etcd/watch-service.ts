@@ -248,16 +248,12 @@ class WatchStream {
       this.#send({ watchId: noWatch });
   }
 
-  /**
-   * A watch of quiet keys could not go on from its last event once the history has dropped that. Progress that nobody
-   * asked for is the lesser surprise, and is sent when the event is in the older half of what remains.
-   */
+  /** Progress that nobody asked for is a lesser surprise than a watch that is compacted at the next node. */
   #handOver(): void {
-    const { revision, history, currency, isOutvoted } = this.#context.node;
+    const { node, watchHub } = this.#context;
     // A leader that stops has just handed over, and may not know the next one yet.
-    if (history.compactedRevision === 0 || currency.isOutOfTouch || isOutvoted) return;
-    const middle = (history.compactedRevision + revision) / 2;
-    if ([...this.#open.values()].some(({ knownRevision }) => knownRevision < middle))
+    if (node.currency.isOutOfTouch || node.isOutvoted) return;
+    if ([...this.#open.values()].some(({ knownRevision }) => watchHub.needsProgress(knownRevision)))
       this.#sendProgress();
   }
 
@@ -273,11 +269,19 @@ class WatchStream {
       return;
     }
     this.#payProgress();
+    this.#notifyQuiet();
+  }
+
+  #notifyQuiet(): void {
+    const { node, watchHub } = this.#context;
     const mayTell = watchHub.mayTellProgress && this.#stream.isReady;
     for (const [watchId, open] of this.#open) {
       open.quietTicks += 1;
-      const isTime = open.request.progressNotify && open.quietTicks % limits.progressTicks === 0;
-      if (isTime && mayTell && open.watch.isAtPresent) this.#send({ watchId });
+      if (!(open.request.progressNotify && mayTell && open.watch.isAtPresent)) continue;
+      const isTime = open.quietTicks % limits.progressTicks === 0;
+      if (!(isTime || watchHub.needsProgress(open.knownRevision))) continue;
+      this.#send({ watchId });
+      open.knownRevision = node.revision;
     }
   }
 

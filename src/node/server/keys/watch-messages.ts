@@ -25,7 +25,7 @@ export class WatchMessages {
   }
 
   /** A response without events. */
-  mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): Buffer {
+  mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind: boolean): Buffer {
     return encoded({ kind, revision, behind: isBehind || null });
   }
 

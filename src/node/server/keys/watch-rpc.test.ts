@@ -201,6 +201,14 @@ describe('Watch', () => {
     expect({ ...progress }).toEqual({ kind: PROGRESS, revision: 1, events: [] });
   });
 
+  it('says so early when the history is about to drop the revision from which it would go on', async () => {
+    const stream = await liveWatch({ range: { prefix: 'a' }, progressIntervalMs: 600_000 });
+    const large = 'v'.repeat(1_000_000);
+    while (server.node.history.compactedRevision === 0) server.node.put('b', large);
+    const [, mark] = await messagesOf(stream, 2);
+    expect({ ...mark }).toEqual({ kind: PROGRESS, revision: server.node.revision, events: [] });
+  });
+
   it('refuses what is no longer known, with where to go on', async () => {
     server.node.put('a', '1');
     server.node.restore(restoredStore());

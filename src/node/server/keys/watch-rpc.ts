@@ -70,6 +70,8 @@ export class WatchCall implements WatchEncoder {
   /** Whether the user may read all watched keys under this policy. */
   #right: { readonly policy: Policy; readonly isWhole: boolean } | undefined;
   #progress: NodeJS.Timeout | undefined;
+  /** The revision after which the client would go on at another node. */
+  #knownRevision = 0;
 
   constructor(
     context: WatchContext,
@@ -95,7 +97,7 @@ export class WatchCall implements WatchEncoder {
     if (first <= node.history.compactedRevision) throw compacted(node, first);
     using watch = watchHub.open(this.#bounds, first, this);
     this.#watch = watch;
-    this.#write(this.#messages.mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined));
+    this.#mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined);
     if (this.#request.initial) {
       this.#initial = this.#sendInitial(node.view());
       this.#initial.then(
@@ -132,17 +134,18 @@ export class WatchCall implements WatchEncoder {
   }
 
   look(behind: MokvError | undefined): void {
-    const { node } = this.#context;
+    const { node, watchHub } = this.#context;
     this.#mayAll();
     // The view of the initial keys holds everything that has changed since.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
       throw compacted(node, first);
     }
-    if (behind === undefined) return;
-    // The watch of quiet keys could not go on from its last event once the history has dropped that.
-    if (this.#isAtPresent) this.#write(this.#messages.mark(Kind.PROGRESS, node.revision, true));
-    throw behind;
+    if (behind !== undefined) {
+      if (this.#isAtPresent) this.#mark(Kind.PROGRESS, node.revision, true);
+      throw behind;
+    }
+    if (watchHub.needsProgress(this.#knownRevision)) this.#sendProgress();
   }
 
   end(reason: unknown): void {
@@ -188,11 +191,13 @@ export class WatchCall implements WatchEncoder {
       if (this.#watch === undefined) return;
     }
     if (items.length > 0) this.#write(this.#messages.initial(view.revision, items));
-    this.#write(this.#messages.mark(Kind.INITIAL_END, view.revision));
+    this.#mark(Kind.INITIAL_END, view.revision);
   }
 
   #release(partial: boolean): void {
-    if (this.#held !== undefined) this.#write(this.#messages.changes(this.#held, partial));
+    if (this.#held === undefined) return;
+    this.#write(this.#messages.changes(this.#held, partial));
+    this.#knownRevision = this.#held.lastRevision;
     this.#held = undefined;
   }
 
@@ -216,9 +221,12 @@ export class WatchCall implements WatchEncoder {
 
   #sendProgress(): void {
     const { node, watchHub } = this.#context;
-    if (this.#isAtPresent && watchHub.mayTellProgress) {
-      this.#write(this.#messages.mark(Kind.PROGRESS, node.revision));
-    }
+    if (this.#isAtPresent && watchHub.mayTellProgress) this.#mark(Kind.PROGRESS, node.revision);
+  }
+
+  #mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): void {
+    this.#write(this.#messages.mark(kind, revision, isBehind));
+    this.#knownRevision = revision;
   }
 
   #write(message: Buffer): void {

@@ -20,6 +20,8 @@ const limits = {
   bytesAtOnceMax: 4 * 1024 * 1024,
   /** A twentieth of what the history holds. */
   farBehindRevisions: 5000,
+  /** The share of the history that a quiet watch may use up. The rest is for its move to another node. */
+  quietShareMax: 0.25,
 } as const;
 
 /**
@@ -67,6 +69,16 @@ export class WatchHub {
   /** Whether a client may be told that it has everything up to the node's revision. It takes that for the present. */
   get mayTellProgress(): boolean {
     return this.#node.currency.isCurrent && !this.#node.isOutvoted;
+  }
+
+  /**
+   * Whether a client that knows only this revision needs a newer one. The changes of other keys push it out of the
+   * history, and then the watch could not go on at another node.
+   */
+  needsProgress(knownRevision: number): boolean {
+    const { revision, history } = this.#node;
+    const quietMax = limits.quietShareMax * (revision - history.compactedRevision);
+    return history.compactedRevision > 0 && revision - knownRevision > quietMax;
   }
 
   /** Why a watch would be better off at another node; undefined while this one is in touch. */
