@@ -1,6 +1,9 @@
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'vitest';
 import { until } from '../support/poll.ts';
 import {
@@ -71,7 +74,20 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
       stdout: expect.stringContaining('2 of 3 voters current'),
     });
 
+    // A watch of etcd's API begins there all the same, after the write that the node has passed on.
+    const callEtcd = etcdCaller(node);
+    const put = async () =>
+      (await (await callEtcd('kv/put', { key: btoa('w') }))()).header.revision;
+    const before = await put();
+    const nextOfWatch = await callEtcd('watch', { create_request: { key: btoa('w') } });
+    expect((await nextOfWatch()).result).toMatchObject({
+      created: true,
+      header: { revision: before },
+    });
+    const after = await put();
+
     await mend();
+    expect((await nextOfWatch()).result.events).toMatchObject([{ kv: { mod_revision: after } }]);
     await until('it to be ready', async () => (await node.isReady()) || undefined);
     expect(node.log.match(/"alarm":"disk-slow".*"alarm raised"/g)).toHaveLength(1);
   });
@@ -229,6 +245,16 @@ async function homeOf(context: TestContext): Promise<string> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-half-broken-'));
   context.onTestFinished(() => rm(home, { recursive: true }));
   return home;
+}
+
+/** Each call to etcd's API as JSON gives a function that reads its next response. */
+function etcdCaller({ ports }: NodeProcess) {
+  return async (path: string, body: object) => {
+    const call = request(`http://127.0.0.1:${ports.rpc}/v3/${path}`, { method: 'POST' });
+    const [input] = await once(call.end(JSON.stringify(body)), 'response');
+    const lines = createInterface({ input })[Symbol.asyncIterator]();
+    return async () => JSON.parse((await lines.next()).value);
+  };
 }
 
 function jsonOf({ stdout }: CommandResult) {

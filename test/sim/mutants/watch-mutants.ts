@@ -44,7 +44,7 @@ export const watchMutants: readonly Mutant[] = [
     'this.#node.currency.isCurrent && !this.#node.isOutvoted': '!this.#node.isOutvoted',
   }),
   one('a watch begins at a node that has just started', watchRpc, {
-    'if (fromRevision > 0) await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);': '',
+    'await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);': '',
   }),
   one('a watch gets COMPACTED for the oldest revision that is known', watchRpc, {
     '\n    if (first <= node.history.compactedRevision)':

@@ -86,6 +86,17 @@ export class Member {
     await Promise.allSettled([this.#context.reads.barrier()]);
   }
 
+  /**
+   * The revision that is the present to a watcher: it has every write that was acknowledged before the call. A node that
+   * is out of touch answers at once, like a member of etcd, and counts only the writes that it has answered itself.
+   */
+  async presentRevision(): Promise<number> {
+    const { node, reads, watchHub } = this.#context;
+    const relayed = this.#relayedRevision;
+    await Promise.allSettled([watchHub.whileInTouch(() => reads.barrier())]);
+    return Math.max(node.revision, relayed);
+  }
+
   /** @throws NO_LEADER if the caller requires a leader, and this node has none or is out of touch with it. */
   checkLeader(call: ServedCall): void {
     const { leader, currency } = this.#context.node;

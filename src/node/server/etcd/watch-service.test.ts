@@ -181,6 +181,21 @@ describe("a watch of etcd's API", () => {
     },
   );
 
+  it('is created and cancelled at a node whose reads hang, which is asked only once', async () => {
+    server.node.apply({ type: 'firstRevision' });
+    const readBarrier = vi.spyOn(server.node, 'readBarrier').mockImplementation(() => {
+      server.node.lagMs = 4000;
+      return new Promise(() => {});
+    });
+    const stream = await watch(app, app);
+    stream.write({ progressRequest: {} });
+    stream.write({ cancelRequest: { watchId: 0n } });
+    await stream.first(({ canceled }) => canceled);
+    server.node.put('app/a', '');
+    expect(await stream.through(2)).toEqual([2]);
+    expect(readBarrier).toHaveBeenCalledOnce();
+  });
+
   it('gets progress early, and once, if it asks for that and the history has moved on', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());

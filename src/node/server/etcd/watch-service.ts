@@ -103,12 +103,12 @@ class WatchStream {
     }
     for await (const { createRequest, cancelRequest, progressRequest } of requests) {
       checkContents(node);
-      // To the caller, the present has every write that it has seen acknowledged.
-      if (progressRequest || createRequest?.startRevision === 0) await member.catchUp();
+      const asksForPresent = progressRequest || createRequest?.startRevision === 0;
+      const present = asksForPresent ? await member.presentRevision() : 0;
       await this.#stream.room();
       if (this.#isEnded) return;
       this.#recheck();
-      if (createRequest) this.#create(createRequest);
+      if (createRequest) this.#create(createRequest, Math.max(present, node.revision));
       else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
       else if (progressRequest) this.#owesProgress = true;
       this.#payProgress();
@@ -117,11 +117,11 @@ class WatchStream {
     this.#endIfDone();
   }
 
-  #create(request: pb.IWatchCreateRequest): void {
+  #create(request: pb.IWatchCreateRequest, present: number): void {
     try {
-      const open = this.#openWatch(request, this.#checkedBounds(request));
+      const open = this.#openWatch(request, this.#checkedBounds(request), present);
       this.#open.set(open.id, open);
-      this.#send({ watchId: open.id, created: true });
+      this.#send({ header: this.#context.member.header(present), watchId: open.id, created: true });
     } catch (error) {
       const cancelReason = reasonOf(error);
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason });
@@ -142,16 +142,16 @@ class WatchStream {
     return bounds;
   }
 
-  #openWatch(request: pb.IWatchCreateRequest, bounds: KeyBounds): OpenWatch {
-    const { node, watches, watchHub } = this.#context;
+  #openWatch(request: pb.IWatchCreateRequest, bounds: KeyBounds, present: number): OpenWatch {
+    const { watches, watchHub } = this.#context;
     const open: OpenWatch = {
       request,
       place: watches.take(this.#call.user),
       id: request.watchId || this.#freeId(),
       encode: eventEncoder(request),
       quietTicks: 0,
-      knownRevision: request.startRevision || node.revision,
-      watch: watchHub.open(bounds, request.startRevision || node.revision + 1, {
+      knownRevision: request.startRevision || present,
+      watch: watchHub.open(bounds, request.startRevision || present + 1, {
         room: () => (this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room()),
         isStalled: () => this.#stream.isStalled(),
         send: (batch) => this.#deliver(open, batch),

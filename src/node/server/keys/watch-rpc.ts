@@ -3,7 +3,6 @@ import { keysService } from '../../../api/services.ts';
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
-import { within } from '../../../shared/within.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
@@ -157,17 +156,14 @@ export class WatchCall implements WatchEncoder {
   async #untilInTouch(): Promise<void> {
     const { node, reads, watchHub } = this.#context;
     const { fromRevision, initial } = this.#request;
+    if (fromRevision === 0) {
+      return watchHub.whileInTouch(() => reads.barrierFor(initial ? [this.#bounds] : []));
+    }
     const isKnown = (): true | undefined =>
       node.currency.isCurrent || node.currency.isOutOfTouch || this.#stream.cancelled || undefined;
-    if (fromRevision > 0) await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);
-    if (fromRevision > 0 && fromRevision <= node.revision) return;
-    let barrier: Promise<true> | undefined;
-    do {
-      const behind = watchHub.behind();
-      if (behind !== undefined) throw behind;
-      if (fromRevision > 0) return;
-      barrier ??= reads.barrierFor(initial ? [this.#bounds] : []).then(() => true);
-    } while (!(await within(limits.lookMs, barrier)));
+    await poll(Number.POSITIVE_INFINITY, isKnown, limits.lookMs);
+    const behind = watchHub.behind();
+    if (behind !== undefined && fromRevision > node.revision) throw behind;
   }
 
   async #sendInitial(view: StoreView): Promise<void> {

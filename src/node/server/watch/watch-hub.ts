@@ -1,5 +1,6 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode } from '../../../shared/leader-errors.ts';
+import { within } from '../../../shared/within.ts';
 import type { RevisionChange } from '../../kv/history.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -84,6 +85,16 @@ export class WatchHub {
   /** Why a watch would be better off at another node; undefined while this one is in touch. */
   behind(): MokvError | undefined {
     return this.#node.currency.isOutOfTouch ? behindNode(this.#node) : undefined;
+  }
+
+  /** Waits for a read barrier, which may take long at a node that is behind. Rejects with `behind` in that case. */
+  async whileInTouch(barrier: () => Promise<void>): Promise<void> {
+    let passed: Promise<true> | undefined;
+    do {
+      const behind = this.behind();
+      if (behind !== undefined) throw behind;
+      passed ??= barrier().then(() => true);
+    } while (!(await within(limits.lookMs, passed)));
   }
 
   /** Why no watch can stay at this node; undefined while they can. */
