@@ -253,7 +253,7 @@ function etcdCaller({ ports }: NodeProcess) {
     const call = request(`http://127.0.0.1:${ports.rpc}/v3/${path}`, { method: 'POST' });
     const [input] = await once(call.end(JSON.stringify(body)), 'response');
     const lines = createInterface({ input })[Symbol.asyncIterator]();
-    return async () => JSON.parse((await lines.next()).value);
+    return async () => JSON.parse((await lines.next()).value ?? '{}');
   };
 }
 

@@ -33,7 +33,8 @@ interface Waiting {
 /** The sending half of a stream. Only `SendFlow` changes it. */
 export class SendState {
   windowBytes: number;
-  waiting: Waiting[] = [];
+  /** Undefined in place of an empty list, because most streams never need one. */
+  waiting: Waiting[] | undefined;
   sentBytes = 0;
   /** To be sent after all data. */
   trailers: Uint8Array | undefined;
@@ -77,27 +78,28 @@ export class SendFlow {
   /** @param sent is called when all data is handed to the socket, or never will be */
   data(stream: SendingStream, bytes: Uint8Array, sent: (() => void) | undefined): void {
     const { send } = stream;
-    if (send.waiting.length === 0 && this.#fits(send, bytes.length)) {
+    if (send.waiting === undefined && this.#fits(send, bytes.length)) {
       this.#write(stream, bytes);
       if (sent !== undefined) this.#sent.push(sent);
       return;
     }
+    send.waiting ??= [];
     send.waiting.push({ bytes, sent });
     this.#ready.add(stream);
     this.#pump();
   }
 
   end(stream: SendingStream, trailers: Uint8Array): void {
-    if (stream.send.waiting.length > 0) stream.send.trailers = trailers;
+    if (stream.send.waiting !== undefined) stream.send.trailers = trailers;
     else this.#end(stream, trailers);
   }
 
   /** The stream sends nothing more. */
   drop(stream: SendingStream): void {
     const { waiting } = stream.send;
-    if (waiting.length === 0) return;
+    if (waiting === undefined) return;
     this.#ready.delete(stream);
-    stream.send.waiting = [];
+    stream.send.waiting = undefined;
     for (const { sent } of waiting) sent?.();
   }
 
@@ -151,7 +153,7 @@ export class SendFlow {
   #widen(stream: SendingStream, increment: number): boolean {
     const { send } = stream;
     send.windowBytes += increment;
-    if (send.waiting.length > 0) this.#ready.add(stream);
+    if (send.waiting !== undefined) this.#ready.add(stream);
     return send.windowBytes <= windowBytesMax;
   }
 
@@ -170,14 +172,15 @@ export class SendFlow {
       this.#ready.delete(stream);
       this.#turn(stream);
       // The stream goes to the end of the queue, and this loop reaches it again.
-      if (stream.send.waiting.length > 0 && stream.send.windowBytes > 0) this.#ready.add(stream);
+      if (stream.send.waiting !== undefined && stream.send.windowBytes > 0) this.#ready.add(stream);
     }
   }
 
   /** Sends one frame. */
   #turn(stream: SendingStream): void {
     const { send } = stream;
-    const [first] = send.waiting;
+    const { waiting = [] } = send;
+    const [first] = waiting;
     if (first === undefined) return;
     const room = Math.min(send.windowBytes, this.#windowBytes, payloadBytesMax);
     if (first.bytes.length > Math.max(room, 0)) {
@@ -187,9 +190,11 @@ export class SendFlow {
       return;
     }
     this.#write(stream, first.bytes);
-    send.waiting.shift();
+    waiting.shift();
     if (first.sent !== undefined) this.#sent.push(first.sent);
-    if (send.waiting.length === 0 && send.trailers !== undefined) this.#end(stream, send.trailers);
+    if (waiting.length > 0) return;
+    send.waiting = undefined;
+    if (send.trailers !== undefined) this.#end(stream, send.trailers);
   }
 
   #write({ id, send }: SendingStream, bytes: Uint8Array): void {

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { mokv } from '../../../src/api/gen/messages.js';
+import { prefixBytes } from '../../../src/api/message-frame.ts';
 import { keysService } from '../../../src/api/services.ts';
 import { compilePolicy } from '../../../src/node/server/access/policy.ts';
 import { UserMemory } from '../../../src/node/server/grpc/per-user-limits.ts';
@@ -132,7 +133,7 @@ export class ServedWatch {
 
   #sent(bytes: Buffer, read: () => void): void {
     const { world } = this.#options;
-    const response = keysService.watch.responseDeserialize(bytes);
+    const response = keysService.watch.responseDeserialize(bytes.subarray(prefixBytes));
     const { kind, revision, events } = response;
     world.trace.record(world.scheduler.now, `watch ${Kind[kind]}`, this.process.machine.id, [
       this.#options.number,
@@ -252,8 +253,8 @@ class Connection extends EventEmitter {
     return this.#unread === 0 ? 0 : performance.now() - this.#readAt;
   }
 
-  write(response: Buffer, read: () => void): boolean {
-    if (this.cancelled) return false;
+  write(response: Buffer, read: () => void): void {
+    if (this.cancelled) return;
     if (this.#unread === 0) this.#readAt = performance.now();
     this.#unread += 1;
     this.#send(response, () => {
@@ -261,7 +262,6 @@ class Connection extends EventEmitter {
       this.#readAt = performance.now();
       read();
     });
-    return true;
   }
 
   cancel(): void {

@@ -346,12 +346,13 @@ function cutOff<Request, Response>(
   messagesMax: number,
 ): StreamingCall<Request, Response> {
   let messages = 0;
-  const write = (message: unknown, written?: unknown): boolean => {
+  const write = (message: Response, sent: () => void): void => {
     messages += 1;
-    if (messages > messagesMax) return true;
-    return call.write(message, () => {
-      if (typeof written === 'function') written();
-      if (messages >= messagesMax) call.breakOff('the server ends');
+    if (messages > messagesMax) return;
+    const isLast = messages === messagesMax;
+    call.write(message, () => {
+      sent();
+      if (isLast) call.breakOff('the server ends');
     });
   };
   return withOwn<StreamingCall<Request, Response>>(call, { write });

@@ -18,7 +18,7 @@ export function eventEncoder({
 }: pb.IWatchCreateRequest): (batch: EventBatch) => Buffer {
   const wantsPuts = !filters?.includes(FilterType.NOPUT);
   const wantsDeletes = !filters?.includes(FilterType.NODELETE);
-  const name = `etcd ${prevKv === true} ${wantsPuts} ${wantsDeletes}`;
+  const name = Symbol.for(`etcd ${prevKv === true} ${wantsPuts} ${wantsDeletes}`);
   const encode = (batch: EventBatch): Buffer => {
     const events = batch.events
       .filter(({ item }) => (item === undefined ? wantsDeletes : wantsPuts))

@@ -17,7 +17,7 @@ interface StreamingCall<Response> {
   readonly memory: UserMemory;
   sendHead(): void;
   stalledMs(): number;
-  write(response: Response, read: () => void): boolean;
+  write(response: Response, read: () => void): void;
   once(event: 'cancelled' | 'breakOff', listener: () => void): unknown;
 }
 

@@ -39,7 +39,7 @@ type ServedMethod<Request, Response> = Pick<
   Method<never, Request, Response, unknown>,
   'path' | 'requestDeserialize' | 'responseSerialize'
 > &
-  Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy'>;
+  Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy' | 'isFramed'>;
 
 /** The parts of a call that a method may use. */
 export type ServedCall = Pick<
@@ -202,6 +202,7 @@ function codecOf<Request, Response>(
     deserialize: method.requestDeserialize,
     dialect: method.dialect,
     isHeavy: method.isHeavy,
+    isFramed: method.isFramed,
   };
 }
 

@@ -1,4 +1,4 @@
-import { Duplex } from 'node:stream';
+import { Readable } from 'node:stream';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { heavyStep } from '../heavy-steps.ts';
@@ -18,24 +18,34 @@ const limits = {
 export interface MessageCodec<Request, Response> {
   serialize(response: Response): Buffer;
   deserialize(bytes: Buffer): Request | MokvError;
+  /** For a stream of responses: `serialize` gives an `answerFrameOf`, which many calls can share without a copy. */
+  readonly isFramed?: true | undefined;
   readonly dialect?: Dialect | undefined;
   /** Whether the request may have so many parts that it waits for a `heavyStep`. */
   readonly isHeavy?: ((bytes: Buffer) => boolean) | undefined;
 }
 
+interface Written<Response> {
+  readonly response: Response;
+  readonly sent: () => void;
+}
+
 /**
- * A call that streams its responses, its requests or both. It has the interface of such a call in grpc-js: messages
- * are written and read, `end` means success, and an 'error' event with a status means failure.
+ * A call that streams its responses, its requests or both. It is a Readable of the requests. The responses have a queue
+ * of their own, which costs less than a Writable when one change goes to many watchers.
  */
-export class StreamingCall<Request, Response> extends Duplex {
+export class StreamingCall<Request, Response> extends Readable {
   readonly #transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;
+  /** Responses that wait until earlier ones are sent; undefined while none is under way. */
+  #waiting: Written<Response>[] | undefined;
+  #isEnded = false;
   #isReading = false;
   #isAsked = false;
   #readMore: (() => void) | undefined;
 
   constructor(transport: TransportCall, codec: MessageCodec<Request, Response>) {
-    super({ objectMode: true, readableHighWaterMark: limits.requestsAheadMax });
+    super({ objectMode: true, highWaterMark: limits.requestsAheadMax });
     this.#transport = transport;
     this.#codec = codec;
     this.on('error', (failure: CallStatus | Error) => {
@@ -95,6 +105,18 @@ export class StreamingCall<Request, Response> extends Duplex {
     this.#transport.sendStatus(failure);
   }
 
+  /** @param sent is called when the response was handed to the socket, or cannot be sent any more. */
+  write(response: Response, sent: () => void): void {
+    if (this.#waiting !== undefined) this.#waiting.push({ response, sent });
+    else this.#send([{ response, sent }]);
+  }
+
+  /** Ends the call with success, after the responses that were written. */
+  end(): void {
+    this.#isEnded = true;
+    if (this.#waiting === undefined) this.#transport.sendStatus(undefined);
+  }
+
   stalledMs(): number {
     return this.#transport.stalledMs();
   }
@@ -112,22 +134,6 @@ export class StreamingCall<Request, Response> extends Duplex {
     if (this.#isReading) return;
     this.#isReading = true;
     void this.#readAll();
-  }
-
-  override _write(message: Response, _: string, done: (error?: Error) => void): void {
-    this.#send([message], done);
-  }
-
-  override _writev(writes: { chunk: Response }[], done: (error?: Error) => void): void {
-    this.#send(
-      writes.map(({ chunk }) => chunk),
-      done,
-    );
-  }
-
-  override _final(done: () => void): void {
-    this.#transport.sendStatus(undefined);
-    done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
@@ -157,28 +163,43 @@ export class StreamingCall<Request, Response> extends Duplex {
   /**
    * Messages that were written in the meantime are sent together, because a separate write costs as much as a message.
    */
-  #send(messages: readonly Response[], done: (error?: Error) => void): void {
+  #send(written: Written<Response>[]): void {
+    const frames = this.#framesOf(written);
+    const count = frames.length || written.length;
+    const waiting = written.slice(count);
+    const isCut = waiting.length > 0;
+    this.#waiting = waiting;
+    const goOn = (): void => {
+      for (let at = 0; at < count; at += 1) written[at]?.sent();
+      if (isCut) void heavyStep(this.getPeer()).then(() => this.#send(waiting));
+      else if (waiting.length > 0) this.#send(waiting);
+      else {
+        this.#waiting = undefined;
+        if (this.#isEnded) this.end();
+      }
+    };
+    const [first] = frames;
+    if (first === undefined) goOn();
+    else this.#transport.sendFrames(count === 1 ? first : Buffer.concat(frames), goOn);
+  }
+
+  /** Encodes the first responses, or none if the call is over. */
+  #framesOf(written: readonly Written<Response>[]): Buffer[] {
+    const { isFramed, dialect } = this.#codec;
     const frames: Buffer[] = [];
     let bytes = 0;
     try {
-      for (const message of messages) {
-        const encoded = this.#codec.serialize(message);
-        frames.push(answerFrameOf(encoded, this.#codec.dialect?.responseBytesMax));
+      for (const { response } of written) {
+        if (bytes >= limits.sendBytesMin || this.cancelled) break;
+        const encoded = this.#codec.serialize(response);
+        frames.push(isFramed ? encoded : answerFrameOf(encoded, dialect?.responseBytesMax));
         bytes += encoded.length;
-        if (bytes >= limits.sendBytesMin) break;
       }
+      return frames;
     } catch (error) {
       // A handler that waits for nothing but its caller must learn that the call is over.
       this.#transport.cutOff(statusOf(errorOf(error)));
-      done();
-      return;
+      return [];
     }
-    const [first] = frames;
-    const only = frames.length === 1 && first !== undefined;
-    this.#transport.sendFrames(only ? first : Buffer.concat(frames), () => {
-      if (frames.length === messages.length || this.cancelled) done();
-      else
-        void heavyStep(this.getPeer()).then(() => this.#send(messages.slice(frames.length), done));
-    });
   }
 }

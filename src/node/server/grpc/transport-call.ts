@@ -157,12 +157,14 @@ export class TransportCall implements SendingCall {
   sendFrames(frames: Buffer, sent: () => void): void {
     const { sendingCalls } = this.memory;
     this.#isSending = true;
-    sendingCalls.set(this, this);
+    const allBytes = this.#stream.sentBytes + frames.length;
     this.#stream.sendFrames(frames, () => {
       this.#isSending = false;
       sendingCalls.delete(this);
       sent();
     });
+    // Most responses leave at once, and cannot stall. To list their calls would slow every watch down.
+    if (this.#isSending && this.#stream.sentBytes !== allBytes) sendingCalls.set(this, this);
   }
 
   /** For how long the caller has read nothing of what waits for it, counted from the first time that somebody asks. */

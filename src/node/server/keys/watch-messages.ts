@@ -2,6 +2,7 @@ import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import type { ByteString } from '../../../shared/byte-string.ts';
 import type { Item } from '../../kv/items.ts';
+import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
 import { entryMessage, keyFields, keyMessage } from './response-of-outcome.ts';
@@ -15,13 +16,13 @@ export class WatchMessages {
   readonly #previous: boolean;
   readonly #clock: StoreClock;
   /** Watches whose encodings have the same name share their messages. */
-  readonly #name: string;
+  readonly #name: symbol;
 
   constructor({ keysOnly, previous }: mokv.v1.WatchRequest, clock: StoreClock) {
     this.#keysOnly = keysOnly;
     this.#previous = previous;
     this.#clock = clock;
-    this.#name = `mokv ${keysOnly} ${previous}`;
+    this.#name = Symbol.for(`mokv ${keysOnly} ${previous}`);
   }
 
   /** A response without events. */
@@ -60,5 +61,5 @@ export class WatchMessages {
 }
 
 function encoded(message: mokv.v1.IWatchResponse): Buffer {
-  return keysService.watch.responseSerialize(message);
+  return answerFrameOf(keysService.watch.responseSerialize(message));
 }

@@ -30,10 +30,10 @@ const limits = {
   lookMs: 100,
 } as const;
 
-/** The RPC Watch of mokv.v1.KV. Its messages arrive encoded, because many watchers share them. */
+/** The RPC Watch of mokv.v1.KV. Its messages arrive encoded and framed, because many watchers share them. */
 export function watchRpc(context: KeyContext): Rpc {
   return serverStream<mokv.v1.WatchRequest, Buffer>({
-    method: { ...keysService.watch, responseSerialize: (message: Buffer) => message },
+    method: { ...keysService.watch, responseSerialize: (frame: Buffer) => frame, isFramed: true },
     isEndless: true,
     requires: {
       type: 'asked',
@@ -66,9 +66,12 @@ export class WatchCall implements WatchEncoder {
   #initial: Promise<void> | undefined;
   /** Waits until it is known whether the user may read more of its last revision. */
   #held: EventBatch | undefined;
-  /** Whether the user may read all watched keys under this policy. */
-  #right: { readonly policy: Policy; readonly isWhole: boolean } | undefined;
+  /** The policy that was checked last, and whether it lets the user read all watched keys. */
+  #policy: Policy | undefined;
+  #hasWholeRange = false;
   #progress: NodeJS.Timeout | undefined;
+  /** In whole milliseconds, which V8 stores in place. */
+  #writtenAtMs = 0;
   /** The revision after which the client would go on at another node. */
   #knownRevision = 0;
 
@@ -106,11 +109,11 @@ export class WatchCall implements WatchEncoder {
         (error: unknown) => watch.end(error),
       );
     }
-    this.#progress = setInterval(() => this.#sendProgress(), this.#progressMs);
+    this.#timeProgress(this.#progressMs);
     try {
       await Promise.race([this.#ended.promise, this.#stream.whenCancelled()]);
     } finally {
-      clearInterval(this.#progress);
+      clearTimeout(this.#progress);
       this.#watch = undefined;
     }
   }
@@ -200,11 +203,12 @@ export class WatchCall implements WatchEncoder {
   /** @throws PERMISSION_DENIED when the user may read none of the watched keys */
   #mayAll(): boolean {
     const { policy } = this.#context.authorization;
-    if (this.#right?.policy !== policy) {
+    if (this.#policy !== policy) {
       checkSomeOfRange({ user: this.#user, policy }, 'consume', this.#request.range);
-      this.#right = { policy, isWhole: policy.mayRange(this.#user, 'consume', this.#bounds) };
+      this.#hasWholeRange = policy.mayRange(this.#user, 'consume', this.#bounds);
+      this.#policy = policy;
     }
-    return this.#right.isWhole;
+    return this.#hasWholeRange;
   }
 
   #may(key: ByteString): boolean {
@@ -213,6 +217,15 @@ export class WatchCall implements WatchEncoder {
 
   get #isAtPresent(): boolean {
     return this.#watch?.isAtPresent === true && this.#initial === undefined && this.#stream.isReady;
+  }
+
+  /** The timer finds out what was written meanwhile, which costs less than to restart it for each message. */
+  #timeProgress(ms: number): void {
+    this.#progress = setTimeout(() => {
+      const leftMs = Math.floor(this.#writtenAtMs + this.#progressMs - performance.now());
+      if (leftMs <= 0) this.#sendProgress();
+      this.#timeProgress(leftMs > 0 ? leftMs : this.#progressMs);
+    }, ms);
   }
 
   #sendProgress(): void {
@@ -226,7 +239,7 @@ export class WatchCall implements WatchEncoder {
   }
 
   #write(message: Buffer): void {
-    this.#progress?.refresh();
+    this.#writtenAtMs = Math.floor(performance.now());
     this.#stream.write(message, message.length);
   }
 }

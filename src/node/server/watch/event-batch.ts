@@ -26,7 +26,7 @@ export class EventBatch {
   #bytes: number = limits.batchBytes;
   #isPartial = false;
   #isSealed = false;
-  #encodings: Map<string, Buffer> | undefined;
+  #encodings: Map<symbol, Buffer> | undefined;
 
   constructor(events: WatchedEvent[] = [], isRest = false) {
     this.events = events;
@@ -83,8 +83,8 @@ export class EventBatch {
     return batch;
   }
 
-  /** Calls `encode` only for the first watch that asks for an encoding of this name. */
-  encoded(name: string, encode: (batch: EventBatch) => Buffer): Buffer {
+  /** Calls `encode` only for the first watch that asks for an encoding of this name. Symbols compare fastest. */
+  encoded(name: symbol, encode: (batch: EventBatch) => Buffer): Buffer {
     this.#encodings ??= new Map();
     let bytes = this.#encodings.get(name);
     if (bytes === undefined) {

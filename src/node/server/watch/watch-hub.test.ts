@@ -36,9 +36,9 @@ describe('WatchHub', () => {
     for (const reader of readers) expect(await reader.all()).toEqual([1, 3]);
     const batches = readers.flatMap((reader) => reader.batches);
     const encode = vi.fn(() => Buffer.alloc(1));
-    for (const batch of batches) batch.encoded('one', encode);
+    for (const batch of batches) batch.encoded(Symbol.for('one'), encode);
     expect([batches.length, encode.mock.calls.length]).toEqual([3, 1]);
-    batches[0]?.encoded('another', encode);
+    batches[0]?.encoded(Symbol.for('another'), encode);
     expect(encode).toHaveBeenCalledTimes(2);
   });
 

@@ -229,7 +229,7 @@ class Group {
 
 /** Watches that take turns. */
 class Line {
-  readonly #due = new Set<Watch>();
+  #due: Watch[] = [];
   readonly #endSlice: (slices: TimeSlices, last: Watch) => Promise<void>;
   #isMoving = false;
 
@@ -238,7 +238,7 @@ class Line {
   }
 
   add(watch: Watch): void {
-    this.#due.add(watch);
+    this.#due.push(watch);
     if (!this.#isMoving) void this.#move();
   }
 
@@ -246,9 +246,12 @@ class Line {
     this.#isMoving = true;
     const slices = new TimeSlices();
     await slices.next();
-    for (const watch of this.#due) {
-      this.#due.delete(watch);
-      if (slices.isOver(watch.takeTurn())) await this.#endSlice(slices, watch);
+    while (this.#due.length > 0) {
+      const round = this.#due;
+      this.#due = [];
+      for (const watch of round) {
+        if (slices.isOver(watch.takeTurn())) await this.#endSlice(slices, watch);
+      }
     }
     this.#isMoving = false;
   }

@@ -38,6 +38,12 @@ export interface WatchHost {
   forget(watch: Watch): void;
 }
 
+/** The queue of a watch is a list, because it is mostly empty: with many watches, their arrays are not in the CPU's cache. */
+interface Queued {
+  readonly changes: EventBatch | Replay;
+  next: Queued | undefined;
+}
+
 /**
  * What one watch has still to send. Its queue holds the batches of its group, and replays for what they do not have:
  * the past, a large revision, and what a snapshot brought. When the queue is full, the watch leaves the group. It joins
@@ -51,7 +57,8 @@ export class Watch implements Disposable {
   readonly behindAtStart: MokvError | undefined;
   readonly #host: WatchHost;
   readonly #encoder: WatchEncoder;
-  #queue: (EventBatch | Replay)[] = [];
+  #first: Queued | undefined;
+  #last: Queued | undefined;
   /** Without the last one in the queue, which may still grow. */
   #queuedBytes = 0;
   #membership: Disposable | undefined;
@@ -73,7 +80,7 @@ export class Watch implements Disposable {
 
   /** Whether it may have something to send. */
   get isDue(): boolean {
-    return this.#queue.length > 0;
+    return this.#first !== undefined;
   }
 
   /** Whether it has sent every change up to the node's revision, and would go on right after that. */
@@ -83,7 +90,7 @@ export class Watch implements Disposable {
 
   /** The revision that its replay has reached; undefined if a batch of its group is next, or nothing. */
   get replayRevision(): number | undefined {
-    const [next] = this.#queue;
+    const next = this.#first?.changes;
     return next instanceof Replay ? next.revision : undefined;
   }
 
@@ -109,7 +116,7 @@ export class Watch implements Disposable {
   takeTurn(): number {
     let steps = 1;
     try {
-      for (let [next] = this.#queue; next !== undefined; next = this.#nextInTurn(steps)) {
+      for (let next = this.#first?.changes; next !== undefined; next = this.#nextInTurn(steps)) {
         const room = this.#encoder.room();
         if (room !== undefined) {
           room.then(
@@ -132,7 +139,7 @@ export class Watch implements Disposable {
   /** A reader that never reads may keep only what the history keeps anyway. A replay is the same on every node. */
   look(behind: MokvError | undefined): void {
     const { node } = this.#host;
-    const [next] = this.#queue;
+    const next = this.#first?.changes;
     const due = Math.max(next?.revision ?? Number.POSITIVE_INFINITY, this.firstRevision);
     try {
       if (due <= node.history.compactedRevision && this.#encoder.isStalled()) {
@@ -152,7 +159,8 @@ export class Watch implements Disposable {
 
   [Symbol.dispose](): void {
     this.#isClosed = true;
-    this.#queue = [];
+    this.#first = undefined;
+    this.#last = undefined;
     this.#leave();
     this.#host.forget(this);
   }
@@ -169,16 +177,21 @@ export class Watch implements Disposable {
 
   /** Leaves the group if the queue has no room for this revision. */
   #staysFor(revision: number): boolean {
-    const last = this.#queue.at(-1);
+    const last = this.#last?.changes;
     if (!last || this.#queuedBytes + last.bytes <= this.#host.queuedBytesMax()) return true;
     this.#missedRevision = revision;
     this.#leave();
     return false;
   }
 
-  #push(next: EventBatch | Replay): void {
-    this.#queuedBytes += this.#queue.at(-1)?.bytes ?? 0;
-    this.#queue.push(next);
+  #push(changes: EventBatch | Replay): void {
+    const before = this.#last;
+    this.#last = { changes, next: undefined };
+    if (before === undefined) this.#first = this.#last;
+    else {
+      before.next = this.#last;
+      this.#queuedBytes += before.changes.bytes;
+    }
     if (!this.#isScheduled) this.#scheduleAgain();
   }
 
@@ -189,7 +202,7 @@ export class Watch implements Disposable {
 
   /** A batch that is still open is left to grow until the next turn, so that all of its group get few and large ones. */
   #nextInTurn(steps: number): EventBatch | undefined {
-    const [next] = this.#queue;
+    const next = this.#first?.changes;
     if (!(next instanceof EventBatch)) return undefined;
     return next.isRest || (next.isSealed && steps < limits.turnStepsMax) ? next : undefined;
   }
@@ -199,9 +212,12 @@ export class Watch implements Disposable {
       next instanceof Replay ? next.next() : { done: true, value: next };
     batch.seal();
     if (!done) return batch;
-    this.#queue.shift();
-    if (this.#queue.length > 0) this.#queuedBytes -= next.bytes;
-    else if (this.#membership === undefined) this.#join();
+    this.#first = this.#first?.next;
+    if (this.isDue) this.#queuedBytes -= next.bytes;
+    else {
+      this.#last = undefined;
+      if (this.#membership === undefined) this.#join();
+    }
     return batch;
   }
 
