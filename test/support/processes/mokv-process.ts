@@ -50,6 +50,8 @@ export async function mokv(
 /** A `mokv` command that runs until it is ended. */
 export class CommandProcess {
   readonly child: ChildProcessWithoutNullStreams;
+  /** The command may end before anybody waits for that. */
+  readonly #closed: Promise<number | null>;
   #stdout = '';
   #stderr = '';
 
@@ -60,6 +62,7 @@ export class CommandProcess {
   ) {
     const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
     this.child = spawn(command, words, { env: baseEnv(env) });
+    this.#closed = once(this.child, 'close').then(([code]) => code);
     this.child.stdin.on('error', () => {}); // it may end before it has read everything
     this.child.stdout.on('data', (chunk: Buffer) => {
       this.#stdout += chunk.toString('latin1');
@@ -85,9 +88,8 @@ export class CommandProcess {
 
   /** Sends the signal, if there is one, and waits until the command has ended. */
   async end(signal?: NodeJS.Signals): Promise<CommandResult> {
-    const closed = once(this.child, 'close');
     if (signal !== undefined) this.child.kill(signal);
-    const [code] = (await closed) as [number | null];
+    const code = await this.#closed;
     return { code, stdout: this.#stdout, stderr: this.#stderr };
   }
 }
