@@ -1,4 +1,5 @@
 import type { KeyRange, RangeEntry, RangeResult, WatchEvent } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { compilePattern, escapePattern } from '../../shared/key-pattern.ts';
 import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/keys.ts';
 import { delimiter } from '../state/subscriptions.ts';
@@ -27,6 +28,8 @@ const limits = {
   previewBytes: 256,
   /** A search walks through all keys, which may take long on a busy server. */
   timeoutMs: 60_000,
+  /** When a page takes longer, the pane says that what it shows is old. */
+  lateMs: 5000,
 } as const;
 
 type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
@@ -131,6 +134,7 @@ export class KeysPane {
   #setInTouch(isInTouch: boolean): void {
     this.#isInTouch = isInTouch;
     this.#outdate('count');
+    if (isInTouch) this.refresh();
   }
 
   #onEvent(event: WatchEvent): void {
@@ -153,7 +157,8 @@ export class KeysPane {
     const query = this.#query;
     this.#isOutdated = false;
     this.#shown = undefined;
-    const page = await this.#read(query, signal);
+    const late = setTimeout(() => this.#showLate(), limits.lateMs);
+    const page = await this.#read(query, signal).finally(() => clearTimeout(late));
     signal.throwIfAborted();
     this.#shown = new Set(page.entries.map(nameOf));
     const isWhole = !page.more && !page.earlier;
@@ -173,6 +178,12 @@ export class KeysPane {
     this.#isCounted = !this.#isOutdated;
     updates.add({ type: 'keys', page: { ...page, query, total: count } }, 'soon');
     return page;
+  }
+
+  /** A watch that is out of touch has named a cause already. */
+  #showLate(): void {
+    if (!this.#isInTouch) return;
+    showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still waiting for the keys'));
   }
 
   async #read(query: KeysQuery, signal: AbortSignal): Promise<Page> {

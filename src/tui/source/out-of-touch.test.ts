@@ -1,7 +1,8 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { Action } from '../state/actions.ts';
 import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -14,20 +15,7 @@ it.each([
   ],
   ['changes', { type: 'changesShown', prefix: 'a', since: { type: 'revision', revision: 1 } }],
 ] as const)('the pane %s says so while its watch is out of touch', async (part, opening) => {
-  const setup = { clusterName: 'test', isProduction: false, charset: 'unicode' } as const;
-  const store = createDashboardStore(
-    initialState({ setup, nowMs: Date.now(), intervalMs: 20, writes: 'off' }),
-  );
-  store.dispatch({ type: 'viewChosen', view: 'events' });
-  store.dispatch(opening);
-  const client = new FakeSourceClient();
-  client.watched.push({ type: 'initialEnd', revision: 5 }, { type: 'progress', revision: 5 });
-  const ending = new AbortController();
-  const running = new LiveSource({ client, store, subscriptionsOf }).run(ending.signal);
-  onTestFinished(() => {
-    ending.abort();
-    return running;
-  });
+  const { store, client } = startSource({ type: 'viewChosen', view: 'events' }, opening);
   const pane = () => store.getState()[part];
   await until('the data', () => pane().latest);
 
@@ -38,3 +26,65 @@ it.each([
   client.watched.push({ type: 'progress', revision: 6 });
   await until('the end of the failure', () => pane().failure === undefined || undefined);
 });
+
+describe('the pane of keys', () => {
+  /** A change makes it read its page, which is answered only after `answer`. */
+  async function waitingPane() {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { store, client } = startSource({ type: 'viewChosen', view: 'keys' });
+    await vi.advanceTimersByTimeAsync(1000);
+    const page = await client.range({}, {});
+    const { promise, resolve } = Promise.withResolvers<typeof page>();
+    const range = vi.spyOn(client, 'range').mockReturnValueOnce(promise);
+    const change = () => client.watched.push({ type: 'created', revision: 6 });
+    change();
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(range).toHaveBeenCalledOnce();
+    const answer = async () => {
+      resolve(page);
+      await vi.advanceTimersByTimeAsync(1000);
+    };
+    return { client, range, change, answer, failure: () => store.getState().keys.failure };
+  }
+
+  it('says so while its page is late', async () => {
+    const { answer, failure } = await waitingPane();
+    expect(failure()?.message).toBe('still waiting for the keys');
+    await answer();
+    expect(failure()).toBeUndefined();
+  });
+
+  it('follows changes within five seconds, however late its last page was', async () => {
+    const { range, change, answer } = await waitingPane();
+    await answer();
+    change();
+    await vi.advanceTimersByTimeAsync(4100);
+    expect(range).toHaveBeenCalledTimes(2);
+  });
+
+  it('reads at once when its watch is in touch again', async () => {
+    const { client, range, answer } = await waitingPane();
+    await answer();
+    client.contacts[0]?.onInTouch?.();
+    await vi.advanceTimersByTimeAsync(10);
+    expect(range).toHaveBeenCalledTimes(2);
+  });
+});
+
+function startSource(...actions: Action[]) {
+  const setup = { clusterName: 'test', isProduction: false, charset: 'unicode' } as const;
+  const store = createDashboardStore(
+    initialState({ setup, nowMs: Date.now(), intervalMs: 20, writes: 'off' }),
+  );
+  for (const action of actions) store.dispatch(action);
+  const client = new FakeSourceClient();
+  client.watched.push({ type: 'initialEnd', revision: 5 }, { type: 'progress', revision: 5 });
+  const ending = new AbortController();
+  const running = new LiveSource({ client, store, subscriptionsOf }).run(ending.signal);
+  onTestFinished(() => {
+    ending.abort();
+    return running;
+  });
+  return { store, client };
+}

@@ -89,10 +89,11 @@ export function retryMs(failure: Failure, failures: number): number {
 
 /**
  * How long to rest after a request that began at `startedMs` (of `performance.now`). One that goes
- * through a million keys keeps its server busy for a tenth of the time at most.
+ * through a million keys keeps its server busy for about a tenth of the time. The rest has a limit,
+ * because the request may have waited out an outage.
  */
 export function restMs(startedMs: number, leastMs: number): number {
-  return Math.max(leastMs, 9 * (performance.now() - startedMs));
+  return Math.max(leastMs, Math.min(9 * (performance.now() - startedMs), retryLimits.mostMs));
 }
 
 /** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */
