@@ -1,9 +1,9 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/quoted.ts';
+import { escapeLine } from '../terminal/escape-control.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf, exitCodeOfBug } from './exit-codes.ts';
-import { escapeLine } from './output/escape-control.ts';
 import { write } from './output/output.ts';
 
 export interface Report {

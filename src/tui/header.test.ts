@@ -6,10 +6,10 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../test/support/tui/example-dashboard.ts';
+import { widthOf } from '../terminal/terminal-text.ts';
 import { failureText, headerCells, oneLine, quorumText, segmentGap } from './header.ts';
 import type { DashboardState } from './state/state.ts';
 import { reduce } from './state/store.ts';
-import { widthOf } from './terminal-text.ts';
 
 const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
 const calm = arrive(state, exampleNowMs, [

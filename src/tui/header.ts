@@ -1,11 +1,16 @@
-import { formatAge, formatContact } from '../cli/output/format-quantity.ts';
+import {
+  formatAge,
+  formatClock,
+  formatContact,
+  formatCount,
+  formatMicros,
+} from '../shared/quantity.ts';
+import { clip, printable, widthOf } from '../terminal/terminal-text.ts';
 import type { Cell, Tone } from './lists/table.ts';
-import { formatClock, formatCount, formatMicros } from './quantity.ts';
 import { loadSummary } from './state/load-summary.ts';
 import type { ClusterState, Quorum, Resource } from './state/model.ts';
 import { shownAtMs, shownCluster } from './state/selectors.ts';
 import type { DashboardState } from './state/state.ts';
-import { clip, printable, widthOf } from './terminal-text.ts';
 
 const limits = { loadSeconds: 60 } as const;
 

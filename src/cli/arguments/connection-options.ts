@@ -12,10 +12,10 @@ import type { CallLimits } from '../../client/routing/call-limits.ts';
 import type { AttemptTrace, RoutingOptions } from '../../client/routing/routed-calls.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { formatRtt } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { formatRtt } from '../output/format-quantity.ts';
 import type { OutputOptions } from '../output/output.ts';
 import { durationOption } from './parse-argument.ts';
 

@@ -1,14 +1,7 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { millisecondsOf } from '../../shared/quantity.ts';
 
 const dayMs = 86_400_000;
-
-const unitMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: dayMs,
-};
 
 /** Parses `500ms`, `5s`, `1.5m` or `1h` to milliseconds: more than 0 and at most one day. */
 export function parseDuration(text: string): number {
@@ -25,12 +18,6 @@ export function parseTtl(text: string): number {
   const ttlMs = millisecondsOf(text);
   if (ttlMs >= 1 && ttlMs <= 3650 * dayMs) return Math.round(ttlMs);
   throw new InvalidArgumentError('It must be a duration such as 30s, 10m, 1h or 30d.');
-}
-
-/** NaN for a text that is no duration. */
-export function millisecondsOf(text: string): number {
-  const { count, unit } = /^(?<count>\d+(\.\d+)?)(?<unit>ms|s|m|h|d)$/.exec(text)?.groups ?? {};
-  return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);
 }
 
 /** Parses a count or a revision. */

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { gatherView } from '../../client/administration/cluster-view.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -10,7 +11,6 @@ import { parseTtl, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import {

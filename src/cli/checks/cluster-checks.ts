@@ -4,13 +4,6 @@ import {
   type MemberRecord,
   memberRecords,
 } from '../../client/administration/member-records.ts';
-import { endsSoon } from '../../shared/certificate-validity.ts';
-import {
-  certificatesInForce,
-  formatLeft,
-  nameOfUse,
-  refusedFiles,
-} from '../cluster/certificates-in-force.ts';
 import {
   attendanceText,
   canVote,
@@ -20,8 +13,15 @@ import {
   isVoter,
   outOfReach,
   quorumRecord,
-} from '../cluster/quorum.ts';
-import { count, entriesText, formatContact } from '../output/format-quantity.ts';
+} from '../../client/administration/quorum.ts';
+import { endsSoon } from '../../shared/certificate-validity.ts';
+import { count, entriesText, formatContact } from '../../shared/quantity.ts';
+import {
+  certificatesInForce,
+  formatLeft,
+  nameOfUse,
+  refusedFiles,
+} from '../cluster/certificates-in-force.ts';
 import { backupCheck } from './backup-check.ts';
 import { alarmFindings } from './cluster-findings.ts';
 import { agreementOnRules, refusedRules } from './trust-findings.ts';

@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 import { gatherHashes, gatherView } from '../../client/administration/cluster-view.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -9,8 +11,6 @@ import {
 import { membersSummary } from '../cluster/member/member-table.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { count } from '../output/format-quantity.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { contentsFindings, findings, isHealthy } from './cluster-findings.ts';

@@ -6,6 +6,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, parseHostPort } from '../../shared/host-port.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
@@ -16,7 +17,6 @@ import { everyNode, type NodeTarget } from '../arguments/node-targets.ts';
 import { callEach, type NodeOutcome } from '../cluster/call-nodes.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count } from '../output/format-quantity.ts';
 import { listFormats, printListing } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 

@@ -12,8 +12,8 @@ import {
   isVoter,
   outOfReach,
   quorumRecord,
-} from '../cluster/quorum.ts';
-import { count, entriesText, formatContact } from '../output/format-quantity.ts';
+} from '../../client/administration/quorum.ts';
+import { count, entriesText, formatContact } from '../../shared/quantity.ts';
 import { wordToPaste } from '../output/shell-word.ts';
 import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
 

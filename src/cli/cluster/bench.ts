@@ -3,6 +3,8 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { formatBytes } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConfirmOptions,
   type ConfirmOptions,
@@ -17,8 +19,6 @@ import {
 import { durationOption } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { formatBytes } from '../output/format-quantity.ts';
 import { formatTable } from '../output/format-table.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';

@@ -1,9 +1,9 @@
 import { MokvError } from '../../shared/errors.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { jsonText } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import type { NodeTarget } from '../arguments/node-targets.ts';
 import type { CommandContext } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { type OutputOptions, write } from '../output/output.ts';
 
 /** The result of a call to one of several nodes. */

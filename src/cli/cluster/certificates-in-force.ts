@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Validity } from '../../shared/certificate-validity.ts';
-import { formatAge, formatDays } from '../output/format-quantity.ts';
+import { formatAge, formatDays } from '../../shared/quantity.ts';
 
 export interface CertificateInForce extends Validity {
   /** "server", "peer", "ca" or "peer-ca". */

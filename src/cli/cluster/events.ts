@@ -5,6 +5,7 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { NodeCallOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { jsonText } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -14,7 +15,6 @@ import { everyNode, type NodeTarget, nodeNamed } from '../arguments/node-targets
 import { parseTtl, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { answersOf, callEach, failuresOf, throwFailure } from './call-nodes.ts';

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -6,7 +7,6 @@ import {
 } from '../arguments/connection-options.ts';
 import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 

@@ -1,5 +1,8 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
+import { countVoters, quorumRecord, quorumText } from '../../client/administration/quorum.ts';
+import { formatBytes, formatContact } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -9,13 +12,10 @@ import { nodeNamed, type TargetOptions, targetsOf } from '../arguments/node-targ
 import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { formatBytes, formatContact } from '../output/format-quantity.ts';
 import { formatTable } from '../output/format-table.ts';
 import { listFormats, printListing, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { callEach, printOutcomes } from './call-nodes.ts';
-import { countVoters, quorumRecord, quorumText } from './quorum.ts';
 
 /** `mokv raft`: shows the consensus. */
 export function register(program: Command, context: CommandContext): void {

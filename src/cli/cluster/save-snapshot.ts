@@ -3,10 +3,10 @@ import { type SnapshotParts, snapshotBytes, writeSnapshotFile } from '../../api/
 import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { count, formatBytes } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { type ConnectionOptions, withTransferClient } from '../arguments/connection-options.ts';
 import type { CommandContext } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { count, formatBytes } from '../output/format-quantity.ts';
 import { type OutputOptions, printResult, write } from '../output/output.ts';
 import { createProgress, type Progress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';

@@ -7,6 +7,8 @@ import {
 } from '../../api/snapshot-file.ts';
 import { originRecord } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count, formatBytes } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConfirmOptions,
   type ConfirmOptions,
@@ -21,8 +23,6 @@ import {
 import { withSpooledStdin } from '../arguments/read-input.ts';
 import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { count, formatBytes } from '../output/format-quantity.ts';
 import { type OutputOptions, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';

@@ -1,11 +1,19 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
+import {
+  attendanceOf,
+  countVoters,
+  quorumRecord,
+  quorumText,
+} from '../../client/administration/quorum.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { electionTimeouts, scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count, formatAge, formatBytes, formatContact } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -14,12 +22,9 @@ import {
 import { backupAge } from '../checks/backup-check.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { count, formatAge, formatBytes, formatContact } from '../output/format-quantity.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { certificatesInForce, formatLeft, refusedFiles } from './certificates-in-force.ts';
-import { attendanceOf, countVoters, quorumRecord, quorumText } from './quorum.ts';
 
 const limits = {
   /**

@@ -1,13 +1,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { Drafts } from '../../tui/screen/drafts.ts';
 import { LiveSource } from '../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../tui/state/selectors.ts';
 import { initialState } from '../../tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../tui/state/store.ts';
 import { noSubscriptions, subscriptionsOf } from '../../tui/state/subscriptions.ts';
-import { dashboardSchema } from '../../tui/text/page.ts';
 import {
   printBatch,
   printChanges,
@@ -25,10 +25,10 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { addHelp } from '../help/command-help.ts';
 import { colorLevel } from '../output/color.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { environmentFor } from '../repl/shell-environment.ts';
+import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 
@@ -211,10 +211,7 @@ async function showScreen(
     import('../repl/run-line.ts'),
   ]);
   const environment = environmentFor(context.environment, options);
-  const shell = await openCommandShell(
-    { ...context, environment, signal },
-    () => store.getState().ui.writes === 'on',
-  );
+  const shell = await openCommandShell({ ...context, environment, signal });
   const drafts = new Drafts();
   try {
     await runScreen({
@@ -225,7 +222,7 @@ async function showScreen(
       colorLevel: colorLevel(options, environment, context.stdout),
       signal,
       shell,
-      editor: environment.visual ?? environment.editor ?? 'vi',
+
       drafts,
       saveDirectory: process.cwd(),
     });

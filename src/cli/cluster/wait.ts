@@ -2,6 +2,7 @@ import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { memberRecords } from '../../client/administration/member-records.ts';
+import { canVote } from '../../client/administration/quorum.ts';
 import {
   type ResolvedSecurity,
   resolveConnection,
@@ -20,7 +21,6 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { canVote } from './quorum.ts';
 
 const limits = {
   pollMs: 200,

@@ -5,9 +5,9 @@ import {
   type ResolvedConnection,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { type ConnectionOptions, withClient } from '../arguments/connection-options.ts';
 import type { CommandContext } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { type OutputOptions, printListing, printResult } from '../output/output.ts';
 
 export interface ShowOptions extends ConnectionOptions, OutputOptions {

@@ -4,10 +4,10 @@ import { byteStringOfText } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { type ClientCommandOptions, withTransferClient } from '../arguments/connection-options.ts';
 import { underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { printWarnings } from '../output/output.ts';
 import { readDesired } from './desired-values.ts';
 

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { CallOptions, Compare } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
   addConfirmOptions,
@@ -12,7 +13,6 @@ import {
 import { addTransferOptions, withTransferClient } from '../arguments/connection-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count } from '../output/format-quantity.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';

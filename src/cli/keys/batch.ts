@@ -4,6 +4,8 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseJsonRecord } from '../../shared/json.ts';
 import { jsonText, quoted } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { splitText } from '../../terminal/shell-words.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -14,10 +16,8 @@ import { type InputLine, readLines } from '../arguments/read-input.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { exitCodeOf, ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { BufferedOutput, isJson, printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { splitText } from '../repl/shell-words.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 

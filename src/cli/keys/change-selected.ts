@@ -1,12 +1,12 @@
 import type { CallOptions, Operation, OperationResult } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits } from '../../shared/size-limits.ts';
 import { type ConfirmOptions, confirm } from '../arguments/confirm.ts';
 import { type ClientCommandOptions, withTransferClient } from '../arguments/connection-options.ts';
 import type { CommandContext } from '../command-context.ts';
-import { count } from '../output/format-quantity.ts';
 import { createProgress } from '../output/progress.ts';
 import { type Selection, samplesText, selectionText } from './key-selection.ts';
 

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { type Move, moveKey } from '../../client/keys/move-key.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
@@ -12,7 +13,6 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { type Move, moveKey } from './move-key.ts';
 
 interface MoveOptions extends ClientCommandOptions {
   readonly overwrite?: boolean;

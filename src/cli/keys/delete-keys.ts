@@ -1,12 +1,12 @@
 import type { CallOptions, DeleteResult } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { type ClientCommandOptions, withClient } from '../arguments/connection-options.ts';
 import { onlyKey } from '../arguments/key-argument.ts';
 import { doneText, type RequestIdOptions, revisionCondition } from '../arguments/write-options.ts';
 import type { CommandContext } from '../command-context.ts';
-import { count } from '../output/format-quantity.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { withDoneCount } from './change-selected.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from './key-selection.ts';

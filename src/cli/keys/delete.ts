@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import type { DeleteRangeResult, KeyRange } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapePattern, literalPrefix } from '../../shared/key-pattern.ts';
+import { count } from '../../shared/quantity.ts';
 import {
   addConfirmOptions,
   type ConfirmOptions,
@@ -13,7 +14,6 @@ import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import { addRequestIdOption, addRevisionCondition } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count } from '../output/format-quantity.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { changeSelected } from './change-selected.ts';

@@ -5,11 +5,11 @@ import { fileErrorOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sizes } from '../../shared/size-limits.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { jsonRecordsIn, readJsonRecords } from '../arguments/json-records.ts';
 import { checkKey, checkText } from '../arguments/key-argument.ts';
 import { type InputLine, readDocument } from '../arguments/read-input.ts';
 import type { CommandContext } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { write } from '../output/output.ts';
 import { KeyTally } from './key-selection.ts';
 

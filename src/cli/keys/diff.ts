@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import type { Command } from 'commander';
+import { formatBytes } from '../../shared/quantity.ts';
 import { jsonText, quoted } from '../../shared/quoted.ts';
+import { escapeBytes } from '../../terminal/escape-control.ts';
 import { addTransferOptions } from '../arguments/connection-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeBytes } from '../output/escape-control.ts';
-import { formatBytes } from '../output/format-quantity.ts';
 import { lineDifferences } from '../output/line-differences.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { ItemRead } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { formatBytes } from '../../shared/quantity.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -14,7 +15,6 @@ import {
 import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { formatBytes } from '../output/format-quantity.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import {

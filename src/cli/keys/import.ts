@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
+import { count } from '../../shared/quantity.ts';
 import {
   addTransferOptions,
   type ClientCommandOptions,
@@ -9,7 +10,6 @@ import { readJsonRecords } from '../arguments/json-records.ts';
 import { checkKey } from '../arguments/key-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count } from '../output/format-quantity.ts';
 import { printResult, printWarnings } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress, type Progress } from '../output/progress.ts';

@@ -8,10 +8,10 @@ import {
   hasShellNegation,
   literalPrefix,
 } from '../../shared/key-pattern.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
-import { count } from '../output/format-quantity.ts';
 import { type OutputOptions, printNote } from '../output/output.ts';
 import { shellWord } from '../output/shell-word.ts';
 

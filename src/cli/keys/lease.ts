@@ -1,6 +1,8 @@
 import { Argument, type Command, InvalidArgumentError } from 'commander';
 import type { LeaseInfo } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count, formatTtl } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -10,8 +12,6 @@ import { parseTtl } from '../arguments/parse-argument.ts';
 import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../arguments/subcommands.ts';
 import { addRequestIdOption, type RequestIdOptions } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { count, formatTtl } from '../output/format-quantity.ts';
 import { listFormats, printListing, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 

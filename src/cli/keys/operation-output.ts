@@ -1,8 +1,8 @@
 import type { Item, Operation, OperationResult } from '../../client/kv-api.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { doneText } from '../arguments/write-options.ts';
 import type { OutputStream } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { metaFields, renderValue, valueFields } from '../output/value-output.ts';
 
 /** The JSON record of an operation and its result. */

@@ -1,6 +1,7 @@
 import { Argument, type Command } from 'commander';
 import type { RequestId } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
@@ -10,7 +11,6 @@ import {
 import { parseRequestId } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count } from '../output/format-quantity.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { outcomeFields, textOfResult } from './operation-output.ts';

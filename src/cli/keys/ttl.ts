@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import type { CallOptions, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { count, formatTtl } from '../../shared/quantity.ts';
 import { jsonText } from '../../shared/quoted.ts';
 import { addConfirmOptions, type ConfirmOptions, requireAnswer } from '../arguments/confirm.ts';
 import {
@@ -19,7 +20,6 @@ import {
 } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { count, formatTtl } from '../output/format-quantity.ts';
 import { BufferedOutput, isJson, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { renderKey } from '../output/value-output.ts';

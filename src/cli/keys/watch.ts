@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { type Command, Option } from 'commander';
 import type { WatchMessage } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
+import { formatTtl } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
   addConnectionOptions,
@@ -12,7 +13,6 @@ import { parseDuration, parseWholeNumber } from '../arguments/parse-argument.ts'
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
-import { formatTtl } from '../output/format-quantity.ts';
 import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { addValueOutputOptions } from '../output/value-output.ts';

@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
+import { formatBytes, formatDays } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -10,8 +12,6 @@ import { nodeNamed } from '../arguments/node-targets.ts';
 import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import { addSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { formatBytes, formatDays } from '../output/format-quantity.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 

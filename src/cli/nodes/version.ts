@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { buildText, commit, version } from '../../shared/version.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -7,7 +8,6 @@ import {
 } from '../arguments/connection-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { joinCommands } from '../repl/shell-words.ts';
+import { joinCommands } from '../../terminal/shell-words.ts';
 import {
   command,
   deleteAllUnder,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { findCommand, shownCommands } from '../command-context.ts';
 import { commandPaths, loadProgram } from '../program.ts';
-import { splitText, wordsOf } from '../repl/shell-words.ts';
 import { foreignCommands, lineInShell, operandsIn, translate } from './translate.ts';
 
 const context = commandContext();

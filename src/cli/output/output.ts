@@ -1,7 +1,7 @@
 import { jsonText } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import type { ColorOptions } from './color.ts';
-import { escapeLine } from './escape-control.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
 

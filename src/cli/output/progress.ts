@@ -1,6 +1,6 @@
+import { formatAge, formatBytes } from '../../shared/quantity.ts';
 import type { OutputStream } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { formatAge, formatBytes } from './format-quantity.ts';
 import type { OutputOptions } from './output.ts';
 
 const limits = { redrawMs: 200 } as const;

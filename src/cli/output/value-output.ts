@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import { type Command, Option } from 'commander';
 import type { Item } from '../../client/kv-api.ts';
+import { formatContact } from '../../shared/quantity.ts';
+import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
 import type { OutputStream } from '../command-context.ts';
-import { escapeBytes, escapeLine } from './escape-control.ts';
-import { formatContact } from './format-quantity.ts';
 import type { OutputOptions } from './output.ts';
 import { addFormatFlag } from './output-options.ts';
 

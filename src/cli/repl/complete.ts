@@ -1,10 +1,10 @@
+import { quoteWord, splitText, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { completeWords } from '../command-line/complete-words.ts';
 import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { findForeign, foreignCommands, operandsIn } from '../other-tools/translate.ts';
 import { dotCommandNames } from './dot-commands.ts';
 import { settingChoices, settingNames } from './settings.ts';
-import { quoteWord, splitText, withoutRepeat } from './shell-words.ts';
 import { transactionMarks } from './transaction.ts';
 
 const limits = { candidatesMs: 150 } as const;

@@ -1,13 +1,13 @@
 import type { Command, Option } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { splitText, withoutRepeat } from '../../terminal/shell-words.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { findForeign, lineInShell, operandsIn, translate } from '../other-tools/translate.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { loadProgram } from '../program.ts';
 import { dotCommandArguments } from './dot-commands.ts';
-import { splitText, withoutRepeat } from './shell-words.ts';
 
 /**
  * The arguments that may follow when the cursor is at the end of a line, such as " <key> [value]".

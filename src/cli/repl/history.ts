@@ -4,8 +4,8 @@ import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { readSmallText } from '../../shared/small-file.ts';
+import { joinCommands, splitText } from '../../terminal/shell-words.ts';
 import type { Environment } from '../environment.ts';
-import { joinCommands, splitText } from './shell-words.ts';
 
 const limits = {
   entriesMax: 1000,

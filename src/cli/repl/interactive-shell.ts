@@ -1,14 +1,14 @@
 import { Readable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
+import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
+import { splitText, wordsOf } from '../../terminal/shell-words.ts';
 import type { OutputStream } from '../command-context.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
 import { LineEditor } from './line-editor.ts';
-import { bracketedPaste, PastedText } from './paste.ts';
 import { promptText, type ServerLink, ServerLinkMonitor } from './prompt.ts';
 import type { Session } from './session.ts';
-import { splitText, wordsOf } from './shell-words.ts';
 import { type Keyboard, TerminalInput } from './terminal-input.ts';
 import type { TerminalOutput } from './terminal-output.ts';
 

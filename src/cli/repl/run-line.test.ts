@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
+import { textOf } from '../../terminal/styled-text.ts';
 import { openCommandShell } from './run-line.ts';
 
 let home: string;
@@ -19,12 +20,14 @@ afterAll(async () => {
 
 async function run(line: string, mayWrite = false) {
   const environment = { home, endpoints: server.endpoint };
-  const shell = await openCommandShell(commandContext([], { environment }), () => mayWrite);
+  const shell = await openCommandShell(commandContext([], { environment }));
   const lines: string[] = [];
   const exit = await shell.run(line, {
     columns: 80,
     signal: new AbortController().signal,
-    onLine: (text) => lines.push(text),
+    readOnlyHint: mayWrite ? undefined : 'W allows changes',
+    onLine: (one) => lines.push(textOf(one)),
+    onAttempt: () => undefined,
     ask: async () => 'n',
   });
   await shell.close();

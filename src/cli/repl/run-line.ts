@@ -2,40 +2,24 @@ import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { readSmallFile } from '../../shared/small-file.ts';
+import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
+import { splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { plain } from '../../terminal/styled-text.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
+import { withoutAddedLineEnd } from '../keys/edit.ts';
+import { runEditor } from '../keys/run-editor.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import { History, historyPath } from './history.ts';
 import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
-import { splitText, wordsOf } from './shell-words.ts';
 
 const limits = {
   /** The user can type on meanwhile, so Tab may wait longer than in the shell. */
   completionMs: 2000,
 } as const;
-
-/** What a line has in place of a terminal. */
-interface LineTerminal {
-  readonly columns: number;
-  /** Stops the line, as Ctrl-C does. */
-  readonly signal: AbortSignal;
-  /** Called with each line of stdout and stderr. It is not escaped. */
-  readonly onLine: (line: string) => void;
-  readonly ask: (question: string) => Promise<string>;
-}
-
-/** The shell inside of a program that owns the terminal, such as the dashboard. */
-export interface CommandShell {
-  /** The same as that of `mokv repl`. */
-  readonly history: Pick<History, 'entries' | 'add'>;
-  /** Runs one line at a time. @returns the exit code of the first command that fails. */
-  run(line: string, terminal: LineTerminal): Promise<number>;
-  complete(line: string): ReturnType<typeof completeLine>;
-  hint(line: string): Promise<string>;
-  /** Stops the line that runs. */
-  close(): Promise<void>;
-}
 
 /** Stays with the cluster on the screen, and leaves the terminal to the dashboard. */
 class DashboardSession extends Session {
@@ -54,16 +38,13 @@ class DashboardSession extends Session {
   }
 }
 
-export async function openCommandShell(
-  outer: CommandContext,
-  mayWrite: () => boolean,
-): Promise<CommandShell> {
+export async function openCommandShell(outer: CommandContext): Promise<CommandShell> {
   let terminal: LineTerminal | undefined;
   const [stdout, stderr] = [new LineStream(() => terminal), new LineStream(() => terminal)];
   // Without colours, and without progress bars, which move the cursor.
   const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
   const settings = defaultSettings();
-  const readonly = () => (mayWrite() ? 'off' : 'on');
+  const readonly = () => (terminal?.readOnlyHint === undefined ? 'off' : 'on');
   const session = new DashboardSession({
     context: {
       ...outer,
@@ -78,7 +59,7 @@ export async function openCommandShell(
     settings,
     home: undefined,
     isInteractive: false,
-    readOnlyHint: 'W allows changes',
+    readOnlyHint: () => terminal?.readOnlyHint,
     saveSettings: async () => {
       if (settings.readonly === readonly()) return;
       settings.readonly = readonly();
@@ -92,7 +73,7 @@ export async function openCommandShell(
     run: async (line, given) => {
       const { commands, open } = splitText(line);
       if (open !== undefined) {
-        given.onLine(`mokv: ${open} is not closed`);
+        given.onLine(plain(`mokv: ${open} is not closed`));
         return 2;
       }
       terminal = given;
@@ -105,7 +86,7 @@ export async function openCommandShell(
       } finally {
         for (const stream of [stdout, stderr]) stream.endLine();
         if (session.isInTransaction)
-          given.onLine('mokv: not sent yet: exec sends the transaction, discard forgets it');
+          given.onLine(plain('mokv: not sent yet: exec sends the transaction, discard forgets it'));
         terminal = undefined;
       }
     },
@@ -113,10 +94,25 @@ export async function openCommandShell(
     complete: (line) =>
       completeLine({ ...session.context, signal: closing.signal }, line, limits.completionMs),
     hint: (line) => hintFor(session.context, line),
+    edit: (path, before) => editFile(outer, path, before),
     close: () => {
       closing.abort('SIGTERM');
       return session.close();
     },
+  };
+}
+
+export async function editFile(
+  { environment, signal }: Pick<CommandContext, 'environment' | 'signal'>,
+  path: string,
+  before: Uint8Array,
+): ReturnType<CommandShell['edit']> {
+  const editor = environment.visual ?? environment.editor ?? 'vi';
+  const code = await runEditor(editor, path, signal);
+  return {
+    value: withoutAddedLineEnd(before, (await readSmallFile(path)).bytes),
+    failure:
+      code === 0 ? undefined : `${quoted(editor)} ended with ${code}; EDITOR names the editor`,
   };
 }
 
@@ -160,14 +156,14 @@ class LineStream extends Writable implements OutputStream {
 
   /** Passes on a last line that has no line end. */
   endLine(): void {
-    if (this.#begun !== '') this.#terminal()?.onLine(this.#begun);
+    if (this.#begun !== '') this.#terminal()?.onLine(plain(this.#begun));
     this.#begun = '';
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     const lines = (this.#begun + this.#decoder.write(chunk)).split('\n');
     this.#begun = lines.pop() ?? '';
-    for (const line of lines) this.#terminal()?.onLine(line);
+    for (const line of lines) this.#terminal()?.onLine(plain(line));
     done();
   }
 }

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { decodeLines } from '../../shared/text.ts';
-import { type SplitText, splitText, wordsOf } from './shell-words.ts';
+import { type SplitText, splitText, wordsOf } from '../../terminal/shell-words.ts';
 
 /** The text of a script in pieces that may end anywhere. */
 export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;

@@ -4,9 +4,9 @@ import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/file-error.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
+import { splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
-import { splitText, wordsOf } from './shell-words.ts';
 
 /**
  * Reads the settings of the last session: one command such as `.mode json` on each line. Throws

@@ -7,7 +7,9 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { HostPort } from '../../shared/host-port.ts';
+import { formatContact, formatRtt } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   commandIndex,
   endOfFlags,
@@ -21,8 +23,6 @@ import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
-import { escapeLine } from '../output/escape-control.ts';
-import { formatContact, formatRtt } from '../output/format-quantity.ts';
 import { write } from '../output/output.ts';
 import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
@@ -53,7 +53,7 @@ interface SessionOptions {
   /** Whether a user types the commands. */
   readonly isInteractive: boolean;
   /** How the user allows changes, if not with `.readonly off`. */
-  readonly readOnlyHint?: string;
+  readonly readOnlyHint?: () => string | undefined;
   saveSettings(settings: Settings): Promise<void>;
   clearScreen(): void;
 }
@@ -268,7 +268,7 @@ export class Session implements Shell {
   #refuseIfReadOnly(name: string): void {
     if (this.settings.readonly === 'off') return;
     const message = `the shell is read-only, and ${quoted(name)} may change something`;
-    const { readOnlyHint: hint = "'.readonly off' lets it" } = this.#options;
+    const hint = this.#options.readOnlyHint?.() ?? "'.readonly off' lets it";
     throw new MokvError('USAGE', message, { hint });
   }
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { type TypedInput as Input, PasteFilter } from './paste.ts';
+import { type TypedInput as Input, PasteFilter } from '../../terminal/paste.ts';
 
 const interrupt = '\x03';
 

@@ -2,6 +2,7 @@ import type { Operation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { jsonText, quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { checkKey } from '../arguments/key-argument.ts';
 import { parseTtl } from '../arguments/parse-argument.ts';
@@ -9,7 +10,6 @@ import { readValue } from '../arguments/read-input.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
-import { escapeLine } from '../output/escape-control.ts';
 import { isJson, isOutputFormat, write } from '../output/output.ts';
 import { renderValue, valueFields } from '../output/value-output.ts';
 

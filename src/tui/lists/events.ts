@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatTimeOfDay } from '../quantity.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
 import type { Column, Tone } from './table.ts';
 
 /** An event that one or several nodes reported. */

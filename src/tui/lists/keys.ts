@@ -1,6 +1,5 @@
-import { formatAge } from '../../cli/output/format-quantity.ts';
-import { formatCount, formatSize } from '../quantity.ts';
-import { previewText, type ValuePreview } from '../value-preview.ts';
+import { formatAge, formatCount, formatSize } from '../../shared/quantity.ts';
+import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn } from './table.ts';
 
 /** What the keys pane requests. */

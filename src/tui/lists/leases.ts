@@ -1,6 +1,6 @@
-import { formatAge } from '../../cli/output/format-quantity.ts';
 import type { SessionInfo } from '../../client/kv-api.ts';
-import { previewText, type ValuePreview } from '../value-preview.ts';
+import { formatAge } from '../../shared/quantity.ts';
+import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn } from './table.ts';
 
 /** What clients hold in the cluster: leases, the locks that rest on them, and sessions. */

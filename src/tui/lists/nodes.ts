@@ -1,14 +1,15 @@
 import type { mokv } from '../../api/gen/messages.js';
+import type { ClusterView } from '../../client/administration/cluster-view.ts';
+import type { MemberRecord } from '../../client/administration/member-records.ts';
 import {
   formatAge,
   formatContact,
+  formatCount,
   formatDays,
   formatRtt,
-} from '../../cli/output/format-quantity.ts';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import type { MemberRecord } from '../../client/administration/member-records.ts';
-import { formatCount, formatSize } from '../quantity.ts';
-import type { Charset } from '../terminal-text.ts';
+  formatSize,
+} from '../../shared/quantity.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
 import { type Column, numberColumn, type Tone } from './table.ts';
 
 type Status = mokv.v1.StatusResponse;

@@ -1,7 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatContact } from '../../cli/output/format-quantity.ts';
 import type { MemberRecord } from '../../client/administration/member-records.ts';
-import { formatShare } from '../quantity.ts';
+import { formatContact, formatShare } from '../../shared/quantity.ts';
 import { type Column, numberColumn } from './table.ts';
 
 /** A follower and the progress of its replication, as the leader reports it. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { widthOf } from '../terminal-text.ts';
+import { widthOf } from '../../terminal/terminal-text.ts';
 import {
   type Column,
   cellGap,

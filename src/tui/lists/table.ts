@@ -1,4 +1,4 @@
-import { type Charset, padTo, printable, widthOf } from '../terminal-text.ts';
+import { type Charset, padTo, printable, widthOf } from '../../terminal/terminal-text.ts';
 
 /**
  * The meaning of a text. styled-line.ts has a colour for each; symbols say the same without
@@ -19,6 +19,8 @@ export interface Column<Row> {
    * its widest cell.
    */
   readonly flexible?: { readonly min: number };
+  /** Where a text that is too long loses characters; by default at its end. */
+  readonly shorten?: 'middle';
   /** Shown only after Ctrl-W. */
   readonly wideOnly?: boolean;
   readonly text: (row: Row) => string;

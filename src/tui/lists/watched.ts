@@ -1,5 +1,5 @@
-import { formatTimeOfDay } from '../quantity.ts';
-import { previewText, type ValuePreview } from '../value-preview.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type Column, numberColumn, type Tone } from './table.ts';
 
 /** Which changes are wanted. */

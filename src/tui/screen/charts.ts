@@ -1,4 +1,4 @@
-import type { Charset } from '../terminal-text.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
 
 /** One value for each second or cell, oldest first; undefined without data. */
 export type Series = readonly (number | undefined)[];

@@ -1,3 +1,4 @@
+import { textOf } from '../../terminal/styled-text.ts';
 import { noticed } from '../state/actions.ts';
 import { outputColumns } from '../state/reduce-prompt.ts';
 import type { Prompt } from '../state/state.ts';
@@ -134,7 +135,9 @@ export class CommandLine {
       exitCode = await shell.run(line, {
         columns: outputColumns(store.getState()),
         signal: this.#running.signal,
-        onLine: (text) => void waiting.push(text),
+        onLine: (line) => void waiting.push(textOf(line)),
+        onAttempt: () => undefined,
+        readOnlyHint: store.getState().ui.writes === 'on' ? undefined : 'W allows changes',
         ask: (question) => {
           waiting.push(...question.trimEnd().split('\n'));
           flush();

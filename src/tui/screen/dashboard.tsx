@@ -90,7 +90,8 @@ function useKeyboard(options: ScreenOptions, onRepaint: () => void): TerminalCon
         keyboard.stop();
         typeAhead.clear();
         try {
-          await suspendTerminal(use);
+          await using _suspended = await suspendTerminal();
+          return await use();
         } finally {
           if (!options.signal.aborted) keyboard.start();
           // Ink draws where the other program has left the cursor.

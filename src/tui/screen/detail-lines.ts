@@ -1,19 +1,24 @@
-import { formatAge, formatDays } from '../../cli/output/format-quantity.ts';
-import { failureText } from '../header.ts';
-import type { NodeRow } from '../lists/nodes.ts';
-import { formatMicros, formatSize, formatTimeOfDay } from '../quantity.ts';
-import type { KeyDetail, KeyVersion, NodeDetail } from '../state/model.ts';
-import { timeOfRevisions } from '../state/moments.ts';
-import { shownCluster, showsValues } from '../state/selectors.ts';
-import type { DashboardState, Detail } from '../state/state.ts';
-import { clip, printable, wrapLine } from '../terminal-text.ts';
+import {
+  formatAge,
+  formatDays,
+  formatMicros,
+  formatSize,
+  formatTimeOfDay,
+} from '../../shared/quantity.ts';
+import { clip, printable, wrapLine } from '../../terminal/terminal-text.ts';
 import {
   formatOf,
   previewText,
   type ValueFormat,
   type ValuePreview,
   valueLines,
-} from '../value-preview.ts';
+} from '../../terminal/value-preview.ts';
+import { failureText } from '../header.ts';
+import type { NodeRow } from '../lists/nodes.ts';
+import type { KeyDetail, KeyVersion, NodeDetail } from '../state/model.ts';
+import { timeOfRevisions } from '../state/moments.ts';
+import { shownCluster, showsValues } from '../state/selectors.ts';
+import type { DashboardState, Detail } from '../state/state.ts';
 import { type Line, plain } from './styled-line.ts';
 
 const limits = { labelCells: 20 } as const;

@@ -1,7 +1,7 @@
+import { clip, printable, wrapLine } from '../../terminal/terminal-text.ts';
 import type { Tone } from '../lists/table.ts';
 import type { ChangePreview } from '../state/model.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
-import { clip, printable, wrapLine } from '../terminal-text.ts';
 import { changeText, nodeActions } from './node-actions.ts';
 import { drawBands, glyphsOf, type Pane } from './panes.ts';
 import { type Line, lineWidth, plain } from './styled-line.ts';

@@ -1,5 +1,5 @@
+import { type Charset, clip, printable, widthOf } from '../../terminal/terminal-text.ts';
 import type { DashboardState, Prompt, Purpose, View } from '../state/state.ts';
-import { type Charset, clip, printable, widthOf } from '../terminal-text.ts';
 import { ttlHint } from './prompt-keys.ts';
 import { momentHint } from './screen-commands.ts';
 import { joinFitting, type Line } from './styled-line.ts';

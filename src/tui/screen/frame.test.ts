@@ -8,10 +8,10 @@ import {
   exampleNowMs,
   keysUpdate,
 } from '../../../test/support/tui/example-dashboard.ts';
+import { widthOf } from '../../terminal/terminal-text.ts';
 import type { UiAction } from '../state/actions.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
-import { widthOf } from '../terminal-text.ts';
 import { drawFrame, scrolledOf } from './frame.ts';
 import { listPageOf } from './layout.ts';
 

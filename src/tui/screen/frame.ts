@@ -1,7 +1,7 @@
+import { printable } from '../../terminal/terminal-text.ts';
 import { headerCells, oneLine, segmentGap } from '../header.ts';
-import { listOf } from '../lists/lists.ts';
+import { listOf } from '../state/lists.ts';
 import { type DashboardState, type Detail, views } from '../state/state.ts';
-import { printable } from '../terminal-text.ts';
 import { detailLines } from './detail-lines.ts';
 import { drawBox } from './dialog-box.ts';
 import { footerLine } from './footer-line.ts';

@@ -1,4 +1,4 @@
-import { bracketedPaste, PasteFilter } from '../../cli/repl/paste.ts';
+import { bracketedPaste, PasteFilter } from '../../terminal/paste.ts';
 import { type KeyPress, parseKeys } from './key-press.ts';
 
 const limits = {

@@ -31,7 +31,7 @@ describe('keys', () => {
 
   async function start(
     change: { readonly writes?: 'on' | 'off'; readonly isProduction?: boolean } = {},
-    options: Partial<ScreenOptions> = {},
+    options: Partial<ScreenOptions> & { editor?: string } = {},
   ): Promise<ExampleScreen> {
     const { writes = 'off', isProduction = false } = change;
     const size = { columns: 80, rows: 24 };
@@ -235,7 +235,7 @@ describe('keys', () => {
 
   async function onGreeting(
     change: Parameters<typeof start>[0] = {},
-    options: Partial<ScreenOptions> = {},
+    options: Partial<ScreenOptions> & { editor?: string } = {},
   ) {
     const at = await start({ writes: 'on', ...change }, options);
     await at.press('4');

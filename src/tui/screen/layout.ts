@@ -1,4 +1,4 @@
-import { listOf } from '../lists/lists.ts';
+import { listOf } from '../state/lists.ts';
 import type { DashboardState } from '../state/state.ts';
 import { roomySize } from '../state/subscriptions.ts';
 import { resultLine } from './output-pane.ts';

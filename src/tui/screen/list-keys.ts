@@ -1,8 +1,8 @@
 import { mayBeInexact } from '../../shared/byte-string.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
 import { nameOf } from '../lists/keys.ts';
-import { listOf, selectedEntry, selectedIdOf } from '../lists/lists.ts';
-import { formatTimeOfDay } from '../quantity.ts';
 import { noticed } from '../state/actions.ts';
+import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { shownEvents } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { keysQuery } from '../state/subscriptions.ts';

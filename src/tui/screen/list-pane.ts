@@ -1,12 +1,12 @@
-import { count } from '../../cli/output/format-quantity.ts';
+import { count } from '../../shared/quantity.ts';
+import { type Charset, padTo, printable } from '../../terminal/terminal-text.ts';
 import { failureText } from '../header.ts';
-import { firstVisible, type List, listOf, shownPage } from '../lists/lists.ts';
 import { cellGap, type TableRow } from '../lists/table.ts';
+import { firstVisible, type List, listOf, shownPage } from '../state/lists.ts';
 import type { Resource } from '../state/model.ts';
 import { showsValues } from '../state/selectors.ts';
 import { type DashboardState, type ListView, type View, views } from '../state/state.ts';
 import { keysQuery } from '../state/subscriptions.ts';
-import { type Charset, padTo, printable } from '../terminal-text.ts';
 import { type Area, glyphsOf, type Pane } from './panes.ts';
 import { type Line, plain, type Span } from './styled-line.ts';
 

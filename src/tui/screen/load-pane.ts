@@ -1,9 +1,8 @@
-import { formatAge } from '../../cli/output/format-quantity.ts';
+import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
+import { printable } from '../../terminal/terminal-text.ts';
 import { failureText } from '../header.ts';
-import { formatCount, formatMicros, formatShare } from '../quantity.ts';
 import { type KindSummary, type LoadSummary, loadSummary } from '../state/load-summary.ts';
 import type { DashboardState } from '../state/state.ts';
-import { printable } from '../terminal-text.ts';
 import { averaged, barChart, type Series, sparkline } from './charts.ts';
 import { viewName } from './list-pane.ts';
 import type { Area, Pane } from './panes.ts';

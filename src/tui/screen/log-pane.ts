@@ -1,9 +1,9 @@
+import { formatSize } from '../../shared/quantity.ts';
+import { printable } from '../../terminal/terminal-text.ts';
 import { failureText } from '../header.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import { type Column, cellGap, fitTable, numberColumn } from '../lists/table.ts';
-import { formatSize } from '../quantity.ts';
 import type { DashboardState } from '../state/state.ts';
-import { printable } from '../terminal-text.ts';
 import type { Area, Pane } from './panes.ts';
 import { type Line, plain } from './styled-line.ts';
 

@@ -1,5 +1,5 @@
+import { clip, printable } from '../../terminal/terminal-text.ts';
 import type { DashboardState, Output } from '../state/state.ts';
-import { clip, printable } from '../terminal-text.ts';
 import type { Pane } from './panes.ts';
 import { joinFitting, type Line, lineWidth, plain } from './styled-line.ts';
 

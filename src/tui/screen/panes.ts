@@ -1,4 +1,4 @@
-import type { Charset } from '../terminal-text.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
 import { clipLine, fitLine, type Line, lineWidth } from './styled-line.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { millisecondsOf } from '../../cli/arguments/parse-argument.ts';
+import { millisecondsOf } from '../../shared/quantity.ts';
 import type { Change } from '../state/model.ts';
 import { parseMoment } from '../state/moments.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';

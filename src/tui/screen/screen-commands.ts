@@ -1,4 +1,4 @@
-import { splitText, wordsOf } from '../../cli/repl/shell-words.ts';
+import { splitText, wordsOf } from '../../terminal/shell-words.ts';
 import { noticed } from '../state/actions.ts';
 import { parseMoment } from '../state/moments.ts';
 import { refusalOfChanges } from '../state/selectors.ts';

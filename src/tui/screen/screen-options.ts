@@ -1,4 +1,4 @@
-import type { CommandShell } from '../../cli/repl/run-line.ts';
+import type { CommandShell } from '../../terminal/command-shell.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 import type { Drafts } from './drafts.ts';
@@ -14,8 +14,6 @@ export interface ScreenOptions {
   /** Aborted by SIGINT, SIGTERM or SIGHUP. */
   readonly signal: AbortSignal;
   readonly shell: CommandShell;
-  /** The editor for the key `e`; it may be a command with arguments. */
-  readonly editor: string;
   readonly drafts: Drafts;
   /** The directory for the files of Ctrl-S. */
   readonly saveDirectory: string;
@@ -51,5 +49,5 @@ export interface TerminalControl {
   /** Draws everything again. */
   repaint(): void;
   /** Gives the terminal to `use` in its original mode, and takes it back afterwards. */
-  lend(use: () => Promise<void>): Promise<void>;
+  lend<Result>(use: () => Promise<Result>): Promise<Result>;
 }

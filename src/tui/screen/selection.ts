@@ -1,7 +1,7 @@
 import { nameOf } from '../lists/keys.ts';
-import { selectedEntry, selectedIdOf } from '../lists/lists.ts';
 import { changeId } from '../lists/watched.ts';
 import { noticed, type UiAction } from '../state/actions.ts';
+import { selectedEntry, selectedIdOf } from '../state/lists.ts';
 import type { DashboardState } from '../state/state.ts';
 
 /** What a key is about: the open detail, or else the selected row. */

@@ -1,5 +1,5 @@
+import { type Charset, clip, widthOf } from '../../terminal/terminal-text.ts';
 import type { Tone } from '../lists/table.ts';
-import { type Charset, clip, widthOf } from '../terminal-text.ts';
 
 /** A piece of a line in one style. Its text has no control characters. */
 export interface Span {

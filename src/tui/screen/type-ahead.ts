@@ -1,4 +1,4 @@
-import { shownPage } from '../lists/lists.ts';
+import { shownPage } from '../state/lists.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 

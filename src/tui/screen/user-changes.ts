@@ -1,9 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { withoutAddedLineEnd } from '../../cli/keys/edit.ts';
-import { runEditor } from '../../cli/keys/run-editor.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { readSmallFile } from '../../shared/small-file.ts';
 import { noticed } from '../state/actions.ts';
 import type { Change } from '../state/model.ts';
 import { isTyped } from '../state/reduce-dialog.ts';
@@ -68,22 +65,19 @@ export class UserChanges {
   }
 
   async #edit(key: string, mustBeNew: boolean): Promise<void> {
-    const { store, source, editor, drafts, signal } = this.#options;
+    const { store, source, shell, drafts, signal } = this.#options;
     const { value: before = new Uint8Array(0), revision } = (await source.readValue(key)) ?? {};
     if (mustBeNew && revision !== undefined)
       throw new MokvError('ALREADY_EXISTS', `${quoted(key)} exists; e edits it`);
     const draft = await drafts.open(key, before, 'store');
-    let code: number | undefined;
-    await this.#control.lend(async () => {
-      code = await runEditor(editor, draft.path, signal);
-    });
+    const { value, failure } = await this.#control.lend(() => shell.edit(draft.path, before));
     if (signal.aborted) return;
-    const value = withoutAddedLineEnd(before, (await readSmallFile(draft.path)).bytes);
     const isSame = Buffer.compare(before, value) === 0;
-    if (code === 0 && !isSame) return this.#make({ type: 'set', key, value, revision }, draft);
+    if (failure === undefined && !isSame)
+      return this.#make({ type: 'set', key, value, revision }, draft);
     if (isSame) await drafts.drop(draft);
-    if (code === 0) return store.dispatch(noticed('info', 'nothing was changed'));
-    const said = `nothing is changed: ${quoted(editor)} ended with ${code}; EDITOR names the editor`;
+    if (failure === undefined) return store.dispatch(noticed('info', 'nothing was changed'));
+    const said = `nothing is changed: ${failure}`;
     this.#output.print(`Edit ${key}`, [said, ...(isSame ? [] : [keptIn(draft)])], 1);
   }
 

@@ -1,5 +1,5 @@
-import { selectedEntry, selectedIdOf, shownEntries } from '../lists/lists.ts';
 import { noticed } from '../state/actions.ts';
+import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
 import type { Change } from '../state/model.ts';
 import { refusalOfChanges, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';

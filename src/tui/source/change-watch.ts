@@ -1,7 +1,7 @@
 import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { previewOf, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
-import { previewOf, type ValuePreview } from '../value-preview.ts';
 import { retryMs, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {

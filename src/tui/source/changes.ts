@@ -1,11 +1,11 @@
-import { quorumRecord } from '../../cli/cluster/quorum.ts';
-import { escapeLine } from '../../cli/output/escape-control.ts';
-import { count } from '../../cli/output/format-quantity.ts';
+import { quorumRecord } from '../../client/administration/quorum.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { count } from '../../shared/quantity.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { printable } from '../../terminal/terminal-text.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { Change, ChangePreview, ClusterChange, ClusterState } from '../state/model.ts';
-import { printable } from '../terminal-text.ts';
 import { changeKeys, isKeyChange, previewKeyChange } from './key-changes.ts';
 import type { SourceClient } from './source-context.ts';
 

@@ -1,8 +1,13 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { alarmFindings, findings } from '../../cli/checks/cluster-findings.ts';
-import { canVote, isLeaderOutOfReach, isVoter, quorumRecord } from '../../cli/cluster/quorum.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
+import {
+  canVote,
+  isLeaderOutOfReach,
+  isVoter,
+  quorumRecord,
+} from '../../client/administration/quorum.ts';
 import { type Answer, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
 import { isPeer, peerRowOf } from '../lists/peers.ts';
 import type { ClusterState, Quorum } from '../state/model.ts';

@@ -1,5 +1,5 @@
-import { moveKey } from '../../cli/keys/move-key.ts';
-import { count, formatAge } from '../../cli/output/format-quantity.ts';
+import { moveKey } from '../../client/keys/move-key.ts';
+import { count, formatAge } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Change, ChangePreview, KeyChange } from '../state/model.ts';
 import type { SourceClient } from './source-context.ts';

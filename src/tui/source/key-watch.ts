@@ -1,7 +1,7 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { previewOf } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
-import { previewOf } from '../value-preview.ts';
 import { expiryOf, retryMs, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {

@@ -1,9 +1,9 @@
 import type { KeyRange, RangeEntry, RangeResult, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { compilePattern, escapePattern } from '../../shared/key-pattern.ts';
+import { previewOf } from '../../terminal/value-preview.ts';
 import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/keys.ts';
 import { delimiter } from '../state/subscriptions.ts';
-import { previewOf } from '../value-preview.ts';
 import { Polling } from './polling.ts';
 import {
   expiryOf,

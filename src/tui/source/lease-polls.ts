@@ -1,7 +1,7 @@
 import type { Item, LeaseInfo } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { previewOf } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
-import { previewOf } from '../value-preview.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {

@@ -4,7 +4,7 @@ import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.t
 import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { nameOf } from '../lists/keys.ts';
-import { selectedEntry, shownPage } from '../lists/lists.ts';
+import { selectedEntry, shownPage } from '../state/lists.ts';
 import { type DashboardState, initialState } from '../state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';

@@ -1,6 +1,6 @@
+import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
-import type { ValuePreview } from '../value-preview.ts';
 
 /**
  * The data of the dashboard. Times ending in `AtMs` are Unix milliseconds of this machine. Texts

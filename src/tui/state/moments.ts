@@ -1,5 +1,4 @@
-import { millisecondsOf } from '../../cli/arguments/parse-argument.ts';
-import { formatTimeOfDay } from '../quantity.ts';
+import { formatTimeOfDay, millisecondsOf } from '../../shared/quantity.ts';
 import type { DashboardState } from './state.ts';
 
 /**

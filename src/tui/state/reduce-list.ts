@@ -1,7 +1,7 @@
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { type KeysAnchor, nameOf } from '../lists/keys.ts';
-import { listOf, shownEntries } from '../lists/lists.ts';
 import type { Movement, UiAction } from './actions.ts';
+import { listOf, shownEntries } from './lists.ts';
 import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
 import { delimiter } from './subscriptions.ts';
 

@@ -1,5 +1,5 @@
-import { formatTimeOfDay } from '../quantity.ts';
-import { valueFormats } from '../value-preview.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Movement, UiAction } from './actions.ts';
 import { type Moment, startOf } from './moments.ts';
 import { isUnderWay } from './reduce-dialog.ts';

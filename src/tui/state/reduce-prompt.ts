@@ -1,4 +1,4 @@
-import { expandTabs, printable, wrapLine } from '../terminal-text.ts';
+import { expandTabs, printable, wrapLine } from '../../terminal/terminal-text.ts';
 import type { UiAction } from './actions.ts';
 import {
   type DashboardState,

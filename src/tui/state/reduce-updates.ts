@@ -1,7 +1,7 @@
 import type { EventRow } from '../lists/events.ts';
 import type { KeyEntry, KeysPage } from '../lists/keys.ts';
-import { entryId, shownEntries } from '../lists/lists.ts';
 import type { ResourceName, Update } from './actions.ts';
+import { entryId, shownEntries } from './lists.ts';
 import type { ClusterState, Failure, LoadBucket, LoadSeries, Resource } from './model.ts';
 import { type DashboardState, withList, withUi } from './state.ts';
 

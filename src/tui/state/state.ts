@@ -1,11 +1,11 @@
 import type { SessionsResult } from '../../client/kv-api.ts';
+import type { Charset } from '../../terminal/terminal-text.ts';
+import type { ValueFormat } from '../../terminal/value-preview.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeysAnchor, KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import type { WatchedChanges, WatchQuery } from '../lists/watched.ts';
-import type { Charset } from '../terminal-text.ts';
-import type { ValueFormat } from '../value-preview.ts';
 import type {
   Change,
   ChangePreview,

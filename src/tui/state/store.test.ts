@@ -7,8 +7,8 @@ import {
 } from '../../../test/support/tui/example-dashboard.ts';
 import { headerCells } from '../header.ts';
 import type { KeysPage } from '../lists/keys.ts';
-import { entryId, listOf, selectedEntry } from '../lists/lists.ts';
 import type { Action } from './actions.ts';
+import { entryId, listOf, selectedEntry } from './lists.ts';
 import type { Change, ClusterState } from './model.ts';
 import { isConfirmed } from './reduce-dialog.ts';
 import { shownCluster } from './selectors.ts';

@@ -1,10 +1,10 @@
+import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { printable } from '../../terminal/terminal-text.ts';
 import { quorumText } from '../header.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
-import { formatTimeOfDay } from '../quantity.ts';
 import type { ClusterState } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
-import { printable } from '../terminal-text.ts';
 
 /** Describes the changes between two states in sentences, for a screen reader. */
 export function changeLines(before: DashboardState, after: DashboardState): readonly string[] {

@@ -1,15 +1,15 @@
-import { formatAge } from '../../cli/output/format-quantity.ts';
 import {
+  formatAge,
   formatCount,
   formatMicros,
   formatShare,
   formatSize,
   formatTimeOfDay,
-} from '../quantity.ts';
+} from '../../shared/quantity.ts';
+import { clip, printable } from '../../terminal/terminal-text.ts';
 import { loadSummary } from '../state/load-summary.ts';
 import { shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
-import { clip, printable } from '../terminal-text.ts';
 
 const limits = { loadSeconds: 60 } as const;
 

@@ -6,8 +6,8 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
-import { formatTimeOfDay } from '../quantity.ts';
-import { widthOf } from '../terminal-text.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { widthOf } from '../../terminal/terminal-text.ts';
 import { changeLines } from './change-lines.ts';
 import { snapshotRecord, snapshotText } from './page.ts';
 import { statHeader, statLine } from './stat-lines.ts';

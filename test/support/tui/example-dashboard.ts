@@ -1,3 +1,4 @@
+import type { ValuePreview } from '../../../src/terminal/value-preview.ts';
 import type { EventRow } from '../../../src/tui/lists/events.ts';
 import type { KeyEntry } from '../../../src/tui/lists/keys.ts';
 import type { NodeRow } from '../../../src/tui/lists/nodes.ts';
@@ -7,7 +8,6 @@ import type { ClusterState, LoadBucket } from '../../../src/tui/state/model.ts';
 import { type DashboardState, initialState, type Setup } from '../../../src/tui/state/state.ts';
 import { reduce } from '../../../src/tui/state/store.ts';
 import { subscriptionsOf } from '../../../src/tui/state/subscriptions.ts';
-import type { ValuePreview } from '../../../src/tui/value-preview.ts';
 
 /** 12:04:00 in UTC. */
 export const exampleNowMs = Date.UTC(2026, 2, 14, 12, 4, 0);

@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
+import { editFile } from '../../../src/cli/repl/run-line.ts';
+import { plain } from '../../../src/terminal/styled-text.ts';
 import { Drafts } from '../../../src/tui/screen/drafts.ts';
 import { drawFrame } from '../../../src/tui/screen/frame.ts';
 import { runScreen } from '../../../src/tui/screen/run-screen.ts';
@@ -9,6 +11,7 @@ import type { DashboardSource, ScreenOptions } from '../../../src/tui/screen/scr
 import type { ChangePreview } from '../../../src/tui/state/model.ts';
 import type { DashboardState } from '../../../src/tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../../src/tui/state/store.ts';
+import { commandContext } from '../cli/command-run.ts';
 import { until } from '../poll.ts';
 
 export interface ExampleScreen {
@@ -27,7 +30,7 @@ export interface ExampleScreen {
 /** The screen on a terminal of the size that the state names, with a source that answers at once. */
 export async function startExampleScreen(
   state: DashboardState,
-  change: Partial<ScreenOptions> = {},
+  { editor = 'false', ...change }: Partial<ScreenOptions> & { readonly editor?: string } = {},
 ): Promise<ExampleScreen> {
   const { columns, rows } = state.ui.size;
   const terminal = new FakeTerminal(columns, rows);
@@ -41,8 +44,15 @@ export async function startExampleScreen(
     stdout: terminal.stdout,
     colorLevel: 1,
     signal: abort.signal,
-    shell: exampleShell(asked),
-    editor: 'false',
+    shell: {
+      ...exampleShell(asked),
+      edit: (path, before) =>
+        editFile(
+          { ...commandContext([], { environment: { editor } }), signal: abort.signal },
+          path,
+          before,
+        ),
+    },
     drafts: new Drafts(),
     saveDirectory: '/nonexistent',
     ...change,
@@ -82,15 +92,15 @@ function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
 }
 
 /** `fail` fails, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
-function exampleShell(asked: string[]): ScreenOptions['shell'] {
+function exampleShell(asked: string[]): Omit<ScreenOptions['shell'], 'edit'> {
   const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
     history: { entries, add: async (line) => void entries.unshift(line) },
     run: async (line, { onLine, ask, signal }) => {
       asked.push(`run ${line}`);
-      if (line === 'many') for (let at = 1; at <= 50; at += 1) onLine(`row\t${at}`);
-      else if (line === 'ask') onLine(`you said "${await ask('Delete 2 keys? [y/N] ')}"`);
-      else onLine(`output of ${line}`);
+      if (line === 'many') for (let at = 1; at <= 50; at += 1) onLine(plain(`row\t${at}`));
+      else if (line === 'ask') onLine(plain(`you said "${await ask('Delete 2 keys? [y/N] ')}"`));
+      else onLine(plain(`output of ${line}`));
       if (line === 'stream') await once(signal, 'abort');
       return line === 'fail' ? 3 : 0;
     },

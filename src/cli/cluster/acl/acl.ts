@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -14,7 +15,6 @@ import {
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import type { HelpTopic } from '../../help/command-help.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { isJson, listFormats, printListing, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { policySchemas, registerPolicy } from './policy.ts';

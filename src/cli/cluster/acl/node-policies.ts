@@ -4,9 +4,9 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import { everyNode, type NodeTarget } from '../../arguments/node-targets.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { write } from '../../output/output.ts';
 import {
   answersOf,

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
 import { jsonText } from '../../../shared/quoted.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import { addConfirmOptions } from '../../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -15,7 +16,6 @@ import {
   refuseUnknownSubcommand,
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { lineDifferences } from '../../output/line-differences.ts';
 import { isJson, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';

@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
 import { MokvError } from '../../../shared/errors.ts';
+import { formatRtt } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -11,8 +13,6 @@ import {
   refuseUnknownSubcommand,
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { formatRtt } from '../../output/format-quantity.ts';
 import { printListing, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { keysSchemas, registerKeys } from './keys.ts';

@@ -3,6 +3,8 @@ import type { mokv } from '../../../api/gen/messages.js';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -16,8 +18,6 @@ import {
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import type { HelpTopic } from '../../help/command-help.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { count } from '../../output/format-quantity.ts';
 import { printResult, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { jsonText } from '../../../shared/quoted.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -11,7 +12,6 @@ import {
 import { readValue } from '../../arguments/read-input.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { isJson, printResult, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { poolCells, poolMemberSchema, poolRecord } from './pool-member.ts';

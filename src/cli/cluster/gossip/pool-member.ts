@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { escapeLine } from '../../output/escape-control.ts';
-import { formatRtt } from '../../output/format-quantity.ts';
+import { formatRtt } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 export const poolColumns = ['NAME', 'STATUS', 'ADDR', 'RTT', 'TAGS'] as const;

@@ -4,9 +4,9 @@ import {
   type MemberRecord,
   memberRecords,
 } from '../../../client/administration/member-records.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { formatContact, formatDays, formatRtt } from '../../output/format-quantity.ts';
-import { attendanceOf, countVoters, quorumText } from '../quorum.ts';
+import { attendanceOf, countVoters, quorumText } from '../../../client/administration/quorum.ts';
+import { formatContact, formatDays, formatRtt } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 
 export const memberColumns = [
   ...['NODE', 'RAFT', 'GOSSIP', 'ADDR', 'MATCH', 'LAG', 'CONTACT', 'RTT', 'VERSION', 'CERT'],

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { gatherView } from '../../../client/administration/cluster-view.ts';
 import { memberRecords } from '../../../client/administration/member-records.ts';
+import { countVoters, quorumRecord } from '../../../client/administration/quorum.ts';
 import { addConfirmOptions } from '../../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -15,7 +16,6 @@ import {
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
-import { countVoters, quorumRecord } from '../quorum.ts';
 import {
   type AddOptions,
   addMember,

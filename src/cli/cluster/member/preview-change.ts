@@ -1,12 +1,17 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { memberNotFound, raftMember } from '../../../client/administration/member-records.ts';
+import {
+  attendanceOf,
+  countVoters,
+  quorumRecord,
+  quorumText,
+} from '../../../client/administration/quorum.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { count } from '../../output/format-quantity.ts';
 import { type OutputOptions, printResult } from '../../output/output.ts';
-import { attendanceOf, countVoters, quorumRecord, quorumText } from '../quorum.ts';
 
 /** Prints the cluster as it would be with this server; changes nothing. */
 export async function previewWith(

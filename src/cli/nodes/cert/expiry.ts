@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { endsSoon } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -12,7 +13,6 @@ import { addSubcommand } from '../../arguments/subcommands.ts';
 import { answersOf, callEach, throwFailure } from '../../cluster/call-nodes.ts';
 import { certificatesInForce, formatLeft, renewalOf } from '../../cluster/certificates-in-force.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { count } from '../../output/format-quantity.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 

@@ -1,8 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { type Renewal, renewCertificates } from '../../../pki/renewal.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {

@@ -11,9 +11,9 @@ import { normalSerial } from '../../../pki/revocation-list.ts';
 import { notAfterOf } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { anyServerName } from '../../../shared/names.ts';
+import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { count } from '../../output/format-quantity.ts';
 import { printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {

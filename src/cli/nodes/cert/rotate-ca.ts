@@ -11,13 +11,13 @@ import {
   trustNewAuthority,
 } from '../../../pki/rotation.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
   withClient,
 } from '../../arguments/connection-options.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { addDirectoryCommand, type DirectoryOptions, directoryOf } from './directory.ts';

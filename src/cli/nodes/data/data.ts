@@ -9,7 +9,9 @@ import {
   isText,
   textOf,
 } from '../../../shared/byte-string.ts';
+import { formatBytes } from '../../../shared/quantity.ts';
 import { version } from '../../../shared/version.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addSubcommand,
   createGroup,
@@ -23,8 +25,6 @@ import {
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { exportedLine } from '../../keys/export.ts';
 import { LeftOutKeys } from '../../keys/left-out-keys.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { formatBytes } from '../../output/format-quantity.ts';
 import { BufferedOutput, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {

@@ -2,6 +2,8 @@ import type { Command } from 'commander';
 import { planRecovery, recover } from '../../../node/offline/recover-data.ts';
 import type { ClusterIdentity } from '../../../shared/cluster-identity.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
+import { count } from '../../../shared/quantity.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import {
   addConfirmOptions,
   type ConfirmOptions,
@@ -10,8 +12,6 @@ import {
 } from '../../arguments/confirm.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
-import { count } from '../../output/format-quantity.ts';
 import { type OutputOptions, printResult, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {

@@ -6,10 +6,10 @@ import {
   refuseUsedDirectory,
   restoreData,
 } from '../../../node/offline/restore-data.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import { examined, summaryOf, withFile } from '../../cluster/snapshot.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {

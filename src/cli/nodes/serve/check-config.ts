@@ -3,8 +3,8 @@ import { effectiveConfig, renderEffective } from '../../../node/config/effective
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { checkStart } from '../../../node/start/prepare-start.ts';
 import type { Logger } from '../../../shared/logger.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { escapeLine } from '../../output/escape-control.ts';
 import { isJson, type OutputOptions, write } from '../../output/output.ts';
 
 /** `mokv serve --check-config`. The values come first, because they often explain a refusal. */

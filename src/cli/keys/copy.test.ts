@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { moveKey } from '../../client/keys/move-key.ts';
 import type { ItemRead, Transaction, TxnResult } from '../../client/kv-api.ts';
-import { moveKey } from './move-key.ts';
 
 const cluster = commandsForEachTest();
 

@@ -1,5 +1,5 @@
 import stringWidth from 'string-width';
-import { escapeLine } from '../cli/output/escape-control.ts';
+import { escapeLine } from './escape-control.ts';
 
 /** The characters that a terminal can show. */
 export type Charset = 'unicode' | 'ascii';

@@ -1,14 +1,9 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import {
-  isSilent,
-  type MemberRecord,
-  raftMember,
-  withholdsVote,
-} from '../../client/administration/member-records.ts';
 import { scaled } from '../../shared/election-timeout.ts';
 import { majorityOf } from '../../shared/majority.ts';
-import { count } from '../output/format-quantity.ts';
+import { count } from '../../shared/quantity.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { isSilent, type MemberRecord, raftMember, withholdsVote } from './member-records.ts';
 
 const limits = {
   /** A leader that works is heard several times within this. */

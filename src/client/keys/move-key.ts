@@ -1,7 +1,7 @@
-import type { CallOptions, Compare, ItemRead, Transaction } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import type { CallOptions, Compare, ItemRead, Transaction } from '../kv-api.ts';
+import type { KvClient } from '../kv-client.ts';
 
 const limits = {
   /** How often the source is read again because somebody changed it before the transaction. */

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { count } from '../cli/output/format-quantity.ts';
-import { formatSize } from './quantity.ts';
+import { count, formatSize } from '../shared/quantity.ts';
 import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
 
 const limits = { previewCharacters: 256, depthMax: 20 } as const;

@@ -1,14 +1,14 @@
-import { timeOfRevisions } from '../state/moments.ts';
-import { shownAtMs, shownCluster, shownEvents, showsValues } from '../state/selectors.ts';
-import type { DashboardState, ListView } from '../state/state.ts';
-import { keysQuery } from '../state/subscriptions.ts';
-import { eventColumns } from './events.ts';
-import { type KeyEntry, type KeysPage, keyColumns, nameOf } from './keys.ts';
-import { leaseColumns, lockColumns, sessionColumns } from './leases.ts';
-import { nodeColumns } from './nodes.ts';
-import { peerColumns } from './peers.ts';
-import { type Column, filterRows, fitTable, sortRows, type Table } from './table.ts';
-import { changeColumns, changeId } from './watched.ts';
+import { eventColumns } from '../lists/events.ts';
+import { type KeyEntry, type KeysPage, keyColumns, nameOf } from '../lists/keys.ts';
+import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
+import { nodeColumns } from '../lists/nodes.ts';
+import { peerColumns } from '../lists/peers.ts';
+import { type Column, filterRows, fitTable, sortRows, type Table } from '../lists/table.ts';
+import { changeColumns, changeId } from '../lists/watched.ts';
+import { timeOfRevisions } from './moments.ts';
+import { shownAtMs, shownCluster, shownEvents, showsValues } from './selectors.ts';
+import type { DashboardState, ListView } from './state.ts';
+import { keysQuery } from './subscriptions.ts';
 
 /** The sorted and filtered rows of a view, and the selected one. */
 export interface List {

@@ -1,0 +1,37 @@
+import type { AttemptTrace } from '../client/routing/routed-calls.ts';
+import type { Line } from './styled-text.ts';
+
+/** The shell inside of a program that owns the terminal. It is all that the dashboard knows of the command line. */
+export interface CommandShell {
+  /** The same as that of `mokv repl`, newest entry first. */
+  readonly history: { readonly entries: readonly string[]; add(line: string): Promise<void> };
+  /** Runs one line at a time. @returns the exit code of the first command that fails. */
+  run(line: string, terminal: LineTerminal): Promise<number>;
+  /** The words that may replace `typed`, which is the end of the line. */
+  complete(
+    line: string,
+  ): Promise<{ readonly candidates: readonly string[]; readonly typed: string }>;
+  /** What may follow the line. */
+  hint(line: string): Promise<string>;
+  /** Has the user edit a file that holds `before`. `failure` says how an editor ended that did not end well. */
+  edit(
+    path: string,
+    before: Uint8Array,
+  ): Promise<{ readonly value: Uint8Array; readonly failure: string | undefined }>;
+  /** Stops the line that runs. */
+  close(): Promise<void>;
+}
+
+/** What a line has in place of a terminal. */
+export interface LineTerminal {
+  readonly columns: number;
+  /** Stops the line, as Ctrl-C does. */
+  readonly signal: AbortSignal;
+  /** How the user could allow changes; undefined when the line may make them. */
+  readonly readOnlyHint: string | undefined;
+  /** Called with each line of stdout and stderr. It may be wider than `columns`, and hold control characters. */
+  readonly onLine: (line: Line) => void;
+  /** Called for each server that the picker has sent a call of the line to. */
+  readonly onAttempt: (attempt: AttemptTrace) => void;
+  readonly ask: (question: string) => Promise<string>;
+}
