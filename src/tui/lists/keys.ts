@@ -100,6 +100,11 @@ export function nameOf(entry: KeyEntry): string {
   return entry.type === 'group' ? entry.prefix : entry.key;
 }
 
+/** What the user typed: a search that begins with `=` looks in values. */
+export function searchOf(text: string): { readonly in: 'names' | 'values'; readonly text: string } {
+  return text.startsWith('=') ? { in: 'values', text: text.slice(1) } : { in: 'names', text };
+}
+
 function previewOf(entry: KeyEntry): ValuePreview | undefined {
   return entry.type === 'key' ? entry.value : undefined;
 }

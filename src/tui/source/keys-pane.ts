@@ -158,7 +158,7 @@ export class KeysPane {
     this.#isOutdated = false;
     this.#shown = undefined;
     const late = setTimeout(() => this.#showLate(), limits.lateMs);
-    const page = await this.#read(query, signal).finally(() => clearTimeout(late));
+    const page = await this.read(query, signal).finally(() => clearTimeout(late));
     signal.throwIfAborted();
     this.#shown = new Set(page.entries.map(nameOf));
     const isWhole = !page.more && !page.earlier;
@@ -186,7 +186,7 @@ export class KeysPane {
     showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still waiting for the keys'));
   }
 
-  async #read(query: KeysQuery, signal: AbortSignal): Promise<Page> {
+  async read(query: KeysQuery, signal: AbortSignal): Promise<Page> {
     const { prefix, anchor, rows } = query;
     const side = (bound: KeyRange, reverse: boolean, limit: number): Promise<RangeResult> =>
       this.#context.client.range(

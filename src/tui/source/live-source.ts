@@ -1,4 +1,5 @@
 import { parseHostPort } from '../../shared/host-port.ts';
+import type { KeyEntry, KeysQuery } from '../lists/keys.ts';
 import type { DashboardSource, StoredValue } from '../screen/screen-options.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -106,6 +107,18 @@ export class LiveSource implements DashboardSource {
   async readValue(key: string): Promise<StoredValue | undefined> {
     const item = await this.#client.find(key);
     return item && { value: item.value, revision: item.modRevision };
+  }
+
+  /** The first entries of a folder, as its page would list them. */
+  async peek(
+    prefix: string,
+    { rows, values }: Pick<KeysQuery, 'rows' | 'values'>,
+    signal: AbortSignal,
+  ): Promise<readonly KeyEntry[]> {
+    const anchor = { type: 'first' } as const;
+    const query = { prefix, layout: 'tree', search: '', anchor, rows, values } as const;
+    const { entries } = await new KeysPane(this.#context, query).read(query, signal);
+    return entries.slice(0, rows);
   }
 
   #follow(): void {
