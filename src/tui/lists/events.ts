@@ -40,19 +40,23 @@ export const eventColumns: readonly Column<EventRow>[] = [
     text: ({ timeMs }) => formatTimeOfDay(timeMs),
     sortKey: ({ timeMs }) => timeMs,
   },
-  { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type, tone: toneOf },
+  { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type, tone: eventTone },
   {
     name: 'EVENT',
     align: 'left',
     hideOrder: 0,
     flexible: { min: 30 },
-    text: ({ text, cause }) => (cause === undefined ? text : `${text} (${cause})`),
-    tone: toneOf,
+    text: eventText,
+    tone: eventTone,
   },
   { name: 'SEEN BY', align: 'left', hideOrder: 1, text: ({ seenBy }) => seenBy.join(' ') },
 ];
 
-function toneOf({ type }: EventRow): Tone {
+export function eventText({ text, cause }: EventRow): string {
+  return cause === undefined ? text : `${text} (${cause})`;
+}
+
+export function eventTone({ type }: EventRow): Tone {
   switch (type) {
     case 'alarm':
     case 'member-failed':

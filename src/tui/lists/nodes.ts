@@ -223,6 +223,18 @@ export function nodeColumns({
   ];
 }
 
+/** The columns of the pane. */
+export function paneColumns({
+  nowMs,
+  charset,
+}: {
+  readonly cluster: { readonly atMs: number } | undefined;
+  readonly nowMs: number;
+  readonly charset: Charset;
+}): readonly Column<NodeRow>[] {
+  return nodeColumns({ connectedId: undefined, nowMs, charset });
+}
+
 /** The symbol before the role. */
 function markOf(row: NodeRow, star: string): string {
   if (row.problem !== undefined) return '!';
