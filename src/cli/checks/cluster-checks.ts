@@ -1,3 +1,10 @@
+import {
+  certificatesInForce,
+  formatLeft,
+  nameOfUse,
+  refusedFiles,
+} from '../../client/administration/certificates-in-force.ts';
+import { alarmFindings } from '../../client/administration/cluster-findings.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import {
   isSilent,
@@ -14,17 +21,10 @@ import {
   outOfReach,
   quorumRecord,
 } from '../../client/administration/quorum.ts';
+import { agreementOnRules, refusedRules } from '../../client/administration/trust-findings.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { count, entriesText, formatContact } from '../../shared/quantity.ts';
-import {
-  certificatesInForce,
-  formatLeft,
-  nameOfUse,
-  refusedFiles,
-} from '../cluster/certificates-in-force.ts';
 import { backupCheck } from './backup-check.ts';
-import { alarmFindings } from './cluster-findings.ts';
-import { agreementOnRules, refusedRules } from './trust-findings.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
 export const checkStates = ['ok', 'warning', 'critical'] as const;

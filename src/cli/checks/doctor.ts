@@ -1,5 +1,12 @@
 import type { Command } from 'commander';
+import {
+  contentsFindings,
+  findings,
+  isHealthy,
+} from '../../client/administration/cluster-findings.ts';
 import { gatherHashes, gatherView } from '../../client/administration/cluster-view.ts';
+import type { Finding } from '../../client/administration/finding.ts';
+import { reachFindings } from '../../client/administration/member-findings.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -13,10 +20,7 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { contentsFindings, findings, isHealthy } from './cluster-findings.ts';
-import type { Finding } from './finding.ts';
 import { handshakeFindings } from './handshake-findings.ts';
-import { reachFindings } from './member-findings.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('doctor').optionsGroup('Command:');

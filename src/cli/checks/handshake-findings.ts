@@ -1,10 +1,10 @@
+import { renewalOf } from '../../client/administration/certificates-in-force.ts';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
+import type { Finding } from '../../client/administration/finding.ts';
 import { isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
-import { renewalOf } from '../cluster/certificates-in-force.ts';
-import type { Finding } from './finding.ts';
 
 const limits = { callMs: 1000 } as const;
 

@@ -4,6 +4,7 @@ import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/quantity.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import {
   addConfirmOptions,
@@ -23,7 +24,6 @@ import { formatTable } from '../output/format-table.ts';
 import { printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { createProgress } from '../output/progress.ts';
-import { shellWord } from '../output/shell-word.ts';
 import { keyOf, type Load, type LoadResult, prepareKeys, runLoad } from './bench-load.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
 

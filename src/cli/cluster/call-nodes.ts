@@ -1,5 +1,4 @@
 import { MokvError } from '../../shared/errors.ts';
-import { majorityOf } from '../../shared/majority.ts';
 import { jsonText } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import type { NodeTarget } from '../arguments/node-targets.ts';
@@ -84,28 +83,4 @@ export function throwFailure<Answer>(outcomes: readonly NodeOutcome<Answer>[]): 
 
 function errorRecord({ code, message }: MokvError): object {
   return { code, message };
-}
-
-/** Which of several nodes agree. */
-export interface Agreement {
-  /** Nodes with the same answer; the largest group comes first. */
-  readonly groups: readonly AgreeingNodes[];
-  /** The group with more than half of the nodes. Undefined: nobody can say which answer is right. */
-  readonly majority: AgreeingNodes | undefined;
-}
-
-interface AgreeingNodes {
-  readonly answer: string;
-  readonly ids: readonly string[];
-}
-
-/** Compares the answers of nodes; `answers` has them by the name of the node. */
-export function agreementOf(answers: ReadonlyMap<string, string>): Agreement {
-  const ids = [...answers.keys()].toSorted();
-  const groups = [...Map.groupBy(ids, (id) => answers.get(id) ?? '')]
-    .map(([answer, some]) => ({ answer, ids: some }))
-    .toSorted((left, right) => right.ids.length - left.ids.length);
-  const [largest] = groups;
-  const isMajority = largest !== undefined && largest.ids.length >= majorityOf(ids.length);
-  return { groups, majority: isMajority ? largest : undefined };
 }

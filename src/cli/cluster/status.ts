@@ -1,5 +1,10 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
+import {
+  certificatesInForce,
+  formatLeft,
+  refusedFiles,
+} from '../../client/administration/certificates-in-force.ts';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import {
   attendanceOf,
@@ -24,7 +29,6 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { certificatesInForce, formatLeft, refusedFiles } from './certificates-in-force.ts';
 
 const limits = {
   /**

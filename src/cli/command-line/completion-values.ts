@@ -1,10 +1,10 @@
 import { readContexts } from '../../client/contexts/context-file.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
+import { isPlainWord } from '../../shared/shell-word.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import type { CommandContext } from '../command-context.ts';
 import { shownCommands } from '../command-context.ts';
-import { isPlainWord } from '../output/shell-word.ts';
 
 const limits = {
   /** How long the user waits for the cluster at most. */

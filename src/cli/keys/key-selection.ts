@@ -10,10 +10,10 @@ import {
 } from '../../shared/key-pattern.ts';
 import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
 import { type OutputOptions, printNote } from '../output/output.ts';
-import { shellWord } from '../output/shell-word.ts';
 
 export interface SelectionOptions {
   /** True for the flag without a value, which makes the argument the prefix, as in etcdctl. */

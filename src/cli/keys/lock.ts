@@ -5,6 +5,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { wordToPaste } from '../../shared/shell-word.ts';
 import {
   addConnectionOptions,
   type ConnectionOptions,
@@ -16,7 +17,6 @@ import type { CommandContext } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote } from '../output/output.ts';
-import { wordToPaste } from '../output/shell-word.ts';
 import { contactNotes } from './contact-notes.ts';
 import { runChild } from './run-child.ts';
 

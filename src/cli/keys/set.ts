@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import type { Condition, Item, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -22,7 +23,6 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { isJson, printNote, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { shellWord } from '../output/shell-word.ts';
 import { metaFields, renderValue, valueFields } from '../output/value-output.ts';
 
 interface SetOptions extends ClientCommandOptions, RequestIdOptions {

@@ -17,12 +17,12 @@ import { KvClient } from '../../client/kv-client.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { configVariables } from '../environment.ts';
 import { addHelp } from '../help/command-help.ts';
 import { type OutputOptions, printResult, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { shellWord } from '../output/shell-word.ts';
 import { configFileOf, type DevNode, portsPerNode, prepareDevCluster } from './dev-cluster.ts';
 import { DevProcess } from './dev-process.ts';
 

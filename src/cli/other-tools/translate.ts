@@ -1,7 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 import { withFlags } from '../arguments/argv.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';
-import { shellWord } from '../output/shell-word.ts';
 import { consulCommands } from './consul.ts';
 import { etcdctlCommands } from './etcdctl.ts';
 import type { ForeignCommand, Translation } from './foreign-command.ts';

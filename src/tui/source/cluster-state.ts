@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { alarmFindings, findings } from '../../cli/checks/cluster-findings.ts';
+import { alarmFindings, findings } from '../../client/administration/cluster-findings.ts';
 import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
 import {

@@ -1,3 +1,4 @@
+import { agreementOf } from '../../../client/administration/agreement.ts';
 import { memberNotFound } from '../../../client/administration/member-records.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { CallLimits } from '../../../client/routing/call-limits.ts';
@@ -7,13 +8,7 @@ import { type ClientCommandOptions, withClient } from '../../arguments/connectio
 import type { CommandContext } from '../../command-context.ts';
 import { lineDifferences } from '../../output/line-differences.ts';
 import { isJson, write } from '../../output/output.ts';
-import {
-  agreementOf,
-  answersOf,
-  type NodeOutcome,
-  printOutcomes,
-  throwFailure,
-} from '../call-nodes.ts';
+import { answersOf, type NodeOutcome, printOutcomes, throwFailure } from '../call-nodes.ts';
 import {
   differenceText,
   type NodePolicy,

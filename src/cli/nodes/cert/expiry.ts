@@ -1,4 +1,9 @@
 import { type Command, Option } from 'commander';
+import {
+  certificatesInForce,
+  formatLeft,
+  renewalOf,
+} from '../../../client/administration/certificates-in-force.ts';
 import { endsSoon } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
@@ -11,7 +16,6 @@ import { everyNode } from '../../arguments/node-targets.ts';
 import { parseTtl } from '../../arguments/parse-argument.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import { answersOf, callEach, throwFailure } from '../../cluster/call-nodes.ts';
-import { certificatesInForce, formatLeft, renewalOf } from '../../cluster/certificates-in-force.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';

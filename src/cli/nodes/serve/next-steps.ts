@@ -7,9 +7,9 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import type { NodeLogger } from '../../../node/observability/logger.ts';
 import type { RunningNode } from '../../../node/start/start-node.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables, type Environment } from '../../environment.ts';
-import { shellWord } from '../../output/shell-word.ts';
 
 const limits = {
   pollMs: 100,

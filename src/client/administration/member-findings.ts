@@ -1,9 +1,8 @@
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import {
-  isEmptyVoter,
-  isSilent,
-  type MemberRecord,
-} from '../../client/administration/member-records.ts';
+import { count, entriesText, formatContact } from '../../shared/quantity.ts';
+import { wordToPaste } from '../../shared/shell-word.ts';
+import type { ClusterView } from './cluster-view.ts';
+import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
+import { isEmptyVoter, isSilent, type MemberRecord } from './member-records.ts';
 import {
   canVote,
   countVoters,
@@ -12,10 +11,7 @@ import {
   isVoter,
   outOfReach,
   quorumRecord,
-} from '../../client/administration/quorum.ts';
-import { count, entriesText, formatContact } from '../../shared/quantity.ts';
-import { wordToPaste } from '../output/shell-word.ts';
-import { type Finding, saveAndStartEmpty, startAgain, startEmpty } from './finding.ts';
+} from './quorum.ts';
 
 export function quorumFindings(view: ClusterView, members: readonly MemberRecord[]): Finding[] {
   const { status, nodes } = view;

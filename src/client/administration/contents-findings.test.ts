@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { contentsFindings } from './cluster-findings.ts';
+import type { ClusterView } from './cluster-view.ts';
 
 const servers = [1, 2, 3].map((number) => ({ id: `n${number}`, addr: `10.0.0.${number}:8400` }));
 const members = [1, 2, 3].map((number) => ({

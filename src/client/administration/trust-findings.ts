@@ -1,7 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
-import { type Agreement, agreementOf } from '../cluster/call-nodes.ts';
+import { type Agreement, agreementOf } from './agreement.ts';
 import {
   type CertificateInForce,
   certificatesInForce,
@@ -10,7 +9,8 @@ import {
   nameOfUse,
   refusedFiles,
   renewalOf,
-} from '../cluster/certificates-in-force.ts';
+} from './certificates-in-force.ts';
+import type { ClusterView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 
 /** Finds problems of certificates, revocation lists and audit logs. */

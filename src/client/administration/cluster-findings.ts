@@ -1,12 +1,12 @@
-import { type ClusterView, rpcAddressOf } from '../../client/administration/cluster-view.ts';
-import { type MemberRecord, memberRecords } from '../../client/administration/member-records.ts';
-import { countVoters, quorumRecord } from '../../client/administration/quorum.ts';
 import { electionTimeouts } from '../../shared/election-timeout.ts';
 import { count } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
-import { agreementOf } from '../cluster/call-nodes.ts';
+import { agreementOf } from './agreement.ts';
+import { type ClusterView, rpcAddressOf } from './cluster-view.ts';
 import { type Finding, saveAndStartEmpty, severities } from './finding.ts';
 import { drainFindings, gossipFindings, quorumFindings, raftFindings } from './member-findings.ts';
+import { type MemberRecord, memberRecords } from './member-records.ts';
+import { countVoters, quorumRecord } from './quorum.ts';
 import { accessFindings, trustFindings } from './trust-findings.ts';
 
 /** Every problem that one view of the cluster shows, worst first. */

@@ -1,5 +1,5 @@
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
-import type { MemberRecord } from '../../client/administration/member-records.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { MemberRecord } from './member-records.ts';
 
 /** A problem, the evidence for it, and what solves it. */
 export interface Finding {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import type { ClusterView } from '../../client/administration/cluster-view.ts';
 import { findings, isHealthy } from './cluster-findings.ts';
+import type { ClusterView } from './cluster-view.ts';
 
 const now = Date.UTC(2026, 0, 1);
 const dayMs = 86_400_000;

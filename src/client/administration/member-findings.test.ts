@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import { memberRecords } from '../../client/administration/member-records.ts';
 import { quorumFindings, raftFindings } from './member-findings.ts';
+import { memberRecords } from './member-records.ts';
 
 it('a voter that answers the leader and cannot vote is no spare one', () => {
   const status = mokv.v1.StatusResponse.create({
