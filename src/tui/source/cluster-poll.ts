@@ -3,8 +3,9 @@ import { rpcAddressOf } from '../../client/administration/cluster-view.ts';
 import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { Answer, NodeAnswers } from '../lists/nodes.ts';
+import type { Failure } from '../state/model.ts';
 import { clusterStateOf, type PollResults } from './cluster-state.ts';
-import { failureOf, retryMs, type SourceContext } from './source-context.ts';
+import { failureOf, retryMs, type SourceContext, untilRulesChange } from './source-context.ts';
 
 const limits = {
   /** Time to find a node that answers; the client tries several within it. */
@@ -45,19 +46,18 @@ export class ClusterPoll {
   }
 
   async pollConnected(signal: AbortSignal): Promise<number> {
-    const { client, updates, intervalMs } = this.#context;
+    const { client, intervalMs } = this.#context;
     try {
       const deadline = this.#deadline(limits.firstMs);
       const value = await client.cluster.status({ deadline, signal });
       this.#first = { value, atMs: Date.now() };
-      updates.add({ type: 'connected' }, this.#failures > 0 ? 'soon' : 'later');
-      this.#failures = 0;
+      this.#showContact(undefined, 0);
       this.#leader = await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
-      return this.#failed(error);
+      return this.#failed(error, signal);
     }
   }
 
@@ -83,7 +83,9 @@ export class ClusterPoll {
       this.#publish();
     } catch (error) {
       // Without an answer, the gossip columns stay empty or old.
-      if (!signal.aborted) failureOf(error, Date.now());
+      if (!signal.aborted && failureOf(error, Date.now()).type === 'denied') {
+        return untilRulesChange(this.#context, signal);
+      }
     }
     return intervalMs();
   }
@@ -111,6 +113,7 @@ export class ClusterPoll {
       const { type } = failureOf(error, Date.now());
       const attempt = { type: type === 'denied' ? 'none' : 'failed' } as const;
       this.#nodes.set(id, { last: before?.last, attempt });
+      if (type === 'denied') return untilRulesChange(this.#context, signal);
       this.#leader ??= await this.#forwardedLeader(signal);
       this.#publish();
       return intervalMs();
@@ -126,19 +129,26 @@ export class ClusterPoll {
     return Date.now() + (this.#first === undefined ? ms : scaled(ms, this.#first.value));
   }
 
-  #failed(error: unknown): number {
-    const { updates } = this.#context;
-    const nowMs = Date.now();
-    const failure = failureOf(error, nowMs);
+  async #failed(error: unknown, signal: AbortSignal): Promise<number> {
+    const failure = failureOf(error, Date.now());
     const waitMs = retryMs(failure, this.#failures);
-    this.#failures += 1;
-    if (failure.type === 'denied')
-      updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');
-    else {
-      const { message: reason } = failure;
-      updates.add({ type: 'disconnected', reason, retryAtMs: nowMs + waitMs }, 'soon');
+    this.#showContact(failure, waitMs);
+    if (failure.type !== 'denied') return waitMs;
+    this.#context.updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');
+    return untilRulesChange(this.#context, signal, (next, ms) => this.#showContact(next, ms));
+  }
+
+  /** A denial is an answer, too. */
+  #showContact(failure: Failure | undefined, waitMs: number): void {
+    const { updates } = this.#context;
+    if (failure?.type === 'failed') {
+      const retryAtMs = Date.now() + waitMs;
+      updates.add({ type: 'disconnected', reason: failure.message, retryAtMs }, 'soon');
+      this.#failures += 1;
+    } else {
+      updates.add({ type: 'connected' }, this.#failures > 0 ? 'soon' : 'later');
+      this.#failures = 0;
     }
-    return waitMs;
   }
 
   /** A change of leader, members or alarms is shown at once; numbers wait for the next second. */

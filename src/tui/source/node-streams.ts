@@ -7,7 +7,13 @@ import {
   type OperationLoad,
   operationKinds,
 } from '../state/model.ts';
-import { failureOf, retryLimits, retryMs, type SourceContext } from './source-context.ts';
+import {
+  failureOf,
+  retryLimits,
+  retryMs,
+  type SourceContext,
+  untilRulesChange,
+} from './source-context.ts';
 
 const limits = {
   /** A node remembers its load for so long. */
@@ -75,11 +81,13 @@ export class NodeStreams {
    * Reports only denied access. The row of the node shows that it does not answer, and other nodes
    * still fill the pane.
    */
-  #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): number {
+  async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;
     const failure = failureOf(error, Date.now());
-    if (failure.type === 'denied')
+    if (failure.type === 'denied') {
       this.#context.updates.add({ type: 'failure', part, failure }, 'soon');
+      return untilRulesChange(this.#context, signal);
+    }
     this.#failures[part] += 1;
     return retryMs(failure, this.#failures[part]);
   }

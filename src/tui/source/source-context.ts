@@ -1,3 +1,4 @@
+import type { AccessClient } from '../../client/administration/access-client.ts';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
@@ -53,6 +54,7 @@ export type SourceClient = Pick<
     | 'drain'
   >;
   readonly gossip: Pick<GossipClient, 'members'>;
+  readonly access: Pick<AccessClient, 'whoAmI'>;
 };
 
 /** Milliseconds to wait after a failure; the time doubles up to `mostMs`. */
@@ -61,6 +63,8 @@ export const retryLimits = {
   mostMs: 5000,
   deniedMs: 30_000,
   pollMsMin: 1000,
+  /** A right can also come with another model, which the rules of a user do not show. */
+  sameRulesMs: 15 * 60_000,
 } as const;
 
 /** Throws an unexpected error. `nowMs` is in Unix milliseconds. */
@@ -88,6 +92,35 @@ export function retryMs(failure: Failure, failures: number): number {
 }
 
 /**
+ * Waits after a denial until the rules about this user have changed. Each denied call is an event
+ * and an audit record, whereas everybody may ask for their own rules. `onContact` hears how each
+ * such question went. Resolves with 0, the time that is left to wait.
+ */
+export async function untilRulesChange(
+  { client, polling, intervalMs }: SourceContext,
+  signal: AbortSignal,
+  onContact?: (failure: Failure | undefined, waitMs: number) => void,
+): Promise<number> {
+  const rulesByNode = new Map<string, string>();
+  const endMs = Date.now() + retryLimits.sameRulesMs;
+  while (!signal.aborted && Date.now() < endMs) {
+    const waitMs = Math.max(intervalMs(), retryLimits.pollMsMin);
+    try {
+      const deadline = Date.now() + retryLimits.mostMs;
+      const { nodeId, rules } = await client.access.whoAmI({ deadline, signal });
+      const text = JSON.stringify(rules);
+      if ((rulesByNode.get(nodeId) ?? text) !== text) break;
+      rulesByNode.set(nodeId, text);
+      onContact?.(undefined, waitMs);
+    } catch (error) {
+      if (!signal.aborted) onContact?.(failureOf(error, Date.now()), waitMs);
+    }
+    await polling.pause(waitMs, signal);
+  }
+  return 0;
+}
+
+/**
  * How long to rest after a request that began at `startedMs` (of `performance.now`). One that goes
  * through a million keys keeps its server busy for about a tenth of the time. The rest has a limit,
  * because the request may have waited out an outage.
@@ -109,7 +142,8 @@ export async function poll(
     return restMs(startedMs, Math.max(context.intervalMs(), retryLimits.pollMsMin));
   } catch (error) {
     if (signal.aborted) return 0;
-    return Math.max(retryMs(showFailure(context, part, error), 0), retryLimits.pollMsMin);
+    const { type } = showFailure(context, part, error);
+    return type === 'denied' ? untilRulesChange(context, signal) : retryLimits.pollMsMin;
   }
 }
 

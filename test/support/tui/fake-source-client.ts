@@ -93,6 +93,13 @@ export class FakeSourceClient implements SourceClient {
     };
   }
 
+  readonly access: SourceClient['access'] = {
+    whoAmI: async (call = {}) => {
+      await this.#answer('whoAmI', '', call);
+      return mokv.v1.WhoAmIResponse.create({ nodeId: this.connected });
+    },
+  };
+
   readonly cluster: SourceClient['cluster'] = {
     status: async (call = {}) => {
       await this.#answer('status', '', call);
