@@ -6,7 +6,7 @@ const limits = { previewCharacters: 256, depthMax: 20 } as const;
 
 /** A value on one line, not escaped yet. */
 export function previewText(value: ValuePreview): string {
-  const text = textOf(value);
+  const text = decodedText(value);
   if (text === undefined) return `${count(value.sizeBytes, 'byte')} of no text`;
   return text.slice(0, limits.previewCharacters).replace(/\s*[\n\t]\s*/g, ' ');
 }
@@ -14,7 +14,7 @@ export function previewText(value: ValuePreview): string {
 /** What `auto` means for a value: JSON if it is JSON, else text, else hex. */
 export function formatOf(value: ValuePreview, format: ValueFormat): Exclude<ValueFormat, 'auto'> {
   if (format !== 'auto') return format;
-  const text = textOf(value);
+  const text = decodedText(value);
   if (text === undefined || text.includes('\0')) return 'hex';
   return /^\s*[[{]/.test(text) && isJson(text) ? 'json' : 'text';
 }
@@ -40,7 +40,7 @@ function linesOf(
   format: Exclude<ValueFormat, 'auto'>,
   width: number,
 ): readonly string[] {
-  const text = textOf(value);
+  const text = decodedText(value);
   switch (format) {
     case 'text':
       return (text ?? Buffer.from(value.head).toString('latin1')).split(/\r?\n/);
@@ -53,7 +53,7 @@ function linesOf(
 }
 
 /** Undefined when the value is not UTF-8. The end may cut a character in two. */
-function textOf({ head, sizeBytes }: ValuePreview): string | undefined {
+export function decodedText({ head, sizeBytes }: ValuePreview): string | undefined {
   const cuts = head.length < sizeBytes ? [0, 1, 2, 3] : [0];
   const cut = cuts.find((bytes) => isUtf8(head.subarray(0, head.length - bytes)));
   return cut === undefined ? undefined : Buffer.from(head).toString('utf8', 0, head.length - cut);

@@ -1,0 +1,121 @@
+import { formatSize } from '../shared/quantity.ts';
+import { isJson, isJsonHead, jsonLines } from './json-lines.ts';
+import { type Line, plain, type Span, textOf } from './styled-text.ts';
+import { type Charset, expandTabs, printable, wrapLine } from './terminal-text.ts';
+import { decodedText, type ValueFormat, type ValuePreview } from './value-preview.ts';
+import { yamlLines } from './yaml-lines.ts';
+
+type ShownFormat = 'json' | 'yaml' | 'text' | 'hex';
+
+/** A value in escaped lines of at most `width` cells. */
+export function valueLines(
+  value: ValuePreview,
+  format: ValueFormat,
+  { width, charset }: { readonly width: number; readonly charset: Charset },
+): readonly Line[] {
+  const { head, sizeBytes } = value;
+  const rest = isCut(value)
+    ? [plain(`(the first ${formatSize(head.length)} of ${formatSize(sizeBytes)} bytes)`, 'dim')]
+    : [];
+  return [...formattedLines(value, formatOf(value, format), width), ...rest].flatMap((line) =>
+    wrapped(escaped(line, charset), width),
+  );
+}
+
+/** What `auto` means for a value. */
+export function formatOf(value: ValuePreview, format: ValueFormat): ShownFormat {
+  if (format !== 'auto') return format;
+  const text = decodedText(value);
+  if (text === undefined || text.includes('\0')) return 'hex';
+  if (/^\s*[[{]/.test(text) && holdsJson(value, text)) return 'json';
+  return asYaml(value, text) === undefined ? 'text' : 'yaml';
+}
+
+/** The lines of a value, laid out for `width` cells, but neither escaped nor wrapped. */
+export function formattedLines(
+  value: ValuePreview,
+  format: ShownFormat,
+  width: number,
+): readonly Line[] {
+  if (format === 'hex') return hexLines(value.head, width);
+  const text = decodedText(value) ?? Buffer.from(value.head).toString('latin1');
+  if (format === 'json') {
+    return holdsJson(value, text) ? jsonLines(text, width) : [plain('not JSON', 'dim')];
+  }
+  const yaml = format === 'yaml' ? asYaml(value, text) : undefined;
+  return yaml ?? splitLines(text).map((line) => plain(line));
+}
+
+function isCut({ head, sizeBytes }: ValuePreview): boolean {
+  return head.length < sizeBytes;
+}
+
+function holdsJson(value: ValuePreview, text: string): boolean {
+  return isCut(value) ? isJsonHead(text) : isJson(text);
+}
+
+function asYaml(value: ValuePreview, text: string): readonly Line[] | undefined {
+  const texts = splitLines(text);
+  const lines = yamlLines(texts);
+  if (lines !== undefined || !isCut(value)) return lines;
+  // The head may end within the name of a field.
+  return yamlLines(texts.slice(0, -1))?.concat([plain(texts.at(-1) ?? '')]);
+}
+
+function splitLines(text: string): readonly string[] {
+  return text.replace(/\r?\n$/, '').split(/\r?\n/);
+}
+
+/** Offset, bytes and their characters as `xxd` has them: 16 bytes take 63 cells, and 8 take 35. */
+function hexLines(head: Uint8Array, width: number): readonly Line[] {
+  const bytes = Buffer.from(head);
+  const digits = Math.max((bytes.length - 1).toString(16).length, 4);
+  const perLine = [32, 16, 8].find((count) => digits + 3 + 3.5 * count <= width) ?? 4;
+  const lines: Line[] = [];
+  for (let at = 0; at < bytes.length; at += perLine) {
+    const hex = bytes.toString('hex', at, at + perLine).replace(/.{4}/g, '$& ');
+    const characters = bytes.toString('latin1', at, at + perLine).replace(/[^ -~]/g, '.');
+    lines.push([
+      { text: at.toString(16).padStart(digits, '0'), tone: 'dim' },
+      { text: `  ${hex.padEnd(2.5 * perLine)} `, tone: 'normal' },
+      { text: characters, tone: 'string' },
+    ]);
+  }
+  return lines.length === 0 ? [plain('')] : lines;
+}
+
+/** Also joins neighbours of one tone, which leaves less to draw. */
+function escaped(line: Line, charset: Charset): Line {
+  const spans: Span[] = [];
+  for (const { text, tone } of line) {
+    if (text === '') continue;
+    const before = spans.at(-1)?.tone === tone ? spans.pop()?.text : '';
+    const shown = /[^ -~]/.test(text) ? printable(expandTabs(text), charset) : text;
+    spans.push({ text: before + shown, tone });
+  }
+  return spans;
+}
+
+/** The rest of a line keeps its indentation, so that the structure stays visible. */
+function wrapped(line: Line, width: number): readonly Line[] {
+  const text = textOf(line);
+  if (width < 4) return wrapLine(text, width).map((part) => plain(part));
+  const indent = Math.min(text.search(/[^ ]|$/), Math.floor(width / 2));
+  const parts = wrapLine(text.slice(indent), width - indent);
+  if (parts.length === 1) return [line];
+  const blanks = indent === 0 ? [] : plain(' '.repeat(indent));
+  let end = indent;
+  return parts.map(({ length }) => {
+    end += length;
+    return [...blanks, ...sliceLine(line, end - length, end)];
+  });
+}
+
+function sliceLine(line: Line, start: number, end: number): Line {
+  let at = 0;
+  return line.flatMap(({ text, tone }) => {
+    const part = text.slice(Math.max(start - at, 0), Math.max(end - at, 0));
+    at += text.length;
+    return part === '' ? [] : plain(part, tone);
+  });
+}

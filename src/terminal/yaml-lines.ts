@@ -1,0 +1,48 @@
+import { type Line, plain } from './styled-text.ts';
+
+/** Indentation with the dashes of lists, the name of a field, and the rest. It matches every line. */
+const parts = /^( *(?:-(?: +|$))*)(?:([\w$./@<][\w$./@<:-]*|"[^"]*"|'[^']*'):(?= |$))?(.*)$/s;
+const literal = /^(?:[-+]?\d[\d_]*(?:\.\d+)?(?:e[-+]?\d+)?|true|false|null|~)$/i;
+
+/**
+ * Colours the lines of a YAML document, and changes none. Nearly any text is valid YAML, so this
+ * asks for more: a field, a second field or item, and nothing else at the left margin.
+ * @returns undefined for other text.
+ */
+export function yamlLines(texts: readonly string[]): readonly Line[] | undefined {
+  const lines: Line[] = [];
+  let entries = 0;
+  // What is indented further continues a string.
+  let stringIndent = Number.POSITIVE_INFINITY;
+  for (const text of texts) {
+    const [, lead = '', name, rest = ''] = parts.exec(text) ?? [];
+    const indent = text.search(/\S/);
+    if (indent < 0 || indent > stringIndent) lines.push(plain(text, 'string'));
+    else if (/^(?:\s*#|---(?: |$)|\.\.\.$)/.test(text)) lines.push(plain(text, 'dim'));
+    else if (name === undefined && lead === '') return undefined;
+    else {
+      entries += Number(name !== undefined || lead.includes('-'));
+      stringIndent = blockIndent(lead, name, rest);
+      lines.push(entryLine(lead, name, rest));
+    }
+  }
+  return entries > 1 && lines.some((line) => line[1]?.tone === 'name') ? lines : undefined;
+}
+
+function blockIndent(lead: string, name: string | undefined, rest: string): number {
+  if (!/^ *[|>][-+\d]*(?: |$)/.test(rest)) return Number.POSITIVE_INFINITY;
+  return name === undefined ? lead.lastIndexOf('-') : lead.length;
+}
+
+function entryLine(lead: string, name: string | undefined, rest: string): Line {
+  const quoted = /^ *(?:"(?:[^"\\]|\\.)*"|(?:'[^']*')+)/.exec(rest)?.[0] ?? '';
+  const comment = rest.indexOf(' #', quoted.length);
+  const value = comment < 0 ? rest : rest.slice(0, comment);
+  const tone = literal.test(value.trim()) ? 'literal' : 'string';
+  return [
+    ...plain(lead),
+    ...(name === undefined ? [] : [...plain(name, 'name'), ...plain(':')]),
+    ...plain(value, /^ *[[{|>&*]/.test(value) ? 'normal' : tone),
+    ...plain(rest.slice(value.length), 'dim'),
+  ];
+}
