@@ -40,6 +40,15 @@ describe('the journal of the consensus', () => {
     ]);
   });
 
+  it('says how long a lost leader had been silent', () => {
+    const journal = new Journal(() => 1);
+    raftJournal(
+      'n1',
+      journal,
+    )({ type: 'leaderChanged', leader: undefined, term: 2, silentMs: 1169.4 });
+    expect(journal.after(0)[0]?.fields).toEqual({ term: '2', leader: '', silent_ms: '1169' });
+  });
+
   it('says what changed in the configuration', () => {
     const moved = { ...n1, address: 'host:9' };
     const promoted = { ...n2, suffrage: 'voter' } as const;

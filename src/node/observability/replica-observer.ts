@@ -204,12 +204,13 @@ function recordRole(
 
 function recordLeader(
   journal: Journal,
-  { leader, term }: Extract<RaftEvent, { readonly type: 'leaderChanged' }>,
+  { leader, term, silentMs }: Extract<RaftEvent, { readonly type: 'leaderChanged' }>,
   cause: string | undefined,
 ): void {
   const text =
     leader === undefined ? `no leader is known in term ${term}` : `${leader.id} leads term ${term}`;
-  const fields = { term: `${term}`, leader: leader?.id ?? '' };
+  const silence = silentMs === undefined ? {} : { silent_ms: `${Math.round(silentMs)}` };
+  const fields = { term: `${term}`, leader: leader?.id ?? '', ...silence };
   journal.record({ type: 'leader', text, cause, fields });
 }
 

@@ -45,7 +45,13 @@ export type RaftEvent =
       /** The node is a candidate because the leader asked it to take over. */
       readonly isHandover?: boolean;
     }
-  | { readonly type: 'leaderChanged'; readonly leader: Leader | undefined; readonly term: number }
+  | {
+      readonly type: 'leaderChanged';
+      readonly leader: Leader | undefined;
+      readonly term: number;
+      /** Without a leader: since the node last heard one or, if it led itself, a quorum. */
+      readonly silentMs?: number;
+    }
   | {
       readonly type: 'configurationChanged';
       readonly configuration: Configuration;

@@ -383,7 +383,9 @@ export class Raft {
       if (leader === undefined || term === this.#announced.term) return;
     }
     this.#announced = { leader, term };
-    this.#state.outbox.report({ type: 'leaderChanged', leader, term });
+    const { outbox, now, leaderContactAt = now } = this.#state;
+    const silence = leader === undefined ? { silentMs: now - leaderContactAt } : {};
+    outbox.report({ type: 'leaderChanged', leader, term, ...silence });
   }
 }
 
