@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { formatAge, formatTimeOfDay } from '../../shared/quantity.ts';
 import type { Column, Tone } from './table.ts';
 
 /** An event that one or several nodes reported. */
@@ -12,6 +12,7 @@ export interface EventRow {
   readonly type: string;
   readonly text: string;
   readonly cause: string | undefined;
+  readonly fields?: Readonly<Record<string, string>>;
 }
 
 export function eventOf({
@@ -21,6 +22,7 @@ export function eventOf({
   type,
   text,
   cause,
+  fields,
 }: mokv.v1.ClusterEvent): EventRow {
   return {
     id: `${nodeId} ${timeMs} ${cursor}`,
@@ -29,6 +31,7 @@ export function eventOf({
     type,
     text,
     cause: cause === '' ? undefined : cause,
+    fields,
   };
 }
 
@@ -54,6 +57,12 @@ export const eventColumns: readonly Column<EventRow>[] = [
 
 export function eventText({ text, cause }: EventRow): string {
   return cause === undefined ? text : `${text} (${cause})`;
+}
+
+/** A duration within a sentence, as in "0.3 s", "12 s" or "3m". */
+export function spanText(ms: number): string {
+  if (ms >= 60_000) return formatAge(ms);
+  return `${ms < 10_000 ? Math.max(Math.round(ms / 100), 1) / 10 : Math.floor(ms / 1000)} s`;
 }
 
 export function eventTone({ type }: EventRow): Tone {

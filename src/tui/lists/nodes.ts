@@ -10,6 +10,7 @@ import {
   formatSize,
 } from '../../shared/quantity.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
+import { spanText } from './events.ts';
 import { type Column, numberColumn, type Tone } from './table.ts';
 
 type Status = mokv.v1.StatusResponse;
@@ -46,7 +47,13 @@ export interface NodeRow {
   readonly seenAtMs: number | undefined;
   /** What Raft and gossip disagree on, or why the node counts as lost. */
   readonly problem: string | undefined;
+  readonly condition: Condition;
 }
+
+/** How a node is doing. A lost one answers neither this client nor a leader. */
+export type Condition =
+  | { readonly type: 'lost'; readonly heardAtMs: number | undefined }
+  | { readonly type: 'well' | 'trouble'; readonly remark: string };
 
 /** Round-trip time between this client and the node. */
 type Rtt =
@@ -73,7 +80,7 @@ export function nodeRowOf(
   member: MemberRecord,
   view: ClusterView,
   answers: NodeAnswers | undefined,
-): NodeRow {
+): Omit<NodeRow, 'condition'> {
   const { id, raft, gossip } = member;
   const status = view.nodes.get(id);
   const known = status ?? answers?.last?.value;
@@ -147,7 +154,7 @@ function problemOf(
   return answers?.attempt.type === 'failed' ? 'does not answer here' : undefined;
 }
 
-/** The node `connectedId` gets a second star. `nowMs` is needed for the end of certificates. */
+/** The columns of `top --once`. The node `connectedId` gets a second star. */
 export function nodeColumns({
   connectedId,
   nowMs,
@@ -175,13 +182,54 @@ export function nodeColumns({
       text: (row) => `${markOf(row, star)} ${roleText(row)}`,
       tone: nodeTone,
     },
+    gossipColumn,
+    ...factColumns(nowMs),
     {
-      name: 'GOSSIP',
+      name: '',
       align: 'left',
-      hideOrder: 10,
-      text: ({ gossip }) => gossip ?? '-',
-      tone: ({ gossip }) => gossipTone(gossip),
+      hideOrder: 6.5,
+      flexible: { min: 20 },
+      text: problemText,
+      tone: nodeTone,
     },
+  ];
+}
+
+/** The columns of the screen, which show nothing of a lost node that may have changed since. */
+export function paneColumns({
+  cluster,
+  nowMs,
+  charset,
+}: {
+  readonly cluster: { readonly nodes: readonly NodeRow[] } | undefined;
+  readonly nowMs: number;
+  readonly charset: Charset;
+}): readonly Column<NodeRow>[] {
+  const [star, cross] = charset === 'ascii' ? (['*', 'x'] as const) : (['★', '✗'] as const);
+  const always = { align: 'left', hideOrder: 0, tone: conditionTone } as const;
+  const mark = ({ condition, raft }: NodeRow): string =>
+    ({ lost: cross, trouble: '!', well: raft === 'leader' ? star : ' ' })[condition.type];
+  return [
+    { ...always, name: '', text: mark },
+    { ...always, name: 'NODE', text: ({ id }) => id },
+    unlessLost({ ...always, name: 'ROLE', text: paneRoleText }),
+    // Only another node can say what gossip thinks of a lost one.
+    { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
+    ...factColumns(nowMs).map((column) => (column.wideOnly ? column : unlessLost(column))),
+    { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
+  ];
+}
+
+const gossipColumn: Column<NodeRow> = {
+  name: 'GOSSIP',
+  align: 'left',
+  hideOrder: 10,
+  text: ({ gossip }) => gossip ?? '-',
+  tone: ({ gossip }) => gossipTone(gossip),
+};
+
+function factColumns(nowMs: number): readonly Column<NodeRow>[] {
+  return [
     numberColumn('APPLIED', 6, ({ appliedIndex }) => appliedIndex),
     {
       ...numberColumn('LAG', 11, ({ lag }) => lag),
@@ -212,27 +260,37 @@ export function nodeColumns({
     },
     { name: 'VER', align: 'left', hideOrder: 1, text: ({ version }) => version ?? '-' },
     { name: 'ADDR', align: 'left', hideOrder: 1, wideOnly: true, text: ({ addr }) => addr ?? '-' },
-    {
-      name: '',
-      align: 'left',
-      hideOrder: 6.5,
-      flexible: { min: 20 },
-      text: problemText,
-      tone: nodeTone,
-    },
   ];
 }
 
-/** The columns of the pane. */
-export function paneColumns({
-  nowMs,
-  charset,
-}: {
-  readonly cluster: { readonly atMs: number } | undefined;
-  readonly nowMs: number;
-  readonly charset: Charset;
-}): readonly Column<NodeRow>[] {
-  return nodeColumns({ connectedId: undefined, nowMs, charset });
+function isLost({ condition }: NodeRow): boolean {
+  return condition.type === 'lost';
+}
+
+function unlessLost(column: Column<NodeRow>): Column<NodeRow> {
+  return {
+    ...column,
+    text: (row) => (isLost(row) ? '-' : column.text(row)),
+    tone: (row) => (isLost(row) ? 'dim' : (column.tone?.(row) ?? 'normal')),
+    sortKey: (row) => (isLost(row) ? undefined : (column.sortKey ?? column.text)(row)),
+  };
+}
+
+/** A voter that answers the leader follows it, even if this client cannot ask it. */
+function paneRoleText(row: NodeRow): string {
+  return row.raft === 'voter' && (row.role ?? row.contactMs) === undefined ? '-' : roleText(row);
+}
+
+function remarkText({ condition }: NodeRow, nowMs: number): string {
+  if (condition.type !== 'lost') return condition.remark;
+  if (condition.heardAtMs === undefined) return 'does not answer';
+  const seconds = Math.max(Math.round((nowMs - condition.heardAtMs) / 1000), 1);
+  return `last heard ${spanText(seconds * 1000)} ago`;
+}
+
+function conditionTone({ condition, raft }: NodeRow): Tone {
+  if (condition.type === 'well') return raft === 'leader' ? 'leader' : 'normal';
+  return condition.type === 'lost' ? 'bad' : 'warning';
 }
 
 /** The symbol before the role. */

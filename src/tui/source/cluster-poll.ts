@@ -154,17 +154,27 @@ export class ClusterPoll {
   /** A change of leader, members or alarms is shown at once; numbers wait for the next second. */
   #publish(): void {
     if (this.#first === undefined) return;
+    const { events, load } = this.#context.stateOf();
     const results: PollResults = {
       first: this.#first,
       leader: this.#leader,
       nodes: this.#nodes,
       pool: this.#pool,
+      isStale: this.#failures > 0,
+      events: events.latest?.value,
+      load: load.latest?.value,
     };
     const cluster = clusterStateOf(results, Date.now());
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([
       ...[leaderId, term, alarms],
-      nodes.map(({ id, raft, gossip, problem }) => [id, raft, gossip, problem]),
+      nodes.map(({ id, raft, gossip, problem, condition }) => [
+        id,
+        raft,
+        gossip,
+        problem,
+        condition.type,
+      ]),
     ]);
     this.#context.updates.add(
       { type: 'cluster', cluster },

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../api/gen/messages.js';
-import type { NodeAnswers } from '../lists/nodes.ts';
+import { eventOf } from '../lists/events.ts';
+import { type NodeAnswers, paneColumns } from '../lists/nodes.ts';
 import { clusterStateOf, type PollResults } from './cluster-state.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);
@@ -89,6 +90,7 @@ describe('clusterStateOf', () => {
       drained: false,
       seenAtMs: nowMs - 500,
       problem: undefined,
+      condition: { type: 'trouble', remark: 'not ready' },
     });
   });
 
@@ -130,5 +132,66 @@ describe('clusterStateOf', () => {
       quorum: { voters: 3, healthy: 1, needed: 2, canLose: -1 },
       heard: { leaderAtMs: undefined },
     });
+  });
+});
+
+describe('the pane of nodes', () => {
+  function rowOf(id: string, results: PollResults): string {
+    const cluster = clusterStateOf(results, nowMs);
+    const row = cluster.nodes.find((node) => node.id === id);
+    return paneColumns({ cluster, nowMs, charset: 'unicode' })
+      .filter(({ name }) => ['', 'ROLE', 'GOSSIP', 'APPLIED', 'LAG', 'REMARK'].includes(name))
+      .map(({ text }) => row && text(row))
+      .join(' ');
+  }
+
+  it('shows no role and no numbers of a lost node', () => {
+    const members = [member('n10', 'failed')];
+    expect(rowOf('n10', heardOf({ members }))).toBe('✗ - failed - - last heard 3 s ago');
+  });
+
+  it('shows no leader when no node answers', () => {
+    const nodes = { n1: failed(answered(leader)), n2: failed(answered(follower)) };
+    const results = { ...heardOf({ first: leader, nodes }), isStale: true };
+    expect(rowOf('n1', results)).toBe('✗ - - - - last heard 1 s ago');
+  });
+
+  it('does not give up a node that answers the leader', () => {
+    const results = heardOf({ first: leader, nodes: { n2: failed(answered(follower)) } });
+    expect(rowOf('n2', results)).toBe('! follower alive 100 0 does not answer here');
+  });
+
+  it('takes from the leader itself since when it leads', () => {
+    const events = ['n2', 'n1'].map((nodeId, second) => {
+      const timeMs = new Date(2026, 0, 1, 14, 2, second).getTime();
+      return eventOf(
+        mokv.v1.ClusterEvent.create({ nodeId, timeMs, fields: { leader: 'n1', term: '7' } }),
+      );
+    });
+    const results = { ...heardOf({ nodes: { n1: answered({ ...leader, ready: true }) } }), events };
+    expect(rowOf('n1', results)).toBe('★ leader alive 100 0 leads since 14:02:01');
+  });
+
+  const alarms = [
+    { kind: 'behind', message: 'it is behind' },
+    { kind: 'disk-slow', message: 'its disk is slow' },
+  ];
+  it.each([
+    { cause: 'its disk is slow', own: { alarms } },
+    { cause: 'cut off from the leader', peer: { lastContactMs: 5000 } },
+    { cause: 'receives a snapshot', peer: { state: 'snapshot' } },
+    { cause: 'busy: its event loop is 300ms late', loopDelayUs: 300_000 },
+    { cause: '10 entries behind, far away: 180ms from n1', rttMs: 180 },
+    { cause: '10 entries behind' },
+  ])('says of a node that lags: $cause', ({ cause, own, peer, loopDelayUs = 0, rttMs = 1 }) => {
+    const peers = [{ id: 'n2', matchIndex: 90, lastContactMs: 5, behind: true, ...peer }];
+    const nodes = {
+      n1: answered({ ...leader, peers }),
+      n2: answered({ ...follower, ...own }, rttMs),
+    };
+    const bucket = { ...mokv.v1.StatsBucket.create({ loopDelayUs }), operations: [] };
+    const load = new Map([['n2', { nodeId: 'n2', buckets: [bucket, bucket, bucket] }]]);
+    const results = { ...heardOf({ nodes, members: [{ ...member('n2'), rttMs }] }), load };
+    expect(rowOf('n2', results)).toBe(`! follower alive 98 10 ${cause}`);
   });
 });

@@ -87,6 +87,7 @@ const aliveNode: NodeRow = {
   drained: false,
   seenAtMs: exampleNowMs,
   problem: undefined,
+  condition: { type: 'well', remark: 'leads since 12:01:02' },
 };
 
 const silentNode: NodeRow = {
@@ -109,6 +110,7 @@ const silentNode: NodeRow = {
   ready: undefined,
   drained: undefined,
   problem: 'does not answer',
+  condition: { type: 'lost', heardAtMs: exampleNowMs - 2100 },
 };
 
 const exampleNodes: readonly NodeRow[] = [
@@ -122,6 +124,7 @@ const exampleNodes: readonly NodeRow[] = [
     contactMs: 12,
     rtt: { type: 'measured', ms: 0.9 },
     operationsPerSecond: 640,
+    condition: { type: 'well', remark: '' },
   },
   silentNode,
   {
@@ -136,6 +139,7 @@ const exampleNodes: readonly NodeRow[] = [
     contactMs: undefined,
     rtt: { type: 'unknown' },
     problem: 'in gossip, not in raft',
+    condition: { type: 'trouble', remark: 'in gossip, not in raft' },
   },
 ];
 

@@ -1,0 +1,128 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import type { EventRow } from './events.ts';
+import { storyOf } from './story.ts';
+
+const startMs = new Date(2026, 0, 1, 14).getTime();
+const recorded = readFileSync(
+  new URL('../../../test/support/tui/recorded-events.txt', import.meta.url),
+  'utf8',
+)
+  .split('\n')
+  .filter((line) => /^\d/.test(line));
+
+it('tells of starts, failures, transfers, a lost quorum and changes of members', () => {
+  expect(told(recorded)).toMatchInlineSnapshot(`
+    [
+      "n1, n2, n3 started",
+      "n3 leads since 14:00:02",
+      "n3 stopped answering; n2 leads since 14:00:08, after 0.2 s without a leader",
+      "n3 started again",
+      "n2 stopped answering; n3 leads since 14:00:30, after 1.1 s without a leader",
+      "n2 was behind for a while",
+      "n2 answers again",
+      "n1 stopped answering",
+      "n1 started again",
+      "n1 stopped answering",
+      "n1 was behind for a while",
+      "n1 answers again",
+      "n3 handed leadership to n1, as anonymous asked",
+      "n1 was restarted; n2 took over as leader",
+      "n1 was stopped",
+      "n1 started again",
+      "n2 handed leadership to n1",
+      "n2 is drained, as anonymous asked",
+      "n2 is no longer drained, as anonymous asked",
+      "n1 lost its quorum",
+      "n2 stopped answering n1",
+      "n3 stopped answering n1",
+      "n2 started again",
+      "n1 leads since 14:02:13, after 16 s without a leader",
+      "n3 started again",
+      "n4 started",
+      "n4 joined as a voter",
+      "n4 was removed, as anonymous asked",
+    ]
+  `);
+});
+
+it('has each event behind exactly one line, wherever the events begin or end', () => {
+  const all = eventsOf(recorded);
+  for (const events of all.flatMap((_, at) => [all.slice(at), all.slice(0, at)])) {
+    const story = storyOf(events);
+    expect(story.flatMap((line) => line.events.map(({ id }) => id)).sort()).toEqual(
+      events.map(({ id }) => id).sort(),
+    );
+    expect(story.filter(({ text }) => /^$|undefined|NaN|Infinity/.test(text))).toEqual([]);
+  }
+});
+
+it('keeps the id of a line while it grows', () => {
+  const [before, after] = [8600, 15_000].map(
+    (ms) => storyOf(eventsOf(recorded).filter(({ timeMs }) => timeMs < startMs + ms))[0],
+  );
+  expect(before).toMatchObject({ id: after?.id, text: 'n1, n2 lost touch with the leader n3' });
+});
+
+it('claims no exact outage when older nodes do not say when they last heard the leader', () => {
+  const story = told(recorded.map((line) => line.replace(/&?silent_ms=\d+/, '')));
+  expect(story).toContain('n2 stopped answering; n3 leads since 14:00:30');
+  expect(story).toContain('n1 leads since 14:02:13, after over 16 s without a leader');
+});
+
+it('does not count the time for which one follower was cut off as an outage', () => {
+  expect(
+    told([
+      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
+      '5000|n3|leader|no leader||term=2&silent_ms=1000',
+      '9000|n3|leader|n1 leads term 2||term=2&leader=n1',
+      '20000|n3|leader|no leader||term=2&silent_ms=1000',
+      '90000|n2|leader|no leader||term=2&silent_ms=100',
+      '90200|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+    ]),
+  ).toEqual([
+    'n1 leads',
+    'n3 lost touch with the leader n1 for 5 s',
+    'n3 lost touch with the leader n1',
+    'n2 leads since 14:01:30, after 0.3 s without a leader',
+  ]);
+});
+
+it('counts repeats, ends alarms, and passes on what it does not know', () => {
+  expect(
+    told([
+      '1|n1|denied|user "a" was denied Get||user=a',
+      '2|n1|denied|user "b" was denied Get||user=b',
+      '3|n2|denied|user "a" was denied Set||user=a',
+      '4|n1|slow|a write took 600 ms',
+      '5|n1|slow|a write took 700 ms',
+      '6|n1|eclipse|it is dark|the moon',
+      '1000|n2|alarm|its disk is slow||kind=disk-slow&state=raised',
+      '9000|n2|alarm|ended: its disk is slow||kind=disk-slow&state=ended',
+    ]),
+  ).toEqual([
+    'user "b" was denied Get',
+    '2 denials, last: user "a" was denied Set',
+    '2 slow writes, last: n1: a write took 700 ms',
+    'it is dark (the moon)',
+    'ended after 8 s: n2: its disk is slow',
+  ]);
+});
+
+/** Both lists have the oldest first. */
+function told(lines: readonly string[]): string[] {
+  return storyOf(eventsOf(lines))
+    .map(({ text }) => text)
+    .reverse();
+}
+
+function eventsOf(lines: readonly string[]): EventRow[] {
+  return lines.toReversed().map((id) => {
+    const [ms, nodes = '', type = '', text = '', cause, fields] = id.split('|');
+    return {
+      ...{ id, timeMs: startMs + Number(ms), seenBy: nodes.split(','), type, text },
+      cause: cause || undefined,
+      fields: Object.fromEntries(new URLSearchParams(fields)),
+    };
+  });
+}
