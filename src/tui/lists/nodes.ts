@@ -215,7 +215,10 @@ export function paneColumns({
     unlessLost({ ...always, name: 'ROLE', text: paneRoleText }),
     // Only another node can say what gossip thinks of a lost one.
     { ...(cluster?.nodes.every(isLost) ? unlessLost(gossipColumn) : gossipColumn), hideOrder: 12 },
-    ...factColumns(nowMs).map((column) => (column.wideOnly ? column : unlessLost(column))),
+    // The remark tells of a long silence, so CONTACT gives way to the round trip.
+    ...factColumns(nowMs)
+      .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
+      .map((column) => (column.wideOnly ? column : unlessLost(column))),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
   ];
 }

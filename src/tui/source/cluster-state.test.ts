@@ -178,7 +178,7 @@ describe('the pane of nodes', () => {
   ];
   it.each([
     { cause: 'its disk is slow', own: { alarms } },
-    { cause: 'cut off from the leader', peer: { lastContactMs: 5000 } },
+    { cause: 'does not answer the leader', peer: { lastContactMs: 5000 } },
     { cause: 'receives a snapshot', peer: { state: 'snapshot' } },
     { cause: 'busy: its event loop is 300ms late', loopDelayUs: 300_000 },
     { cause: '10 entries behind, far away: 180ms from n1', rttMs: 180 },

@@ -146,7 +146,7 @@ function troubleOf(
   ];
   const alarm = alarms.find(({ severity }) => severity === 'critical') ?? alarms[0];
   if (alarm?.message) return alarm.message;
-  if (isSilent(member)) return 'cut off from the leader';
+  if (isSilent(member)) return 'does not answer the leader';
   if (raft !== null && own?.leaderId === '') return 'knows no leader';
   if (view.status.peers.some((peer) => peer.id === id && peer.state === 'snapshot'))
     return 'receives a snapshot';
