@@ -1,13 +1,17 @@
 import type { KvClient } from '../client/kv-client.ts';
+import type { RoutingOptions } from '../client/routing/routed-calls.ts';
 import type { HostPort } from '../shared/host-port.ts';
 
 /** Clients that outlive a command, one for each set of endpoints and certificates. */
 export class ClientPool {
   /** The address of the node that runs in the same process as the shell. */
   readonly home: HostPort | undefined;
+  /** Hears of the attempts of all these clients. */
+  readonly trace: RoutingOptions['trace'];
   readonly #clients = new Map<string, Promise<KvClient>>();
 
-  constructor(home?: HostPort) {
+  constructor(home?: HostPort, trace?: RoutingOptions['trace']) {
+    this.trace = trace;
     this.home = home;
   }
 

@@ -1,6 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import type { Command } from 'commander';
 import type { ZodType } from 'zod';
+import type { Line } from '../terminal/styled-text.ts';
 import { splitCommandLine } from './arguments/argv.ts';
 import { sortArguments } from './arguments/sort-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
@@ -9,7 +10,13 @@ import type { CommandKind } from './exit-codes.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
 
 type InputStream = Readable & { readonly isTTY?: boolean };
-export type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
+export type OutputStream = Writable & {
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+  readonly rows?: number;
+  /** Only on the screen of a shell that a person types in: writes escaped lines in their tones. */
+  readonly show?: ((lines: readonly Line[]) => Promise<void>) | undefined;
+};
 
 /**
  * Everything that a command may use of the process: no command exits, writes to the console or reads the environment

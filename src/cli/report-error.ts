@@ -1,6 +1,7 @@
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { jsonText } from '../shared/quoted.ts';
 import { escapeLine } from '../terminal/escape-control.ts';
+import { plain } from '../terminal/styled-text.ts';
 import type { CommandContext } from './command-context.ts';
 import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf, exitCodeOfBug } from './exit-codes.ts';
@@ -18,7 +19,12 @@ export async function reportError(
   report: Report,
 ): Promise<number> {
   const { text, exit } = errorReport(error, context.environment, report);
-  await write(context.stderr, text);
+  const { stderr } = context;
+  if (stderr.show === undefined || report.json) await write(stderr, text);
+  else {
+    const lines = text.trimEnd().split('\n');
+    await stderr.show(lines.map((line) => plain(line, line.startsWith('hint: ') ? 'dim' : 'bad')));
+  }
   return exit;
 }
 

@@ -9,6 +9,7 @@ const limits = {
 
 /** A string, which the end of the text may cut off, a punctuation mark, or a word. */
 const token = /"[^"\\]*(?:\\.?[^"\\]*)*"?|[[\]{},:]|[^ \t\r\n"[\]{},:]+/gs;
+const tokenOrBlanks = new RegExp(`${token.source}|\\s+`, 'gs');
 
 export function isJson(text: string): boolean {
   try {
@@ -57,6 +58,12 @@ export function jsonLines(json: string, width: number): readonly Line[] {
   return lines;
 }
 
+/** Colours a piece of JSON as it stands. */
+export function jsonSpans(json: string): Line {
+  const tokens = json.match(tokenOrBlanks) ?? [];
+  return tokens.map((text, at) => ({ text, tone: toneAt(tokens, at) }));
+}
+
 /** A line takes a name, its value and a comma, or ends after the bracket of a value that is too long. */
 function lineEnd(tokens: readonly string[], start: number, cells: number): number {
   const value = tokens[start + 1] === ':' ? start + 2 : start;
@@ -89,7 +96,7 @@ function hasBlankBefore(tokens: readonly string[], at: number): boolean {
 function toneAt(tokens: readonly string[], at: number): Tone {
   const first = tokens[at]?.charAt(0) ?? '';
   if (first === '"') return tokens[at + 1] === ':' ? 'name' : 'string';
-  return '[]{},:'.includes(first) ? 'normal' : 'literal';
+  return '[]{},: '.includes(first) ? 'normal' : 'literal';
 }
 
 function opens(text: string | undefined): boolean {

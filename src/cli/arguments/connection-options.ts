@@ -7,9 +7,9 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
+import type { ClientOptions, KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
-import type { AttemptTrace, RoutingOptions } from '../../client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { formatRtt } from '../../shared/quantity.ts';
@@ -101,12 +101,16 @@ async function withOpenClient<Result>(
   use: (client: KvClient) => Promise<Result>,
 ): Promise<Result> {
   const { environment, clients } = context;
+  const traceAloud = (attempt: AttemptTrace): void => {
+    clients?.trace?.(attempt);
+    context.stderr.write(traceLine(attempt));
+  };
   const open = async (): Promise<KvClient> =>
     openClient(await resolveConnection(environment, options), {
       home: clients?.home,
-      trace: options.verbose
-        ? (attempt) => void context.stderr.write(traceLine(attempt))
-        : undefined,
+      trace: options.verbose ? traceAloud : clients?.trace,
+      // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
+      pipeline: clients?.trace === undefined,
     });
   const client = await (clients?.open(targetName(environment, options), open) ?? open());
   try {
@@ -160,7 +164,7 @@ const flagNames = {
 /** Loads the client library, which no command needs before, and opens a client. The caller closes it. */
 async function openClient(
   { endpoints, clusterId, security }: ResolvedConnection,
-  options: RoutingOptions,
+  options: ClientOptions,
 ): Promise<KvClient> {
   const [{ optionNames }, { readSecurity }, { KvClient }] = await Promise.all([
     import('../../client/option-names.ts'),

@@ -1,7 +1,9 @@
 import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { jsonText } from '../../shared/quoted.ts';
+import { plain } from '../../terminal/styled-text.ts';
 import type { OutputStream } from '../command-context.ts';
 import { isJson } from '../output/output.ts';
+import type { AlignedRows } from '../output/shown-output.ts';
 import {
   keyFields,
   metaFields,
@@ -69,6 +71,17 @@ export function renderChange(
     Buffer.from(renderValue(change.item.value, options, stdout)),
     Buffer.from(end),
   ]);
+}
+
+/** The same fields as a row. */
+export function addChange(rows: AlignedRows, change: KeyChange): Promise<void> {
+  const cells = [
+    ...plain(`${revisionOf(change)}`, 'dim'),
+    ...plain(change.type),
+    ...plain(keyOf(change), 'strong'),
+  ];
+  if (change.type === 'set') return rows.add(cells, change.item.value);
+  return rows.add(cells, change.isExpired ? 'expired' : '');
 }
 
 function recordOf(change: KeyChange): object {

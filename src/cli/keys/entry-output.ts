@@ -1,8 +1,12 @@
+import { count } from '../../shared/quantity.ts';
 import { jsonText } from '../../shared/quoted.ts';
+import { plain } from '../../terminal/styled-text.ts';
 import { ageField } from '../arguments/consistency-option.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { BufferedOutput, isJson } from '../output/output.ts';
+import type { AlignedRows } from '../output/shown-output.ts';
 import {
+  alignedRows,
   expiryText,
   keyFields,
   metaFields,
@@ -27,15 +31,17 @@ export async function printEntries(
   const { stdout } = context;
   const output = new BufferedOutput(stdout);
   const leftOut = new LeftOutKeys(context, options);
+  const rows = options.values || options.meta ? await alignedRows(options, stdout) : undefined;
   let printed = 0;
   try {
     for await (const entry of entries) {
       if (!(await leftOut.admits(partsOf(entry, options)))) continue;
-      await output.add(renderEntry(entry, options, stdout));
+      if (rows !== undefined) await addRow(rows, entry, options);
+      else await output.add(renderEntry(entry, options, stdout));
       printed += 1;
     }
   } finally {
-    await output.flush();
+    await (rows ?? output).flush();
   }
   leftOut.end();
   return printed;
@@ -45,6 +51,16 @@ function partsOf(entry: ListedEntry, { values, meta }: EntryOutputOptions): KeyR
   if (entry.type === 'group') return { key: entry.prefix };
   const { key, rawKey, value } = entry;
   return { key, rawKey, hasFields: values || meta, value: values && !meta ? value : undefined };
+}
+
+function addRow(rows: AlignedRows, entry: ListedEntry, options: EntryOutputOptions): Promise<void> {
+  if (entry.type === 'group')
+    return rows.add(plain(entry.prefix, 'strong'), count(entry.keys, 'key'));
+  const { value, meta } = entry;
+  const key = plain(entry.key, 'strong');
+  if (!options.meta || meta === undefined) return rows.add(key, value);
+  const cells = [...key, ...plain(`rev ${meta.modRevision}`), ...plain(`version ${meta.version}`)];
+  return rows.add(cells, `expires ${expiryText(meta)}`);
 }
 
 function renderEntry(

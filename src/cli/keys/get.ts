@@ -21,7 +21,7 @@ import {
   addValueOutputOptions,
   expiryText,
   type ItemMeta,
-  renderValue,
+  printValue,
 } from '../output/value-output.ts';
 import { type EntryOutputOptions, printEntries } from './entry-output.ts';
 import {
@@ -154,8 +154,7 @@ async function printAlone(
   { value, meta }: Found,
 ): Promise<void> {
   if (options.meta && meta !== undefined) return write(stdout, metaText(meta, value));
-  const rendered = renderValue(value, options, stdout);
-  await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
+  await printValue(value, options, stdout);
 }
 
 function metaText(meta: ItemMeta, { length }: Uint8Array): string {

@@ -13,8 +13,15 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { addValueOutputOptions } from '../output/value-output.ts';
-import { changesOf, type KeyChange, keyOf, partsOf, renderChange } from './change-output.ts';
+import { addValueOutputOptions, alignedRows } from '../output/value-output.ts';
+import {
+  addChange,
+  changesOf,
+  type KeyChange,
+  keyOf,
+  partsOf,
+  renderChange,
+} from './change-output.ts';
 import { contactNotes } from './contact-notes.ts';
 import {
   addSelectionOptions,
@@ -65,6 +72,7 @@ async function history(
   const isSelected = selection ? keyTest(selection) : () => true;
   const { stdout } = context;
   const leftOut = new LeftOutKeys(context, options);
+  const rows = await alignedRows(options, stdout);
   let isEmpty = true;
   const from = await withClient(context, options, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
@@ -74,11 +82,12 @@ async function history(
     for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
       if (!isSelected(keyOf(change))) continue;
       isEmpty = false;
-      if (await leftOut.admits(partsOf(change)))
+      if (rows !== undefined) await addChange(rows, change);
+      else if (await leftOut.admits(partsOf(change)))
         await write(stdout, renderChange(change, options, stdout));
     }
     return oldest;
-  });
+  }).finally(() => rows?.flush());
   if (isEmpty) {
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
     const hint = patternHint('history', selection?.range.prefix ?? key ?? '');

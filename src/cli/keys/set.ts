@@ -21,9 +21,9 @@ import {
 } from '../arguments/write-options.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
-import { isJson, printNote, printResult, write } from '../output/output.ts';
+import { isJson, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { metaFields, renderValue, valueFields } from '../output/value-output.ts';
+import { metaFields, printValue, valueFields } from '../output/value-output.ts';
 
 interface SetOptions extends ClientCommandOptions, RequestIdOptions {
   readonly base64?: boolean;
@@ -177,9 +177,8 @@ async function print(
   const { stdout } = context;
   if (options.prev && !isJson(options.output)) {
     if (previous === undefined) return printNote(context, options, `${quoted(key)} is new`);
-    const rendered = renderValue(previous.value, {}, stdout);
-    await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
-    return;
+    // The --base64 of this command is about its input.
+    return printValue(previous.value, { ...options, base64: false }, stdout);
   }
   const known = revision === 0 ? {} : { rev: revision, created };
   const record = { key, ...known, ...previousField(previous) };

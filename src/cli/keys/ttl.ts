@@ -4,6 +4,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { count, formatTtl } from '../../shared/quantity.ts';
 import { jsonText } from '../../shared/quoted.ts';
+import { plain } from '../../terminal/styled-text.ts';
 import { addConfirmOptions, type ConfirmOptions, requireAnswer } from '../arguments/confirm.ts';
 import {
   addConnectionOptions,
@@ -22,7 +23,7 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { BufferedOutput, isJson, printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { renderKey } from '../output/value-output.ts';
+import { alignedRows, renderKey } from '../output/value-output.ts';
 import { changeSelected } from './change-selected.ts';
 import {
   addSelectionOptions,
@@ -189,6 +190,7 @@ async function showSelected(
   const { stdout } = context;
   const output = new BufferedOutput(stdout);
   const leftOut = new LeftOutKeys(context, options);
+  const rows = await alignedRows(options, stdout);
   let leases: LeaseTimes | undefined;
   let isEmpty = true;
   await withClient(context, options, async (client, call) => {
@@ -199,10 +201,11 @@ async function showSelected(
       if (item.leaseId !== 0) leases ??= await leaseTimes(client, call);
       const { text, record } = answerOf(item, leases ?? noLeases);
       const line = `${renderKey(item.key, options, stdout)}\t${text}`;
-      await output.add(`${isJson(options.output) ? jsonText(record) : line}\n`);
+      if (rows !== undefined) await rows.add(plain(item.key, 'strong'), text);
+      else await output.add(`${isJson(options.output) ? jsonText(record) : line}\n`);
       isEmpty = false;
     }
-  }).finally(() => output.flush());
+  }).finally(() => (rows ?? output).flush());
   leftOut.end();
   if (isEmpty) throw noneSelected('ttl', selection);
 }

@@ -3,9 +3,11 @@ import { type Command, Option } from 'commander';
 import type { Item } from '../../client/kv-api.ts';
 import { formatContact } from '../../shared/quantity.ts';
 import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
+import { plain, textOf } from '../../terminal/styled-text.ts';
 import type { OutputStream } from '../command-context.ts';
-import type { OutputOptions } from './output.ts';
+import { type OutputOptions, write } from './output.ts';
 import { addFormatFlag } from './output-options.ts';
+import type { AlignedRows, ShellScreen } from './shown-output.ts';
 
 export interface ValueOutputOptions extends OutputOptions {
   readonly base64?: boolean;
@@ -20,6 +22,42 @@ export function addValueOutputOptions(command: Command): Command {
   const notWith = ['raw', 'json', 'output'];
   command.addOption(new Option('--base64', 'values as Base64').conflicts([...notWith, 'hex']));
   return command.addOption(new Option('--hex', 'values as hexadecimal').conflicts(notWith));
+}
+
+/** Undefined unless a person reads stdout in a shell, and has asked for no format. */
+function screenOf(
+  { show, columns = 80 }: OutputStream,
+  { output, base64, hex, color }: ValueOutputOptions,
+): ShellScreen | undefined {
+  if (show === undefined || output !== undefined || base64 || hex) return undefined;
+  if (color !== 'never') return { show, columns };
+  return { show: (lines) => show(lines.map((line) => plain(textOf(line)))), columns };
+}
+
+/** Prints a value that stands alone. Only a shell loads the code that formats it. */
+export async function printValue(
+  value: Uint8Array,
+  options: ValueOutputOptions,
+  stdout: OutputStream,
+): Promise<void> {
+  const screen = screenOf(stdout, options);
+  if (screen !== undefined) {
+    const { showValue } = await import('./shown-output.ts');
+    return showValue(screen, value);
+  }
+  const rendered = renderValue(value, options, stdout);
+  await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
+}
+
+/** Undefined where fields stand between tabs. */
+export async function alignedRows(
+  options: ValueOutputOptions & { readonly null?: boolean },
+  stdout: OutputStream,
+): Promise<AlignedRows | undefined> {
+  const screen = screenOf(stdout, options);
+  if (screen === undefined || options.null) return undefined;
+  const shown = await import('./shown-output.ts');
+  return new shown.AlignedRows(screen);
 }
 
 /** Renders a value for stdout: as its exact bytes or, for a terminal, with escaped control characters. */

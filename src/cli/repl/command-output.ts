@@ -54,7 +54,17 @@ export class SeparatedOutput {
     if (this.#joined?.[0] !== signal) {
       this.#joined = [signal, AbortSignal.any([signal, this.#failed.signal])];
     }
-    return { stdout: data, stderr: messages, signal: this.#joined[1] };
+    return {
+      stdout: Object.assign(data, { show: this.#onNewLine(stdout) }),
+      stderr: Object.assign(messages, {
+        show: this.#isMixed ? this.#onNewLine(stderr) : stderr.show,
+      }),
+      signal: this.#joined[1],
+    };
+  }
+
+  #onNewLine({ show }: OutputStream): OutputStream['show'] {
+    return show && ((lines) => this.endLine().then(() => show(lines)));
   }
 
   async endLine(): Promise<void> {

@@ -2,7 +2,8 @@ import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
 import { FakeServer, makeIdentities } from '../../../test/support/cli/fake-server.ts';
-import { textOf } from '../../terminal/styled-text.ts';
+import type { LineTerminal } from '../../terminal/command-shell.ts';
+import { type Line, textOf } from '../../terminal/styled-text.ts';
 import { openCommandShell } from './run-line.ts';
 
 let home: string;
@@ -18,7 +19,7 @@ afterAll(async () => {
   await rm(home, { recursive: true });
 });
 
-async function run(line: string, mayWrite = false) {
+async function run(line: string, mayWrite = false, terminal: Partial<LineTerminal> = {}) {
   const environment = { home, endpoints: server.endpoint };
   const shell = await openCommandShell(commandContext([], { environment }));
   const lines: string[] = [];
@@ -29,6 +30,7 @@ async function run(line: string, mayWrite = false) {
     onLine: (one) => lines.push(textOf(one)),
     onAttempt: () => undefined,
     ask: async () => 'n',
+    ...terminal,
   });
   await shell.close();
   return { exit, lines };
@@ -38,6 +40,36 @@ describe('a line of the shell', () => {
   it('runs with what it prints line by line', async () => {
     server.items.set('a', Buffer.from('one\n\x1b[2Jtwo'));
     expect(await run('get a')).toEqual({ exit: 0, lines: ['one', '\\x1b[2Jtwo'] });
+  });
+
+  it('gives tones to notes, values and errors', async () => {
+    server.items.set('j', Buffer.from('{"a":1}'));
+    const lines: Line[] = [];
+    await run('kv get j; get gone', false, { onLine: (line) => lines.push(line) });
+    expect(lines.flat().filter(({ tone }) => tone !== 'normal')).toEqual([
+      { text: '= get j', tone: 'dim' },
+      { text: '"a"', tone: 'name' },
+      { text: '1', tone: 'literal' },
+      { text: 'mokv: key "gone" not found', tone: 'bad' },
+    ]);
+    expect((await run('get j; get j --raw; get j -o plain')).lines.join('')).toBe(
+      '{ "a": 1 }{"a":1}{"a":1}',
+    );
+  });
+
+  it('has one aligned row for each key', async () => {
+    server.items.set('r/a', Buffer.from(`one\n\x1b${'x'.repeat(99)}`));
+    server.items.set('r/値値', Buffer.of(0xff));
+    expect((await run('get r/a r/値値', false, { columns: 26 })).lines).toEqual([
+      'r/a     one \\x1bxxxxxxxxx…',
+      'r/値値  1 byte of no text',
+    ]);
+  });
+
+  it('tells of its own attempts, and of no others', async () => {
+    const attempts: string[] = [];
+    await run('set t 1; get t -v', true, { onAttempt: ({ method }) => attempts.push(method) });
+    expect(attempts).toEqual(['/api.KV/Set', '/api.KV/Get']);
   });
 
   it('goes on behind ; up to the first failure', async () => {
@@ -52,7 +84,8 @@ describe('a line of the shell', () => {
     const { exit, lines } = await run('set c 1');
     expect([exit, lines.join()]).toEqual([2, expect.stringContaining('W allows changes')]);
     expect((await run('.READONLY off; set c 1')).lines).toEqual([
-      'mokv: in here, W allows and forbids changes',
+      'mokv: .readonly has no effect in the dashboard',
+      'hint: W allows changes',
     ]);
     expect(server.items.has('c')).toBe(false);
     expect((await run('set c 1', true)).exit).toBe(0);

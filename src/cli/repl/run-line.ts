@@ -6,7 +6,10 @@ import { quoted } from '../../shared/quoted.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
 import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
-import { plain } from '../../terminal/styled-text.ts';
+import { type Line, plain, type Tone } from '../../terminal/styled-text.ts';
+import { expandTabs } from '../../terminal/terminal-text.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { withoutAddedLineEnd } from '../keys/edit.ts';
 import { runEditor } from '../keys/run-editor.ts';
@@ -19,6 +22,7 @@ import { defaultSettings } from './settings.ts';
 const limits = {
   /** The user can type on meanwhile, so Tab may wait longer than in the shell. */
   completionMs: 2000,
+  connectMs: 2000,
 } as const;
 
 /** Stays with the cluster on the screen, and leaves the terminal to the dashboard. */
@@ -40,7 +44,8 @@ class DashboardSession extends Session {
 
 export async function openCommandShell(outer: CommandContext): Promise<CommandShell> {
   let terminal: LineTerminal | undefined;
-  const [stdout, stderr] = [new LineStream(() => terminal), new LineStream(() => terminal)];
+  const stdout = new LineStream(() => terminal, 'normal');
+  const stderr = new LineStream(() => terminal, 'dim');
   // Without colours, and without progress bars, which move the cursor.
   const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
   const settings = defaultSettings();
@@ -58,24 +63,31 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
     connection: await resolveConnection(environment, {}),
     settings,
     home: undefined,
+    trace: (attempt) => terminal?.onAttempt(attempt),
     isInteractive: false,
     readOnlyHint: () => terminal?.readOnlyHint,
     saveSettings: async () => {
       if (settings.readonly === readonly()) return;
       settings.readonly = readonly();
-      throw new MokvError('USAGE', 'in here, W allows and forbids changes');
+      throw new MokvError('USAGE', '.readonly has no effect in the dashboard', {
+        hint: terminal?.readOnlyHint,
+      });
     },
     clearScreen: () => undefined,
   });
   const closing = new AbortController();
+  const stopConnecting = connectAhead(session.context);
+  // Completion has clients of its own, whose attempts belong to no line.
+  const clients = new ClientPool();
   return {
     history: await openHistory(outer),
     run: async (line, given) => {
       const { commands, open } = splitText(line);
       if (open !== undefined) {
-        given.onLine(plain(`mokv: ${open} is not closed`));
+        given.onLine(plain(`mokv: ${open} is not closed`, 'bad'));
         return 2;
       }
+      await stopConnecting();
       terminal = given;
       settings.readonly = readonly();
       try {
@@ -84,21 +96,43 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
           AbortSignal.any([given.signal, closing.signal]),
         );
       } finally {
+        await session.endLine();
         for (const stream of [stdout, stderr]) stream.endLine();
         if (session.isInTransaction)
-          given.onLine(plain('mokv: not sent yet: exec sends the transaction, discard forgets it'));
+          given.onLine(
+            plain('mokv: not sent yet: exec sends the transaction, discard forgets it', 'dim'),
+          );
         terminal = undefined;
       }
     },
     // The signal of the session is that of the last line, which may have been stopped.
     complete: (line) =>
-      completeLine({ ...session.context, signal: closing.signal }, line, limits.completionMs),
+      completeLine(
+        { ...session.context, clients, signal: closing.signal },
+        line,
+        limits.completionMs,
+      ),
     hint: (line) => hintFor(session.context, line),
     edit: (path, before) => editFile(outer, path, before),
-    close: () => {
+    close: async () => {
       closing.abort('SIGTERM');
-      return session.close();
+      await stopConnecting();
+      await Promise.all([session.close(), clients.close()]);
     },
+  };
+}
+
+/** Lets the picker learn the nodes before the first line. @returns a function that ends the call. */
+function connectAhead(context: CommandContext): () => Promise<unknown> {
+  const stop = new AbortController();
+  const options = { timeout: limits.connectMs };
+  // A line that meets the same failure reports it.
+  const ended = withClient({ ...context, signal: stop.signal }, options, (client, call) =>
+    client.getServers(call),
+  ).catch(() => undefined);
+  return () => {
+    stop.abort();
+    return ended;
   };
 }
 
@@ -142,11 +176,13 @@ async function openHistory({ environment }: CommandContext): Promise<History> {
 class LineStream extends Writable implements OutputStream {
   readonly isTTY = true;
   readonly #terminal: () => LineTerminal | undefined;
+  readonly #tone: Tone;
   readonly #decoder = new StringDecoder('utf8');
   #begun = '';
 
-  constructor(terminal: () => LineTerminal | undefined) {
+  constructor(terminal: () => LineTerminal | undefined, tone: Tone) {
     super();
+    this.#tone = tone;
     this.#terminal = terminal;
   }
 
@@ -154,16 +190,20 @@ class LineStream extends Writable implements OutputStream {
     return this.#terminal()?.columns ?? 80;
   }
 
+  readonly show = async (lines: readonly Line[]): Promise<void> => {
+    for (const line of lines) this.#terminal()?.onLine(line);
+  };
+
   /** Passes on a last line that has no line end. */
   endLine(): void {
-    if (this.#begun !== '') this.#terminal()?.onLine(plain(this.#begun));
+    if (this.#begun !== '') this.#terminal()?.onLine(plain(expandTabs(this.#begun), this.#tone));
     this.#begun = '';
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
     const lines = (this.#begun + this.#decoder.write(chunk)).split('\n');
     this.#begun = lines.pop() ?? '';
-    for (const line of lines) this.#terminal()?.onLine(plain(line));
+    for (const line of lines) this.#terminal()?.onLine(plain(expandTabs(line), this.#tone));
     done();
   }
 }

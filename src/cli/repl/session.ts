@@ -50,6 +50,7 @@ interface SessionOptions {
   readonly settings: Settings;
   /** The address of the node that runs in this process. */
   readonly home: HostPort | undefined;
+  readonly trace?: ClientPool['trace'];
   /** Whether a user types the commands. */
   readonly isInteractive: boolean;
   /** How the user allows changes, if not with `.readonly off`. */
@@ -77,7 +78,7 @@ export class Session implements Shell {
   constructor(options: SessionOptions) {
     this.#options = options;
     this.settings = options.settings;
-    this.clients = new ClientPool(options.home);
+    this.clients = new ClientPool(options.home, options.trace);
     this.#environment = options.environment;
     this.#connection = options.connection;
     this.#signal = options.context.signal;
@@ -134,8 +135,13 @@ export class Session implements Shell {
       exit = await this.#runWords(words);
       if (exit !== 0 || this.#isOver) break;
     }
-    if (this.#options.isInteractive) await this.#screen.endLine();
+    if (this.#options.isInteractive) await this.endLine();
     return exit;
+  }
+
+  /** Ends the line of a value that has no line end. */
+  endLine(): Promise<void> {
+    return this.#screen.endLine();
   }
 
   /** Runs the commands of a script as its text arrives. */

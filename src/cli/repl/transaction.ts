@@ -11,7 +11,7 @@ import { sortArguments } from '../arguments/sort-arguments.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
 import { isJson, isOutputFormat, write } from '../output/output.ts';
-import { renderValue, valueFields } from '../output/value-output.ts';
+import { printValue, renderValue, valueFields } from '../output/value-output.ts';
 
 const limits = {
   timeoutMs: 5000,
@@ -171,6 +171,8 @@ async function print(
   }
   switch (result.type) {
     case 'get':
+      if (stdout.show && environment.output === undefined)
+        return printValue(result.value, {}, stdout);
       await write(stdout, renderValue(result.value, {}, stdout));
       return write(stdout, '\n');
     case 'failure':

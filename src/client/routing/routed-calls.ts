@@ -61,6 +61,8 @@ export interface AttemptTrace {
   /** The gRPC method, e.g. `/api.KV/Set`. What is issued together goes in one `/mokv.v1.KV/Pipeline`. */
   readonly method: string;
   readonly server: string;
+  /** The id of the node there, once the cluster has listed that address. */
+  readonly nodeId?: string | undefined;
   /** From the decision to go there to the answer, with the connection when that had to be made. */
   readonly ms: number;
   /** What it failed with. */
@@ -325,7 +327,13 @@ export class RoutedCalls {
 
   #trace(method: string, server: string, begun: number, failure?: MokvError): void {
     try {
-      this.#options.trace?.({ method, server, ms: performance.now() - begun, failure });
+      this.#options.trace?.({
+        method,
+        server,
+        nodeId: this.#table.idOf(server),
+        ms: performance.now() - begun,
+        failure,
+      });
     } catch (error) {
       // The listener failed, and not the call.
       throwUncaught(error);

@@ -3,7 +3,7 @@ import { RepeatedTask } from '../../shared/repeated-task.ts';
 import type { ConnectionPool } from '../connection/connection-pool.ts';
 import { errorOfCall, readErrorOf } from './call-errors.ts';
 import type { StateReport } from './client-state.ts';
-import type { ServerTable } from './server-table.ts';
+import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
   /** After the first answer: a program that makes one call and ends needs no list. */
@@ -15,11 +15,6 @@ const limits = {
   pauseMs: 200,
   answerMs: 1000,
 } as const;
-
-interface ListedServer {
-  readonly address: string;
-  readonly isLeader: boolean;
-}
 
 /**
  * Keeps the table of servers up to date: queries all of them at once for the list of servers, in the background, and
@@ -108,7 +103,8 @@ export class ServerDiscovery {
       }
       this.#table.measured(address, performance.now() - sentAt);
       this.#table.reached(address);
-      return servers.map(({ rpcAddr, isLeader }) => ({
+      return servers.map(({ id, rpcAddr, isLeader }) => ({
+        id: id || undefined,
         address: rpcAddr ?? '',
         isLeader: isLeader ?? false,
       }));

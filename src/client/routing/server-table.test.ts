@@ -16,6 +16,13 @@ describe('ServerTable', () => {
     expect(addressesOf(table)).toEqual(['c:1', 'seed:1']);
   });
 
+  it('knows the ids of listed servers, also under the name localhost', () => {
+    const { table } = tableAt(0);
+    table.list([{ id: 'n1', address: '127.0.0.1:1', isLeader: true }]);
+    const ids = ['127.0.0.1:1', 'localhost:1', 'seed:1'].map((address) => table.idOf(address));
+    expect(ids).toEqual(['n1', 'n1', undefined]);
+  });
+
   it('ignores what is no address', () => {
     const { table } = tableAt(0);
     table.list([{ address: 'not an address', isLeader: true }]);

@@ -30,7 +30,14 @@ export interface KnownServer {
   readonly inFlight: number;
 }
 
+export interface ListedServer {
+  readonly id?: string | undefined;
+  readonly address: string;
+  readonly isLeader: boolean;
+}
+
 interface ServerState {
+  id?: string | undefined;
   readonly endpoint: HostPort;
   isListed: boolean;
   isReached: boolean;
@@ -94,6 +101,12 @@ export class ServerTable {
     }));
   }
 
+  /** Of the other names that a seed may have for a listed server, only localhost is known. */
+  idOf(address: string): string | undefined {
+    const numeric = address.replace(/^localhost:/, '127.0.0.1:');
+    return this.#servers.get(address)?.id ?? this.#servers.get(numeric)?.id;
+  }
+
   endpointOf(address: string): HostPort | undefined {
     return this.#servers.get(address)?.endpoint;
   }
@@ -102,20 +115,23 @@ export class ServerTable {
    * Takes over the list that a server gave, and forgets servers that are neither on it nor seeds. @returns whether
    * there are new ones.
    */
-  list(servers: readonly { readonly address: string; readonly isLeader: boolean }[]): boolean {
+  list(servers: readonly ListedServer[]): boolean {
     const { size } = this.#servers;
     const addresses = new Set<string>();
-    for (const { address, isLeader } of servers.slice(0, limits.serversMax)) {
+    for (const { id, address, isLeader } of servers.slice(0, limits.serversMax)) {
       const endpoint = parseHostPort(address);
       if (endpoint === undefined) continue;
       addresses.add(formatHostPort(endpoint));
-      this.#add(endpoint).isListed = true;
+      const state = this.#add(endpoint);
+      state.isListed = true;
+      state.id = id;
       if (isLeader) this.#leader = formatHostPort(endpoint);
     }
     const hasNew = this.#servers.size > size;
     for (const [address, state] of this.#servers) {
       if (addresses.has(address)) continue;
       state.isListed = false;
+      state.id = undefined;
       if (!this.#seeds.has(address) && address !== this.#leader) this.#servers.delete(address);
     }
     return hasNew;
