@@ -101,6 +101,7 @@ const ofRead: ChecksOf<ReadOptions> = { ...ofList, revision: orEndless(isWholeNu
 const ofRange: ChecksOf<RangeOptions> = {
   ...{ ...ofRead, limit: isLimit, reverse: isBoolean, keysOnly: isBoolean },
   ...{ delimiter: isText, match: isText, ignoreCase: isBoolean },
+  ...{ softDelimiter: isText, valueContains: isText, valueBytesMax: isWholeNumber },
 };
 const ofContact: ChecksOf<ContactListeners> = { onOutOfTouch: isFunction, onInTouch: isFunction };
 const ofWatch: ChecksOf<WatchOptions> = {
@@ -122,7 +123,7 @@ const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
 };
 
 /** A call that ignored one of these would take all keys for those that match. */
-const ofPatterns = ['match', 'ignoreCase'];
+const ofPatterns = ['match', 'ignoreCase', 'valueContains'];
 
 /** A write that ignored one of these would do more than was meant. */
 const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];

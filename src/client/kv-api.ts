@@ -36,6 +36,8 @@ export interface Item {
   /** Only of a key that is not UTF-8, as etcd's API can write them. `key` has U+FFFD then, and does not name it. */
   readonly rawKey?: Uint8Array;
   readonly value: Uint8Array;
+  /** The size of the whole value, only when `valueBytesMax` has cut it. */
+  readonly valueBytes?: number;
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
@@ -119,7 +121,9 @@ export interface MatchOptions extends ReadOptions {
    * any other, and a backslash takes the next character as it is. Limits, groups and counts are of the keys that match.
    */
   readonly match?: string | undefined;
-  /** Whether `match` takes letters in either case. */
+  /** Only keys whose value has this text, of at most 256 bytes. */
+  readonly valueContains?: string | undefined;
+  /** Whether `match` and `valueContains` take letters in either case. */
   readonly ignoreCase?: boolean | undefined;
 }
 
@@ -129,6 +133,10 @@ export interface RangeOptions extends MatchOptions {
   readonly keysOnly?: boolean | undefined;
   /** Keys that have this text after the prefix come as one group for each text up to it. */
   readonly delimiter?: string | undefined;
+  /** A second delimiter, which makes no group of a single key. Older servers ignore it. */
+  readonly softDelimiter?: string | undefined;
+  /** Cuts longer values to this size. Older servers ignore it. */
+  readonly valueBytesMax?: number | undefined;
 }
 
 export type RangeEntry =

@@ -37,6 +37,15 @@ export function compilePattern(
   };
 }
 
+/** Tests whether a value has a text in it. Upper case, unlike lower, does not depend on a letter's place in a word. */
+export function compileContains(
+  text: string,
+  { ignoreCase }: PatternOptions,
+): (value: string) => boolean {
+  const upper = text.toUpperCase();
+  return (value) => (ignoreCase ? value.toUpperCase().includes(upper) : value.includes(text));
+}
+
 /** A text with which every matching key begins, byte for byte. */
 export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = {}): string {
   // U+FFFD also stands for the bytes of a key that are not UTF-8.

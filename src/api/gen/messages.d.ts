@@ -161,6 +161,9 @@ export namespace api {
 
         /** Item remainingMs */
         remainingMs?: (number|null);
+
+        /** Item valueBytes */
+        valueBytes?: (number|null);
     }
 
     /** Represents an Item. */
@@ -198,6 +201,9 @@ export namespace api {
 
         /** Item remainingMs. */
         public remainingMs?: (number|null);
+
+        /** Item valueBytes. */
+        public valueBytes?: (number|null);
 
         /**
          * Creates a new Item instance using the specified properties.
@@ -921,6 +927,15 @@ export namespace mokv {
 
             /** RangeRequest ignoreCase */
             ignoreCase?: (boolean|null);
+
+            /** RangeRequest valueContains */
+            valueContains?: (string|null);
+
+            /** RangeRequest valueBytesMax */
+            valueBytesMax?: (number|null);
+
+            /** RangeRequest softDelimiter */
+            softDelimiter?: (string|null);
         }
 
         /** Represents a RangeRequest. */
@@ -964,6 +979,15 @@ export namespace mokv {
 
             /** RangeRequest ignoreCase. */
             public ignoreCase: boolean;
+
+            /** RangeRequest valueContains. */
+            public valueContains: string;
+
+            /** RangeRequest valueBytesMax. */
+            public valueBytesMax: number;
+
+            /** RangeRequest softDelimiter. */
+            public softDelimiter: string;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.
@@ -1017,6 +1041,9 @@ export namespace mokv {
 
             /** RangeResponse matched */
             matched?: (boolean|null);
+
+            /** RangeResponse valueMatched */
+            valueMatched?: (boolean|null);
         }
 
         /** Represents a RangeResponse. */
@@ -1051,6 +1078,9 @@ export namespace mokv {
 
             /** RangeResponse matched. */
             public matched: boolean;
+
+            /** RangeResponse valueMatched. */
+            public valueMatched: boolean;
 
             /**
              * Creates a new RangeResponse instance using the specified properties.

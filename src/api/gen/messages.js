@@ -373,6 +373,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [leaseId] Item leaseId
          * @property {Uint8Array|null} [rawKey] Item rawKey
          * @property {number|null} [remainingMs] Item remainingMs
+         * @property {number|null} [valueBytes] Item valueBytes
          */
 
         /**
@@ -462,6 +463,14 @@ export const api = $root.api = (() => {
          */
         Item.prototype.remainingMs = null;
 
+        /**
+         * Item valueBytes.
+         * @member {number|null|undefined} valueBytes
+         * @memberof api.Item
+         * @instance
+         */
+        Item.prototype.valueBytes = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
@@ -480,6 +489,12 @@ export const api = $root.api = (() => {
         // Virtual OneOf for proto3 optional field
         Object.defineProperty(Item.prototype, "_remainingMs", {
             get: $util.oneOfGetter($oneOfFields = ["remainingMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        Object.defineProperty(Item.prototype, "_valueBytes", {
+            get: $util.oneOfGetter($oneOfFields = ["valueBytes"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -529,6 +544,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.rawKey);
             if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
                 writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.remainingMs);
+            if (message.valueBytes != null && Object.hasOwnProperty.call(message, "valueBytes"))
+                writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.valueBytes);
             return writer;
         };
 
@@ -600,6 +617,10 @@ export const api = $root.api = (() => {
                     }
                 case 9: {
                         message.remainingMs = reader.uint64();
+                        break;
+                    }
+                case 10: {
+                        message.valueBytes = reader.uint64();
                         break;
                     }
                 default:
@@ -2381,6 +2402,9 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [maxLagMs] RangeRequest maxLagMs
              * @property {string|null} [match] RangeRequest match
              * @property {boolean|null} [ignoreCase] RangeRequest ignoreCase
+             * @property {string|null} [valueContains] RangeRequest valueContains
+             * @property {number|null} [valueBytesMax] RangeRequest valueBytesMax
+             * @property {string|null} [softDelimiter] RangeRequest softDelimiter
              */
 
             /**
@@ -2486,6 +2510,30 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.prototype.ignoreCase = false;
 
+            /**
+             * RangeRequest valueContains.
+             * @member {string} valueContains
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.valueContains = "";
+
+            /**
+             * RangeRequest valueBytesMax.
+             * @member {number} valueBytesMax
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.valueBytesMax = 0;
+
+            /**
+             * RangeRequest softDelimiter.
+             * @member {string} softDelimiter
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.softDelimiter = "";
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2545,6 +2593,12 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.match);
                 if (message.ignoreCase != null && Object.hasOwnProperty.call(message, "ignoreCase"))
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.ignoreCase);
+                if (message.valueContains != null && Object.hasOwnProperty.call(message, "valueContains"))
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.valueContains);
+                if (message.valueBytesMax != null && Object.hasOwnProperty.call(message, "valueBytesMax"))
+                    writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.valueBytesMax);
+                if (message.softDelimiter != null && Object.hasOwnProperty.call(message, "softDelimiter"))
+                    writer.uint32(/* id 14, wireType 2 =*/114).string(message.softDelimiter);
                 return writer;
             };
 
@@ -2626,6 +2680,18 @@ export const mokv = $root.mokv = (() => {
                             message.ignoreCase = reader.bool();
                             break;
                         }
+                    case 12: {
+                            message.valueContains = reader.string();
+                            break;
+                        }
+                    case 13: {
+                            message.valueBytesMax = reader.uint64();
+                            break;
+                        }
+                    case 14: {
+                            message.softDelimiter = reader.string();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -2656,6 +2722,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [ageMs] RangeResponse ageMs
              * @property {boolean|null} [last] RangeResponse last
              * @property {boolean|null} [matched] RangeResponse matched
+             * @property {boolean|null} [valueMatched] RangeResponse valueMatched
              */
 
             /**
@@ -2739,6 +2806,14 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.prototype.matched = false;
 
+            /**
+             * RangeResponse valueMatched.
+             * @member {boolean} valueMatched
+             * @memberof mokv.v1.RangeResponse
+             * @instance
+             */
+            RangeResponse.prototype.valueMatched = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2794,6 +2869,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.last);
                 if (message.matched != null && Object.hasOwnProperty.call(message, "matched"))
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.matched);
+                if (message.valueMatched != null && Object.hasOwnProperty.call(message, "valueMatched"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.valueMatched);
                 return writer;
             };
 
@@ -2865,6 +2942,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 8: {
                             message.matched = reader.bool();
+                            break;
+                        }
+                    case 9: {
+                            message.valueMatched = reader.bool();
                             break;
                         }
                     default:

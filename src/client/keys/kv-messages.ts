@@ -98,6 +98,7 @@ export function rangeRequest(
   options: RangeOptions & { readonly countOnly?: true },
 ): mokv.v1.IRangeRequest {
   const { limit, reverse, keysOnly, countOnly, delimiter, revision, match, ignoreCase } = options;
+  const { softDelimiter, valueContains, valueBytesMax } = options;
   return {
     range: rangeField(range),
     ...consistencyFields(options),
@@ -108,6 +109,9 @@ export function rangeRequest(
     ...(delimiter === undefined ? {} : { delimiter }),
     ...(revision === undefined ? {} : { revision: wireNumber(revision) }),
     ...(match === undefined ? {} : { match, ignoreCase: ignoreCase ?? false }),
+    ...(valueContains && { valueContains, ignoreCase: ignoreCase ?? false }),
+    ...(softDelimiter && { softDelimiter }),
+    ...(valueBytesMax && { valueBytesMax }),
   };
 }
 
@@ -201,6 +205,7 @@ export function itemOf(item: api.IItem): Item {
     remainingMs: remainingOf(item),
     leaseId: item.leaseId ?? 0,
     ...(item.rawKey && { rawKey: item.rawKey }),
+    ...(item.valueBytes && { valueBytes: item.valueBytes }),
   };
 }
 

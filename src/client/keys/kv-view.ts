@@ -27,7 +27,10 @@ const limits = {
 } as const;
 
 export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId'>;
-export type ViewOptions = Omit<RangeOptions, 'keysOnly' | 'delimiter'> & {
+export type ViewOptions = Omit<
+  RangeOptions,
+  'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax'
+> & {
   /** The first name. */
   readonly start?: string | undefined;
   /** The end of the range; this name itself is not in it. */

@@ -69,6 +69,22 @@ describe.each([
     expect((await allOf(entries)).map(([name]) => name)).toEqual(['a/x', 'b/x']);
   });
 
+  it('looks in values, also when it returns none', async () => {
+    const client = filled();
+    context.cluster.store.putAll([
+      ['app/a/x', 'in KÖLN'],
+      ['y', 'köln'],
+      ['z', 'Köln'],
+    ]);
+    const search = { valueContains: 'köln', ignoreCase: true };
+    const page = await client.range({}, { ...search, limit: 2, keysOnly: true, delimiter: '/' });
+    expect([page.entries.map(nameOf), page.more]).toEqual([['1 in app/', 'y'], true]);
+    expect(page.entries[1]).toHaveProperty('value.length', 0);
+    expect((await client.count({}, search)).count).toBe(3);
+    expect((await client.count({}, { ...search, match: '?' })).count).toBe(2);
+    expect((await client.count({}, { valueContains: 'köln' })).count).toBe(1);
+  });
+
   it('goes on at a server of the other kind', async () => {
     const client = filled();
     for (const server of context.cluster.servers) server.streamMessagesMax = 1;

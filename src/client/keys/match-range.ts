@@ -1,26 +1,26 @@
 import { type api, mokv } from '../../api/gen/messages.js';
-import { compilePattern, literalPrefix } from '../../shared/key-pattern.ts';
+import { compileContains, compilePattern, literalPrefix } from '../../shared/key-pattern.ts';
 
 type Request = mokv.v1.IRangeRequest;
 type Response = mokv.v1.RangeResponse;
 
 /**
- * The answer to a Range request. A server that knows no patterns ignores the pattern: then the keys are read without a
+ * The answer to a Range request. An older server ignores what is searched for: then the keys are read without a
  * limit and without groups, and the answer is made of them here.
  */
 export async function* rangeMessages(
   request: Request,
   open: (request: Request) => AsyncIterable<Response>,
 ): AsyncGenerator<Response, void, void> {
-  const { match } = request;
-  if (typeof match !== 'string') return yield* open(request);
+  if (typeof request.match !== 'string' && !request.valueContains) return yield* open(request);
   let isIgnored = false;
   for await (const message of open(request)) {
-    isIgnored = !message.matched;
+    isIgnored = !(request.valueContains ? message.valueMatched : message.matched);
     if (isIgnored) break;
     yield message;
   }
   if (!isIgnored) return;
+  const match = request.match ?? '*';
   const matches = new Matches(request, match);
   for await (const candidates of open(candidatesRequest(request, match))) {
     const answer = matches.among(candidates);
@@ -37,14 +37,15 @@ function candidatesRequest(request: Request, pattern: string): Request {
     ...request,
     range: literal.startsWith(range?.prefix ?? '') ? { ...range, prefix: literal } : { ...range },
     ...{ match: null, limit: 0, delimiter: '', countOnly: false },
-    keysOnly: Boolean(keysOnly || countOnly),
+    ...{ valueContains: '', softDelimiter: '', valueBytesMax: 0 },
+    keysOnly: Boolean(keysOnly || countOnly) && !request.valueContains,
   };
 }
 
 /** Makes the answer that a server would give of the keys that may match. */
 class Matches {
   readonly #request: Request;
-  readonly #matches: (key: string) => boolean;
+  readonly #matches: (item: api.IItem) => boolean;
   /** The group that is being counted. */
   #open: { readonly prefix: string; keys: number } | undefined;
   /** The number of items and groups so far. */
@@ -53,13 +54,17 @@ class Matches {
 
   constructor(request: Request, pattern: string) {
     this.#request = request;
-    this.#matches = compilePattern(pattern, { ignoreCase: request.ignoreCase ?? false });
+    const options = { ignoreCase: request.ignoreCase ?? false };
+    const matches = compilePattern(pattern, options);
+    const contains = request.valueContains && compileContains(request.valueContains, options);
+    this.#matches = ({ key, value }) =>
+      matches(key ?? '') && (!contains || contains(Buffer.from(value ?? []).toString()));
   }
 
   /** The next message of the answer. */
   among({ items, revision, ageMs, last }: Response): Response {
     const answer = new mokv.v1.RangeResponse({ revision, ageMs: ageMs ?? null });
-    answer.more = items.some((item) => this.#matches(item.key ?? '') && !this.#add(item, answer));
+    answer.more = items.some((item) => this.#matches(item) && !this.#add(item, answer));
     answer.last = last || answer.more;
     answer.count = this.#count;
     if (answer.last && this.#open !== undefined) answer.groups.push(this.#open);
@@ -68,7 +73,7 @@ class Matches {
 
   /** Returns false when the limit was reached before this item. */
   #add(item: api.IItem, answer: Response): boolean {
-    const { limit, countOnly } = this.#request;
+    const { limit, countOnly, keysOnly } = this.#request;
     const key = item.key ?? '';
     if (this.#open === undefined || !key.startsWith(this.#open.prefix)) {
       if (limit && this.#listed === limit) return false;
@@ -78,7 +83,7 @@ class Matches {
     }
     this.#count += 1;
     if (this.#open !== undefined) this.#open.keys += 1;
-    else if (!countOnly) answer.items.push(item);
+    else if (!countOnly) answer.items.push(keysOnly ? { ...item, value: null } : item);
     return true;
   }
 }

@@ -80,7 +80,7 @@ export class ModelServer {
   isBehind = false;
   /** It behaves as mökv: it has no service of mokv.v1, and ignores fields that it does not know. */
   isMoekv = false;
-  /** It behaves as the first release: it ignores the pattern of a range. */
+  /** It behaves as the first release: it ignores what a range searches for. */
   isReleased = false;
   readonly #cluster: ModelCluster;
   readonly #home: string;
@@ -245,7 +245,7 @@ export class ModelServer {
         deserialize: (bytes) =>
           Object.assign(
             codec.deserialize(bytes) as Request & object,
-            this.isReleased && { match: null },
+            this.isReleased && { match: null, valueContains: '' },
           ),
       };
     }

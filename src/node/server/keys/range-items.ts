@@ -17,7 +17,7 @@ const tags = {
 
 /**
  * Encodes the items of the answer to a Range. Generated code needs an object and a buffer for each, so it gets only
- * those that expire, or whose key is not UTF-8.
+ * those that expire, are cut, or whose key is not UTF-8.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
@@ -35,6 +35,14 @@ export class RangeItems {
       const message = (this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock);
       this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
     }
+  }
+
+  /** Adds an item with only the first bytes of its value. */
+  addCut(key: ByteString, item: Item, bytes: number): void {
+    const value = item.value.slice(0, bytes) as ByteString;
+    const message = entryMessage(key, { ...item, value }, this.#clock);
+    message.valueBytes = item.value.length;
+    this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
   }
 
   /** Those that were added since the last call. */

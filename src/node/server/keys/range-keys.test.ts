@@ -61,6 +61,33 @@ describe('Range', () => {
     expect(response).toMatchObject([{ items: [], count: 0, more: false, matched: true }]);
   });
 
+  it('looks only in values that the user may read, and for no long text', async () => {
+    expect(await keysOf({ valueContains: 'of b' })).toEqual(['b']);
+    expect(await keysOf({ valueContains: 'of b' }, 'reader')).toEqual([]);
+    expect((await range({ valueContains: 'x'.repeat(257) })).code).toBe('INVALID_ARGUMENT');
+  });
+
+  it('cuts long values, and says their size', async () => {
+    const { response } = await range({ limit: 2, valueBytesMax: 10 });
+    expect(
+      response?.[0]?.items.map(({ value, valueBytes }) => [`${value}`, valueBytes ?? 0]),
+    ).toEqual([
+      ['value of a', 0],
+      ['value of a', 14],
+    ]);
+  });
+
+  it('makes no group of one key at a soft delimiter', async () => {
+    server.node.putAll(['app/c:1', 'app/c:2/x', 'app/d/e:1', 'app/h:80'].map((key) => [key, '']));
+    const bounds = { prefix: 'app/', start: 'app/c', end: 'app/i' };
+    const { response } = await range({ range: bounds, delimiter: '/', softDelimiter: ':' });
+    const groups = [
+      { prefix: 'app/c:', keys: 2 },
+      { prefix: 'app/d/', keys: 1 },
+    ];
+    expect(response).toMatchObject([{ groups, items: [{ key: 'app/h:80' }], count: 4 }]);
+  });
+
   it('refuses a pattern that is too long', async () => {
     expect(await range({ match: 'ä'.repeat(513) })).toMatchObject({
       code: 'INVALID_ARGUMENT',
@@ -353,6 +380,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
       { requiredKeys: [] },
     ),
     delimiter: fc.constantFrom('', '/', 'a/'),
+    softDelimiter: fc.constantFrom('', 'b'),
     limit: fc.nat(4),
     reverse: fc.boolean(),
     countOnly: fc.boolean(),

@@ -2,7 +2,7 @@ import type { api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
+import { compileContains, compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { boundsOf, boundsOfPrefix, intersection, type KeyBounds } from '../access/key-bounds.ts';
@@ -19,6 +19,8 @@ const limits = {
   /** What a key takes in a message beside its bytes, about. */
   itemBytes: 32,
   patternBytesMax: 1024,
+  /** V8 looks for a text of up to about this length in linear time. */
+  containedBytesMax: 256,
   /** A search sends a message this often, even an empty one: its caller may give up on a silent server. */
   searchSilenceMs: 250,
   /** Matching takes up to the length of the key times that of the pattern. So much counts as a step of a slice. */
@@ -69,12 +71,16 @@ export async function rangeKeys(query: RangeQuery, stream: ListStream<Buffer>): 
   const page = new Page(query);
   const slices = new TimeSlices();
   const { entries, matches } = searchOf(query, page);
-  const stepsPerByte = (request.match?.length ?? 0) / limits.comparisonsPerStep;
+  const contains = valueTestOf(request);
+  const stepsOf = (key: ByteString, item: Item): number =>
+    (key.length * (request.match?.length ?? 0) + (request.valueContains ? item.value.length : 0)) /
+    limits.comparisonsPerStep;
   for (const [key, item, keys = 1] of entries) {
     const text = textOf(key);
     // The right comes first: the time that a pattern takes would tell something about the name of a hidden key.
-    if (allows(text) && matches(text) && !page.add(key, item, keys)) break;
-    const isOver = slices.isOver(keys + key.length * stepsPerByte);
+    const isCandidate = allows(text) && matches(text);
+    if (isCandidate && contains(item) && !page.add(key, item, keys)) break;
+    const isOver = slices.isOver(keys + stepsOf(key, item));
     const isDue = page.isChunkFull || (isOver && page.isOverdue);
     if (isDue && !stream.write(...page.takeChunk())) await stream.drained();
     if (isOver) await slices.giveWay();
@@ -99,19 +105,32 @@ function searchOf(query: RangeQuery, page: Page): Search {
     bounds ? entriesOf(view, bounds, reverse ?? false) : [];
   if (typeof match !== 'string')
     return { entries: countedEntries(query, page), matches: () => true };
-  const bytes = Buffer.byteLength(match);
-  if (bytes > limits.patternBytesMax) {
-    throw new MokvError(
-      'INVALID_ARGUMENT',
-      `the pattern has ${bytes} bytes, at most ${limits.patternBytesMax} are allowed`,
-    );
-  }
+  checkLength('the pattern', match, limits.patternBytesMax);
   const options = { ignoreCase: ignoreCase ?? false };
   const prefix = literalPrefix(match, options);
   return {
     entries: within(intersection(boundsOf(range), boundsOf({ prefix }))),
     matches: compilePattern(match, options),
   };
+}
+
+function valueTestOf({
+  valueContains,
+  ignoreCase,
+}: mokv.v1.IRangeRequest): (item: Item) => boolean {
+  if (!valueContains) return () => true;
+  checkLength('the text to find', valueContains, limits.containedBytesMax);
+  const contains = compileContains(valueContains, { ignoreCase: ignoreCase ?? false });
+  return ({ value }) => contains(textOf(value));
+}
+
+function checkLength(what: string, text: string, bytesMax: number): void {
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= bytesMax) return;
+  throw new MokvError(
+    'INVALID_ARGUMENT',
+    `${what} has ${bytes} bytes, at most ${bytesMax} are allowed`,
+  );
 }
 
 /**
@@ -124,7 +143,7 @@ function* countedEntries(
 ): Generator<CountedEntry> {
   const reverse = request.reverse ?? false;
   let rest: KeyBounds | undefined = boundsOf(request.range);
-  if (!allowsAll) return yield* entriesOf(view, rest, reverse);
+  if (!allowsAll || request.valueContains) return yield* entriesOf(view, rest, reverse);
   while (rest !== undefined) {
     const bounds: KeyBounds = rest;
     rest = undefined;
@@ -166,12 +185,13 @@ class Page {
   readonly #request: mokv.v1.IRangeRequest;
   readonly #common: mokv.v1.IRangeResponse;
   readonly #delimiter: ByteString;
+  readonly #softDelimiter: ByteString;
   readonly #prefixLength: number;
   readonly #limit: number;
   readonly #items: RangeItems;
   #groups: mokv.v1.IKeyGroup[] = [];
   /** The group that is being counted. */
-  #open: { readonly prefix: ByteString; keys: number } | undefined;
+  #open: { readonly prefix: ByteString; readonly first: ItemEntry; keys: number } | undefined;
   #bytes = 0;
   /** The number of items and groups so far. */
   #listed = 0;
@@ -183,8 +203,10 @@ class Page {
     this.#request = request;
     this.#common = { revision: view.revision, ...age };
     if (typeof request.match === 'string') this.#common.matched = true;
+    if (request.valueContains) this.#common.valueMatched = true;
     this.#items = new RangeItems(request.keysOnly ?? false, clock);
     this.#delimiter = byteStringOfText(request.delimiter ?? '');
+    this.#softDelimiter = byteStringOfText(request.softDelimiter ?? '');
     this.#prefixLength = byteStringOfText(request.range?.prefix ?? '').length;
     this.#limit = request.limit || Number.POSITIVE_INFINITY;
   }
@@ -195,7 +217,8 @@ class Page {
 
   get isOverdue(): boolean {
     return (
-      Boolean(this.#common.matched) && performance.now() - this.#takenAt >= limits.searchSilenceMs
+      Boolean(this.#common.matched || this.#common.valueMatched) &&
+      performance.now() - this.#takenAt >= limits.searchSilenceMs
     );
   }
 
@@ -214,7 +237,7 @@ class Page {
     this.#listed += 1;
     this.#count += keys;
     const group = this.#groupOf(key);
-    if (group !== undefined) this.#open = { prefix: group, keys };
+    if (group !== undefined) this.#open = { prefix: group, first: [key, item], keys };
     else if (!this.#request.countOnly) this.#list(key, item);
     return true;
   }
@@ -241,23 +264,32 @@ class Page {
   }
 
   #groupOf(key: ByteString): ByteString | undefined {
-    if (this.#delimiter === '') return undefined;
-    const at = key.indexOf(this.#delimiter, this.#prefixLength);
-    return at === -1 ? undefined : (key.slice(0, at + this.#delimiter.length) as ByteString);
+    const group = this.#upTo(this.#delimiter, key);
+    return this.#upTo(this.#softDelimiter, group ?? key) ?? group;
+  }
+
+  #upTo(delimiter: ByteString, key: ByteString): ByteString | undefined {
+    const at = delimiter === '' ? -1 : key.indexOf(delimiter, this.#prefixLength);
+    return at === -1 ? undefined : (key.slice(0, at + delimiter.length) as ByteString);
   }
 
   #closeGroup(): void {
     if (this.#open === undefined) return;
-    const { prefix, keys } = this.#open;
+    const { prefix, first, keys } = this.#open;
     this.#open = undefined;
     if (this.#request.countOnly) return;
-    this.#groups.push({ prefix: textOf(prefix), keys });
-    this.#bytes += prefix.length + limits.itemBytes;
+    if (keys === 1 && this.#upTo(this.#softDelimiter, prefix)) this.#list(...first);
+    else {
+      this.#groups.push({ prefix: textOf(prefix), keys });
+      this.#bytes += prefix.length + limits.itemBytes;
+    }
   }
 
   #list(key: ByteString, item: Item): void {
-    const isKeyOnly = this.#request.keysOnly ?? false;
-    this.#items.add(key, item);
-    this.#bytes += key.length + (isKeyOnly ? 0 : item.value.length) + limits.itemBytes;
+    const whole = this.#request.keysOnly ? 0 : item.value.length;
+    const sent = Math.min(whole, this.#request.valueBytesMax || whole);
+    if (sent < whole) this.#items.addCut(key, item, sent);
+    else this.#items.add(key, item);
+    this.#bytes += key.length + sent + limits.itemBytes;
   }
 }
