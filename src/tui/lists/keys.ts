@@ -1,13 +1,26 @@
-import { formatAge, formatCount, formatSize } from '../../shared/quantity.ts';
-import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type Column, numberColumn } from './table.ts';
+import { formatAge, formatBytes, formatCount } from '../../shared/quantity.ts';
+import { decodedText, type ValuePreview } from '../../terminal/value-preview.ts';
+import type { Column, Tone } from './table.ts';
+
+const limits = {
+  /** How long a row is marked after a change. */
+  litMs: 4000,
+  /** A longer value is left to the preview. */
+  shortValueBytes: 16,
+  /** What a row shows of a value before and from the text that was found, in characters. */
+  beforeHit: 6,
+  fromHit: 60,
+} as const;
+
+/** A folder ends at either. One that ends at ":" and has a single key is listed as that key. */
+export const delimiters = { delimiter: '/', softDelimiter: ':' } as const;
 
 /** What the keys pane requests. */
 export interface KeysQuery {
   readonly prefix: string;
-  /** Groups of keys up to the next "/", or every key. */
+  /** Folders and keys, or every key. */
   readonly layout: 'tree' | 'flat';
-  /** A part of the name in any case, in which `*` and `?` stand for anything. Empty: all keys. */
+  /** A part of the name in any case, in which `*` and `?` stand for anything, or `=` and a part of the value. Empty: all keys. */
   readonly search: string;
   readonly anchor: KeysAnchor;
   /** Number of visible rows; a page has twice as many. */
@@ -42,6 +55,8 @@ export type KeyEntry =
       /** The whole prefix, with its delimiter. */
       readonly prefix: string;
       readonly keys: number;
+      /** When the dashboard last saw one of its keys change. */
+      readonly changedAtMs?: number | undefined;
     }
   | {
       readonly type: 'key';
@@ -53,48 +68,66 @@ export type KeyEntry =
       readonly leaseId: number;
       /** Undefined while values are hidden. */
       readonly value: ValuePreview | undefined;
-      /** When the dashboard saw the key change. Undefined: not since the page was opened. */
+      /** When the dashboard saw the key change. */
       readonly changedAtMs: number | undefined;
     };
 
-/** Keys are shown without the prefix. A column that the query leaves empty is not shown. */
+/** Keys are shown without the prefix. */
 export function keyColumns(
-  { prefix, layout, values }: KeysQuery,
+  { prefix, search }: KeysQuery,
   nowMs: number,
 ): readonly Column<KeyEntry>[] {
-  const name: Column<KeyEntry> = {
-    name: 'KEY',
-    align: 'left',
-    hideOrder: 0,
-    flexible: { min: 24 },
-    text: (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry),
-    tone: ({ type }) => (type === 'group' ? 'leader' : 'normal'),
-    sortKey: nameOf,
-  };
-  const keysOf = (entry: KeyEntry) => (entry.type === 'group' ? entry.keys : undefined);
+  const { in: where, text } = searchOf(search);
+  const sought = where === 'values' ? text : '';
+  const isLit = ({ changedAtMs }: KeyEntry) =>
+    changedAtMs !== undefined && nowMs - changedAtMs < limits.litMs;
+  const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isLit(entry) ? 'warning' : tone);
   return [
-    name,
-    ...(layout === 'tree' ? [numberColumn('KEYS', 4, keysOf, formatCount)] : []),
-    numberColumn('REV', 2, (entry) => (entry.type === 'key' ? entry.revision : undefined)),
-    numberColumn('CHANGED', 1, (entry) => changedMs(entry, nowMs), formatAge),
-    numberColumn('TTL', 5, (entry) => ttlMs(entry, nowMs), formatAge),
-    ...(values === 'shown' ? valueColumns : []),
+    {
+      name: 'KEY',
+      align: 'left',
+      hideOrder: 0,
+      flexible: { min: 16 },
+      shorten: 'middle',
+      text: (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry),
+      tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
+      sortKey: nameOf,
+    },
+    // The blank keeps the room of the sign, so that the other columns do not jump.
+    {
+      name: '',
+      align: 'left',
+      hideOrder: 0,
+      text: (entry) => (isLit(entry) ? '*' : ' '),
+      tone: () => 'warning',
+    },
+    {
+      name: 'VALUE',
+      align: sought ? 'left' : 'right',
+      hideOrder: 0,
+      flexible: { min: sought ? 20 : 9 },
+      text: (entry) => contentOf(entry, sought) ?? sizeOf(entry),
+      tone: (entry) => toneOf(entry, contentOf(entry, sought) ? 'normal' : 'dim'),
+      sortKey: (entry) => (entry.type === 'group' ? entry.keys : entry.value?.sizeBytes),
+    },
+    keyColumn(
+      'TTL',
+      3,
+      ({ expiresAtMs }) => expiresAtMs,
+      (atMs) => formatAge(Math.max(atMs - nowMs, 0)),
+    ),
+    keyColumn('REV', 2, ({ revision }) => revision, String),
+    {
+      ...keyColumn(
+        'CHANGED',
+        1,
+        ({ changedAtMs }) => changedAtMs,
+        (atMs) => formatAge(Math.max(nowMs - atMs, 0)),
+      ),
+      wideOnly: true,
+    },
   ];
 }
-
-const valueColumns: readonly Column<KeyEntry>[] = [
-  numberColumn('SIZE', 3, (entry) => previewOf(entry)?.sizeBytes, formatSize),
-  {
-    name: 'VALUE',
-    align: 'left',
-    hideOrder: 6,
-    flexible: { min: 8 },
-    text: (entry) => {
-      const value = previewOf(entry);
-      return value === undefined ? '' : previewText(value);
-    },
-  },
-];
 
 export function nameOf(entry: KeyEntry): string {
   return entry.type === 'group' ? entry.prefix : entry.key;
@@ -105,16 +138,56 @@ export function searchOf(text: string): { readonly in: 'names' | 'values'; reado
   return text.startsWith('=') ? { in: 'values', text: text.slice(1) } : { in: 'names', text };
 }
 
-function previewOf(entry: KeyEntry): ValuePreview | undefined {
-  return entry.type === 'key' ? entry.value : undefined;
+/** The folders that a name is in, from the outermost. A folder counts as in itself. */
+export function foldersOf(name: string): readonly string[] {
+  const folders: string[] = [];
+  for (let at = 0; at < name.length; at += 1) {
+    if (name[at] === delimiters.delimiter || name[at] === delimiters.softDelimiter)
+      folders.push(name.slice(0, at + 1));
+  }
+  return folders;
 }
 
-function changedMs(entry: KeyEntry, nowMs: number): number | undefined {
-  if (entry.type === 'group' || entry.changedAtMs === undefined) return undefined;
-  return Math.max(nowMs - entry.changedAtMs, 0);
+/** Whether an entry has this name, is the folder of it, or is listed in place of the folder with this name. */
+export function standsFor(entry: KeyEntry, name: string): boolean {
+  const own = nameOf(entry);
+  if (entry.type === 'group' && name.startsWith(own)) return true;
+  return name.endsWith(delimiters.softDelimiter) ? own.startsWith(name) : own === name;
 }
 
-function ttlMs(entry: KeyEntry, nowMs: number): number | undefined {
-  if (entry.type === 'group' || entry.expiresAtMs === undefined) return undefined;
-  return Math.max(entry.expiresAtMs - nowMs, 0);
+function keyColumn(
+  name: string,
+  hideOrder: number,
+  numberOf: (entry: KeyEntry & { type: 'key' }) => number | undefined,
+  format: (number: number) => string,
+): Column<KeyEntry> {
+  const sortKey = (entry: KeyEntry) => (entry.type === 'key' ? numberOf(entry) : undefined);
+  const text = (entry: KeyEntry): string => {
+    const number = sortKey(entry);
+    return number === undefined ? '' : format(number);
+  };
+  return { name, align: 'right', hideOrder, text, tone: () => 'dim', sortKey };
+}
+
+/** A short value, or the part of a longer one that was searched for. */
+function contentOf(entry: KeyEntry, sought: string): string | undefined {
+  if (entry.type === 'group' || entry.value === undefined) return undefined;
+  if (entry.value.sizeBytes <= limits.shortValueBytes) {
+    const text = decodedText(entry.value)?.trim();
+    return text && !/\p{Cc}/u.test(text) ? text : undefined;
+  }
+  if (sought === '') return undefined;
+  const text = decodedText(entry.value) ?? '';
+  const at = text.toLowerCase().indexOf(sought.toLowerCase());
+  if (at < 0) return undefined;
+  const from = Math.max(at - limits.beforeHit, 0);
+  const to = at + limits.fromHit;
+  // The cut may leave half of a surrogate pair.
+  const part = text.slice(from, to).replace(/[\s\p{Cs}]+/gu, ' ');
+  return `${from > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;
+}
+
+function sizeOf(entry: KeyEntry): string {
+  if (entry.type === 'group') return entry.keys === 1 ? '1 key' : `${formatCount(entry.keys)} keys`;
+  return entry.value ? formatBytes(entry.value.sizeBytes) : '';
 }

@@ -1,38 +1,23 @@
-import type { KeyRange, RangeEntry, RangeResult, WatchEvent } from '../../client/kv-api.ts';
+import type { Item, WatchEvent } from '../../client/kv-api.ts';
+import { bufferOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { compilePattern, escapePattern } from '../../shared/key-pattern.ts';
-import { previewOf } from '../../terminal/value-preview.ts';
-import { type KeyEntry, type KeysPage, type KeysQuery, nameOf } from '../lists/keys.ts';
-import { delimiter } from '../state/subscriptions.ts';
+import { compileContains, compilePattern } from '../../shared/key-pattern.ts';
+import { foldersOf, type KeysQuery, nameOf, searchOf } from '../lists/keys.ts';
 import { Polling } from './polling.ts';
-import {
-  expiryOf,
-  failureOf,
-  restMs,
-  retryMs,
-  type SourceContext,
-  showFailure,
-} from './source-context.ts';
+import { type Page, readKeys, searchOptions } from './read-keys.ts';
+import { failureOf, restMs, retryMs, type SourceContext, showFailure } from './source-context.ts';
+import type { Urgency } from './update-buffer.ts';
 
 const limits = {
-  /** The minimum time between two pages, however often the keys change. */
-  pageMs: 250,
-  /** The same while values are shown, because pages are large then. */
-  valuesPageMs: 1000,
   /** A lease is kept alive without a change of its keys, so their time to live is read anew. */
   leasedMs: 2000,
   /** Shows what new access rules allow. */
   idleMs: 60_000,
-  /** The maximum of keys whose last change is remembered. */
-  changedMax: 1000,
-  previewBytes: 256,
-  /** A search walks through all keys, which may take long on a busy server. */
-  timeoutMs: 60_000,
+  /** The maximum of keys and folders whose last change is remembered. */
+  changedMax: 2000,
   /** When a page takes longer, the pane says that what it shows is old. */
   lateMs: 5000,
 } as const;
-
-type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
 
 /**
  * Loads the visible page of the keys with one prefix, again after each change that concerns it.
@@ -40,14 +25,17 @@ type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
  */
 export class KeysPane {
   readonly #context: SourceContext;
-  readonly #changed = new Map<string, number>();
+  /** When keys and folders last changed. It outlives the pane, so that a folder that is lit shows why. */
+  readonly #changed: Map<string, number>;
   #query: KeysQuery;
-  #matches: (key: string) => boolean;
+  #matches: Matcher;
   /** The names on the page; undefined while it is being read. */
   #shown: ReadonlySet<string> | undefined;
   #total: number | undefined;
   #isCounted = false;
   #isOutdated = false;
+  /** A key has changed in a folder of the page, which is the same otherwise. */
+  #isLit = false;
   readonly #waiting = new Polling();
   /** Aborted when the user wants another page, or this one at once. */
   #turn = new AbortController();
@@ -55,7 +43,8 @@ export class KeysPane {
   /** Of the watch. Without it, the page is read again and again. */
   #isInTouch = true;
 
-  constructor(context: SourceContext, query: KeysQuery) {
+  constructor(context: SourceContext, query: KeysQuery, changed: Map<string, number>) {
+    this.#changed = changed;
     this.#context = context;
     this.#query = query;
     this.#matches = matcherOf(query);
@@ -82,21 +71,26 @@ export class KeysPane {
   async readPage(paneSignal: AbortSignal): Promise<number> {
     const isAwaited = this.#turn.signal.aborted || this.#total === undefined;
     this.#turn = new AbortController();
-    const signal = AbortSignal.any([paneSignal, this.#turn.signal]);
+    const { signal } = this.#turn;
+    // With `AbortSignal.any`, the pane's signal would keep something of every reading.
+    const end = (): void => this.refresh();
+    paneSignal.addEventListener('abort', end);
     const startedMs = performance.now();
     try {
-      const { entries } = await this.#show(isAwaited ? 'now' : 'soon', signal);
+      const page = await this.#show(
+        isAwaited ? 'now' : this.#isOutdated ? 'soon' : 'later',
+        signal,
+      );
       this.#failures = 0;
-      const leastMs = this.#query.values === 'hidden' ? limits.pageMs : limits.valuesPageMs;
-      await this.#context.polling.pause(restMs(startedMs, leastMs), signal);
-      const isLeased = entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
-      if (!this.#isOutdated && this.#isInTouch)
-        await this.#waiting.pause(isLeased ? limits.leasedMs : limits.idleMs, signal);
+      await this.#rest(startedMs, signal);
+      await this.#keep(page, signal);
     } catch (error) {
       if (signal.aborted) return 0;
       const failure = showFailure(this.#context, 'keys', error);
       this.#failures += 1;
       await this.#context.polling.pause(retryMs(failure, this.#failures), signal);
+    } finally {
+      paneSignal.removeEventListener('abort', end);
     }
     return 0;
   }
@@ -109,8 +103,11 @@ export class KeysPane {
     const { client, intervalMs } = this.#context;
     try {
       const range = { prefix: this.#query.prefix };
+      // With the values, a change that does not concern a search in them costs no walk through all keys.
+      const needsValues = searchOf(this.#query.search).in === 'values';
       const options = {
-        keysOnly: true,
+        keysOnly: !needsValues,
+        previous: needsValues,
         signal,
         onOutOfTouch: (reason: unknown) => {
           showFailure(this.#context, 'keys', reason);
@@ -139,10 +136,35 @@ export class KeysPane {
 
   #onEvent(event: WatchEvent): void {
     const key = event.type === 'set' ? event.item.key : event.key;
-    if (!this.#matches(key)) return;
-    this.#noteChange(key);
-    if (event.type === 'delete' || event.item.version === 1) this.#outdate('count');
+    const isHit = event.type === 'set' && this.#matches(key, event.item);
+    const wasHit =
+      (event.type === 'delete' || event.item.version > 1) && this.#matches(key, event.previous);
+    if (!isHit && !wasHit) return;
+    const folders = foldersOf(key);
+    for (const name of [key, ...folders]) this.#noteChange(name);
+    if (isHit !== wasHit) this.#outdate('count');
     else if (this.#shown?.has(key) ?? true) this.#outdate('page');
+    else if (folders.some((folder) => this.#shown?.has(folder))) {
+      this.#isLit = true;
+      this.#waiting.wake();
+    }
+  }
+
+  #rest(startedMs: number, signal: AbortSignal): Promise<void> {
+    const { polling, updates } = this.#context;
+    return polling.pause(restMs(startedMs, updates.gapMs('keys')), signal);
+  }
+
+  /** Lights the folders of a page, until it must be read again. */
+  async #keep(page: Page, signal: AbortSignal): Promise<void> {
+    const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
+    const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);
+    while (!this.#isOutdated && this.#isInTouch && !signal.aborted && performance.now() < endMs) {
+      if (this.#isLit) {
+        this.#publish(page, 'soon');
+        await this.#rest(performance.now(), signal);
+      } else await this.#waiting.pause(endMs - performance.now(), signal);
+    }
   }
 
   #outdate(what: 'page' | 'count'): void {
@@ -152,13 +174,13 @@ export class KeysPane {
   }
 
   /** Shows the page as soon as it is there, and again with the total, which may take longer. */
-  async #show(when: 'now' | 'soon', signal: AbortSignal): Promise<Page> {
-    const { client, updates } = this.#context;
+  async #show(when: Urgency, signal: AbortSignal): Promise<Page> {
+    const { client } = this.#context;
     const query = this.#query;
     this.#isOutdated = false;
     this.#shown = undefined;
     const late = setTimeout(() => this.#showLate(), limits.lateMs);
-    const page = await this.read(query, signal).finally(() => clearTimeout(late));
+    const page = await readKeys(client, query, signal).finally(() => clearTimeout(late));
     signal.throwIfAborted();
     this.#shown = new Set(page.entries.map(nameOf));
     const isWhole = !page.more && !page.earlier;
@@ -167,60 +189,33 @@ export class KeysPane {
         (sum, one) => sum + (one.type === 'group' ? one.keys : 1),
         0,
       );
-    updates.add({ type: 'keys', page: { ...page, query, total: this.#total } }, when);
+    this.#publish(page, when);
     if (isWhole || this.#isCounted) return page;
     const { count } = await client.count(
       { prefix: query.prefix },
-      { ...searchOf(query), timeoutMs: limits.timeoutMs, signal },
+      { ...searchOptions(query), signal },
     );
     signal.throwIfAborted();
     this.#total = count;
     this.#isCounted = !this.#isOutdated;
-    updates.add({ type: 'keys', page: { ...page, query, total: count } }, 'soon');
+    this.#publish(page, when === 'now' ? 'soon' : 'later');
     return page;
+  }
+
+  #publish(page: Page, when: Urgency): void {
+    this.#isLit = false;
+    const entries = page.entries.map((entry) => ({
+      ...entry,
+      changedAtMs: this.#changed.get(nameOf(entry)),
+    }));
+    const shown = { ...page, entries, query: this.#query, total: this.#total };
+    this.#context.updates.add({ type: 'keys', page: shown }, when);
   }
 
   /** A watch that is out of touch has named a cause already. */
   #showLate(): void {
     if (!this.#isInTouch) return;
     showFailure(this.#context, 'keys', new MokvError('UNAVAILABLE', 'still waiting for the keys'));
-  }
-
-  async read(query: KeysQuery, signal: AbortSignal): Promise<Page> {
-    const { prefix, anchor, rows } = query;
-    const side = (bound: KeyRange, reverse: boolean, limit: number): Promise<RangeResult> =>
-      this.#context.client.range(
-        { prefix, ...bound },
-        {
-          ...{ limit, reverse, signal, ...searchOf(query) },
-          timeoutMs: limits.timeoutMs,
-          keysOnly: query.values === 'hidden',
-          delimiter: query.layout === 'tree' ? delimiter : undefined,
-        },
-      );
-    const pageOf = (before: RangeResult | undefined, after: RangeResult | undefined): Page => ({
-      entries: [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])].map((entry) =>
-        this.#entryOf(entry),
-      ),
-      earlier: before?.more ?? anchor.type === 'from',
-      more: after?.more ?? anchor.type === 'before',
-      revision: (after ?? before)?.revision ?? 0,
-    });
-    switch (anchor.type) {
-      case 'first':
-        return pageOf(undefined, await side({}, false, 2 * rows));
-      case 'from':
-        return pageOf(undefined, await side({ start: anchor.key }, false, 2 * rows));
-      case 'around':
-        return pageOf(
-          await side({ end: anchor.key }, true, rows),
-          await side({ start: anchor.key }, false, rows),
-        );
-      case 'before':
-        return pageOf(await side({ end: anchor.key }, true, 2 * rows), undefined);
-      case 'last':
-        return pageOf(await side({}, true, 2 * rows), undefined);
-    }
   }
 
   #noteChange(key: string): void {
@@ -230,32 +225,14 @@ export class KeysPane {
     const [oldest] = this.#changed.keys();
     if (oldest !== undefined) this.#changed.delete(oldest);
   }
-
-  #entryOf(entry: RangeEntry): KeyEntry {
-    if (entry.type === 'group') return { type: 'group', prefix: entry.prefix, keys: entry.keys };
-    const { key, rawKey, value, modRevision, version, leaseId } = entry;
-    return {
-      type: 'key',
-      // Keys that are not UTF-8 differ only in their bytes.
-      key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
-      revision: modRevision,
-      version,
-      expiresAtMs: expiryOf(entry),
-      leaseId,
-      value: this.#query.values === 'hidden' ? undefined : previewOf(value, limits.previewBytes),
-      changedAtMs: this.#changed.get(key),
-    };
-  }
 }
 
-/** A search finds its text anywhere in a key. Only `*` and `?` are special: brackets are common in keys. */
-function searchOf({ search }: KeysQuery): { readonly match?: string; readonly ignoreCase?: true } {
-  return search === ''
-    ? {}
-    : { match: `*${search.replace(/[^*?]+/g, escapePattern)}*`, ignoreCase: true };
-}
+/** Whether the search finds a key. One whose value is not known may be found. */
+type Matcher = (key: string, item: Item | undefined) => boolean;
 
-function matcherOf(query: KeysQuery): (key: string) => boolean {
-  const { match } = searchOf(query);
-  return match === undefined ? () => true : compilePattern(match, { ignoreCase: true });
+function matcherOf(query: KeysQuery): Matcher {
+  const { match = '*', valueContains, ignoreCase } = searchOptions(query);
+  if (valueContains === undefined) return compilePattern(match, { ignoreCase });
+  const contains = compileContains(valueContains, { ignoreCase });
+  return (_key, item) => item === undefined || contains(bufferOf(item.value).toString());
 }

@@ -264,7 +264,7 @@ describe('the keys', () => {
       keys.latest?.value.entries.find((one) => one.type === 'key' && one.key === 'k000'),
     );
     expect(entry).toMatchObject({ value: { sizeBytes: 10_000 } });
-    expect(entry.type === 'key' && entry.value?.head.length).toBe(256);
+    expect(entry.type === 'key' && entry.value?.head.length).toBe(4096);
   });
 
   it('come from the end when that is wanted, in their order', async () => {
@@ -309,7 +309,7 @@ describe('the keys', () => {
     client.put('a-new-one', 'v');
     store.dispatch({ type: 'freezeToggled' });
     await expect
-      .poll(() => shownPage(store.getState())?.entries[0])
+      .poll(() => shownPage(store.getState())?.entries[1])
       .toMatchObject({ key: 'a-new-one' });
   });
 

@@ -1,5 +1,5 @@
 import { parseHostPort } from '../../shared/host-port.ts';
-import type { KeyEntry, KeysQuery } from '../lists/keys.ts';
+import { type KeyEntry, type KeysQuery, searchOf } from '../lists/keys.ts';
 import type { DashboardSource, StoredValue } from '../screen/screen-options.ts';
 import type { Change, ChangePreview } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -14,6 +14,7 @@ import { pollLeases, pollSessions } from './lease-polls.ts';
 import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
 import { Polling } from './polling.ts';
+import { readKeys } from './read-keys.ts';
 import type { SourceClient, SourceContext } from './source-context.ts';
 import { UpdateBuffer } from './update-buffer.ts';
 
@@ -41,6 +42,7 @@ export class LiveSource implements DashboardSource {
   readonly #nodes = new Map<string, Task>();
   readonly #panes = new Map<keyof Subscriptions, Task>();
   #keysPane: KeysPane | undefined;
+  readonly #changedKeys = new Map<string, number>();
   readonly #controller = new AbortController();
   #intervalMs: number;
   #isFrozen = false;
@@ -116,8 +118,15 @@ export class LiveSource implements DashboardSource {
     signal: AbortSignal,
   ): Promise<readonly KeyEntry[]> {
     const anchor = { type: 'first' } as const;
-    const query = { prefix, layout: 'tree', search: '', anchor, rows, values } as const;
-    const { entries } = await new KeysPane(this.#context, query).read(query, signal);
+    const query = {
+      prefix,
+      layout: 'tree',
+      search: '',
+      anchor,
+      rows: Math.ceil(rows / 2),
+      values,
+    } as const;
+    const { entries } = await readKeys(this.#client, query, signal);
     return entries.slice(0, rows);
   }
 
@@ -156,7 +165,7 @@ export class LiveSource implements DashboardSource {
     const context = this.#context;
     const wanted = this.#subscriptionsOf(this.#store.getState());
     this.#show('keys', wanted.keys, (query) => {
-      const pane = new KeysPane(context, query);
+      const pane = new KeysPane(context, query, this.#changedKeys);
       this.#keysPane = pane;
       return [(own) => pane.readPage(own), (own) => pane.followChanges(own)];
     });
@@ -198,7 +207,9 @@ export class LiveSource implements DashboardSource {
   }
 }
 
-/** The keys pane turns to other pages of its prefix by itself. */
+/** The keys pane turns to other pages of its prefix by itself. A search in values needs another watch. */
 function nameOf(wanted: NonNullable<Subscriptions[keyof Subscriptions]>): string {
-  return typeof wanted === 'object' && 'anchor' in wanted ? wanted.prefix : JSON.stringify(wanted);
+  return typeof wanted === 'object' && 'anchor' in wanted
+    ? `${searchOf(wanted.search).in} ${wanted.prefix}`
+    : JSON.stringify(wanted);
 }

@@ -1,9 +1,8 @@
 import { mayBeInexact } from '../../shared/byte-string.ts';
-import { type KeysAnchor, nameOf } from '../lists/keys.ts';
+import { foldersOf, type KeysAnchor, nameOf } from '../lists/keys.ts';
 import type { Movement, UiAction } from './actions.ts';
 import { listOf, shownEntries } from './lists.ts';
 import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
-import { delimiter } from './subscriptions.ts';
 
 type ListAction = Extract<
   UiAction,
@@ -33,7 +32,7 @@ export function reduceList(state: DashboardState, action: ListAction): Dashboard
     case 'keyShown':
       return withKeyShown(state, action.key);
     case 'prefixEntered':
-      return withPrefix(state, action.prefix, undefined);
+      return withPrefix(state, action.prefix, { type: 'first' }, undefined);
     case 'prefixLeft':
       return withParentPrefix(state);
     case 'keysLayoutToggled': {
@@ -47,30 +46,27 @@ export function reduceList(state: DashboardState, action: ListAction): Dashboard
   }
 }
 
-/**
- * Goes up to the previous "/" and selects the group that was left. Returns the same state at the
- * top.
- */
+/** Goes up and selects the folder that was left. Returns the same state at the top. */
 export function withParentPrefix(state: DashboardState): DashboardState {
   const { prefix } = state.ui.keys;
   if (prefix === '') return state;
-  const end = prefix.lastIndexOf(delimiter, prefix.length - delimiter.length - 1);
-  const parent = end < 0 ? '' : prefix.slice(0, end + delimiter.length);
-  return withPrefix(state, parent, `group ${prefix}`);
+  const parent = foldersOf(prefix.slice(0, -1)).at(-1) ?? '';
+  return withPrefix(state, parent, { type: 'around', key: prefix }, `group ${prefix}`);
 }
 
 function withPrefix(
   state: DashboardState,
   prefix: string,
+  anchor: KeysAnchor,
   selectedId: string | undefined,
 ): DashboardState {
-  const keys = { ...state.ui.keys, prefix, anchor: { type: 'first' } as const };
+  const keys = { ...state.ui.keys, prefix, anchor };
   return withList(withUi(state, { keys }), 'keys', { selectedId, filter: '' });
 }
 
 function withKeyShown(state: DashboardState, key: string): DashboardState {
   const { keys } = state.ui;
-  const parent = key.slice(0, key.lastIndexOf(delimiter) + 1);
+  const parent = foldersOf(key).at(-1) ?? '';
   const prefix = keys.layout === 'flat' && key.startsWith(keys.prefix) ? keys.prefix : parent;
   const shown = withUi(state, {
     view: 'keys',

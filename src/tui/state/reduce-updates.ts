@@ -1,7 +1,7 @@
 import type { EventRow } from '../lists/events.ts';
-import type { KeyEntry, KeysPage } from '../lists/keys.ts';
+import { delimiters, foldersOf, type KeyEntry, type KeysPage, standsFor } from '../lists/keys.ts';
 import type { ResourceName, Update } from './actions.ts';
-import { entryId, shownEntries } from './lists.ts';
+import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, Failure, LoadBucket, LoadSeries, Resource } from './model.ts';
 import { type DashboardState, withList, withUi } from './state.ts';
 
@@ -81,12 +81,25 @@ function withPage(state: DashboardState, page: KeysPage): DashboardState {
     const anchor = { type: page.earlier ? 'last' : 'first' } as const;
     return withUi(next, { keys: { ...state.ui.keys, anchor } });
   }
-  const isSelected = (entry: KeyEntry): boolean =>
-    entryId(entry) === state.ui.lists.keys.selectedId;
-  const index = shownEntries(state).findIndex(isSelected);
-  if (index < 0 || page.entries.some(isSelected)) return next;
-  const heir = page.entries[index] ?? page.entries.at(-1);
-  return withList(next, 'keys', { selectedId: heir && entryId(heir) });
+  const { keys, lists } = state.ui;
+  if (!shownPage(state) && shownPage(next) && isUnlistedFolder(page)) {
+    const prefix = foldersOf(page.query.prefix).at(-2) ?? '';
+    const above = withUi(state, { keys: { ...keys, prefix } });
+    if (lists.keys.selectedId?.startsWith('key')) return above;
+    return withList(above, 'keys', { selectedId: `group ${keys.prefix}` });
+  }
+  const { selectedId } = lists.keys;
+  const isSelected = (entry: KeyEntry): boolean => entryId(entry) === selectedId;
+  if (selectedId === undefined || page.entries.some(isSelected)) return next;
+  const name = selectedId.slice(selectedId.indexOf(' ') + 1);
+  const index = Math.min(shownEntries(state).findIndex(isSelected), page.entries.length - 1);
+  const heir = page.entries.find((entry) => standsFor(entry, name)) ?? page.entries[index];
+  return heir ? withList(next, 'keys', { selectedId: entryId(heir) }) : next;
+}
+
+/** Whether a jump has led into a folder that the level above lists as its only key. */
+function isUnlistedFolder({ query: { anchor, prefix }, total }: KeysPage): boolean {
+  return anchor.type === 'around' && total === 1 && prefix.endsWith(delimiters.softDelimiter);
 }
 
 function recorded(

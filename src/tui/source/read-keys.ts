@@ -1,0 +1,139 @@
+import type { KeyRange, MatchOptions, RangeEntry, RangeOptions } from '../../client/kv-api.ts';
+import { mayBeInexact } from '../../shared/byte-string.ts';
+import { escapePattern } from '../../shared/key-pattern.ts';
+import { previewOf } from '../../terminal/value-preview.ts';
+import {
+  delimiters,
+  foldersOf,
+  type KeyEntry,
+  type KeysPage,
+  type KeysQuery,
+  nameOf,
+  searchOf,
+  standsFor,
+} from '../lists/keys.ts';
+import { expiryOf, type SourceClient } from './source-context.ts';
+
+const limits = {
+  /** A level with more entries stays in the order of its names: to find its folders, a server would walk all of it. */
+  foldersFirstMax: 2000,
+  previewBytes: 4096,
+  /** A search walks through all keys, which may take long on a busy server. */
+  timeoutMs: 60_000,
+} as const;
+
+export type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
+
+type Read = (bounds: KeyRange, options: RangeOptions) => Promise<Omit<Page, 'earlier'>>;
+
+/** Reads the page that a query asks for. */
+export async function readKeys(
+  client: SourceClient,
+  query: KeysQuery,
+  signal: AbortSignal,
+): Promise<Page> {
+  const read: Read = async (bounds, { keysOnly = query.values === 'hidden', ...options }) => {
+    const { entries, more, revision } = await client.range(
+      { prefix: query.prefix, ...bounds },
+      {
+        ...{ ...options, ...searchOptions(query), ...(query.layout === 'tree' && delimiters) },
+        ...{ keysOnly, valueBytesMax: limits.previewBytes, signal },
+      },
+    );
+    return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more, revision };
+  };
+  if (query.layout === 'flat') return byName(read, query);
+  const level = await read({}, { keysOnly: true, limit: limits.foldersFirstMax });
+  if (level.more) return byName(read, query);
+  const page = { ...foldersFirst(level.entries, query), revision: level.revision };
+  return query.values === 'hidden' ? page : withValues(read, page);
+}
+
+/** A search finds its text anywhere. In names, only `*` and `?` are special: brackets are common in keys. */
+export function searchOptions(query: KeysQuery): MatchOptions {
+  const { in: where, text } = searchOf(query.search);
+  const options = { timeoutMs: limits.timeoutMs, ignoreCase: true };
+  if (text === '') return options;
+  if (where === 'values') return { ...options, valueContains: text };
+  return { ...options, match: `*${text.replace(/[^*?]+/g, escapePattern)}*` };
+}
+
+async function byName(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
+  const { type } = anchor;
+  const key = 'key' in anchor ? anchor.key : undefined;
+  const limit = type === 'around' ? rows : 2 * rows;
+  const [before, after] = await Promise.all([
+    type === 'first' || type === 'from' ? undefined : read({ end: key }, { limit, reverse: true }),
+    type === 'last' || type === 'before' ? undefined : read({ start: key }, { limit }),
+  ]);
+  const entries = [...(before?.entries.toReversed() ?? []), ...(after?.entries ?? [])];
+  // A folder that has grown around the anchor comes from both sides.
+  const [left, right] = [before?.entries[0], after?.entries[0]];
+  if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix)
+    entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys });
+  return {
+    entries,
+    earlier: before?.more ?? type === 'from',
+    more: after?.more ?? type === 'before',
+    revision: (after ?? before)?.revision ?? 0,
+  };
+}
+
+function foldersFirst(
+  level: readonly KeyEntry[],
+  { anchor, rows }: KeysQuery,
+): Omit<Page, 'revision'> {
+  const all = level.toSorted(
+    (one, other) => Number(one.type === 'key') - Number(other.type === 'key'),
+  );
+  const at = 'key' in anchor ? placeOf(all, anchor.key) : all.length;
+  const before = at - 2 * rows;
+  const from = Math.max(
+    { first: 0, from: at, around: at - rows, before, last: before }[anchor.type],
+    0,
+  );
+  const to = from + 2 * rows;
+  return { entries: all.slice(from, to), earlier: from > 0, more: to < all.length };
+}
+
+/** Where a name is, or what stands for it, or else where it would be. */
+function placeOf(all: readonly KeyEntry[], name: string): number {
+  const isFolder = foldersOf(name).includes(name);
+  const places = [
+    all.findIndex((entry) => nameOf(entry) === name),
+    all.findIndex((entry) => standsFor(entry, name)),
+    all.findIndex((entry) =>
+      entry.type === 'key' ? isFolder || entry.key > name : isFolder && entry.prefix > name,
+    ),
+  ];
+  return places.find((at) => at >= 0) ?? all.length;
+}
+
+/** Reads the keys of the page again, with their values. A name that is not UTF-8 cannot be a bound. */
+async function withValues(read: Read, page: Page): Promise<Page> {
+  const keys = page.entries.filter(({ type }) => type === 'key').map(nameOf);
+  if (keys.length === 0) return page;
+  const [start, end] = [keys[0] ?? '', `${keys.at(-1)}\0`].map((key) =>
+    mayBeInexact(key) ? undefined : key,
+  );
+  const { entries } = await read({ start, end }, { limit: limits.foldersFirstMax });
+  const found = new Map(entries.map((entry) => [nameOf(entry), entry]));
+  const whole = (entry: KeyEntry) => (entry.type === 'key' && found.get(entry.key)) || entry;
+  return { ...page, entries: page.entries.map(whole) };
+}
+
+function entryOf(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
+  if (entry.type === 'group') return entry;
+  const { key, rawKey, value, valueBytes: sizeBytes = value.length } = entry;
+  return {
+    type: 'key',
+    // Keys that are not UTF-8 differ only in their bytes.
+    key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
+    revision: entry.modRevision,
+    version: entry.version,
+    expiresAtMs: expiryOf(entry),
+    leaseId: entry.leaseId,
+    value: keysOnly ? undefined : { ...previewOf(value, limits.previewBytes), sizeBytes },
+    changedAtMs: undefined,
+  };
+}
