@@ -26,6 +26,7 @@ export const variableNames = {
   lang: 'LANG',
   visual: 'VISUAL',
   editor: 'EDITOR',
+  pager: 'PAGER',
 } as const;
 
 export type VariableKey = keyof typeof variableNames;

@@ -71,6 +71,7 @@ describe('PastedText', () => {
     ['get a\n', 'get a'],
     ['get a\r\nset k "b\nc"\r\n', 'get a; set k "b\\nc"'],
     ['get\ta\x1b[31m', 'get a[31m'],
+    ["get '|'\nget a", 'get "|"; get a'],
     ['# only\n# comments', ''],
   ])('shows %j as %j', (text, shown) => {
     const pasted = new PastedText();

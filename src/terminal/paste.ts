@@ -1,4 +1,4 @@
-import { joinCommands, splitText, wordsOf } from './shell-words.ts';
+import { joinCommands, splitTyped, wordsOf } from './shell-words.ts';
 
 const limits = {
   /** Longer text would push the prompt off the screen. */
@@ -63,9 +63,10 @@ export class PastedText {
   shown(text: string): string {
     const lines = text.replace(/\r\n?/g, '\n').replace(/\n+$/, '');
     if (!lines.includes('\n')) return printable(lines);
-    const { commands, open } = splitText(lines);
+    const { commands, open, pipe } = splitTyped(lines);
     const joined = joinCommands(wordsOf(commands));
-    if (open === undefined && joined.length <= limits.shownChars) return printable(joined);
+    if ((open ?? pipe) === undefined && joined.length <= limits.shownChars)
+      return printable(joined);
     const count = lines.split('\n').length;
     const name = `[paste ${this.#texts.size + 1}: ${count} lines]`;
     this.#texts.set(name, lines);

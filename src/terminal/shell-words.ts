@@ -34,6 +34,18 @@ export function splitText(text: string): SplitText {
   return { commands, open: undefined };
 }
 
+/**
+ * Splits what a person has typed. A lone, unquoted `|` ends the commands, and `pipe` is the text behind it, for
+ * /bin/sh to read. Scripts have no pipes.
+ */
+export function splitTyped(text: string): SplitText & { readonly pipe?: string } {
+  const whole = splitText(text);
+  const bar = whole.commands.flat().find(({ start, end }) => text.slice(start, end) === '|');
+  return bar === undefined
+    ? whole
+    : { ...splitText(text.slice(0, bar.start)), pipe: text.slice(bar.end).trim() };
+}
+
 /** Skips blanks, comments, and line ends after a backslash. */
 function skipBlanks(text: string, from: number): number {
   const blank = /(?:[^\S\n]|\\\n|#[^\n]*)*/y;
@@ -109,7 +121,7 @@ export function withoutRepeat(words: readonly string[]): readonly string[] {
 
 /** Quotes a word on one line, so that splitText returns it unchanged. */
 export function quoteWord(word: string): string {
-  if (/^[^\s;#'"\\][^\s;'"\\]*$/.test(word)) return word;
+  if (word !== '|' && /^[^\s;#'"\\][^\s;'"\\]*$/.test(word)) return word;
   const escaped = word
     .replace(/["\\]/g, '\\$&')
     .replaceAll('\n', '\\n')

@@ -190,6 +190,31 @@ describe.skipIf(!hasTmux)('the shell at a terminal', () => {
     expect(await node.run(['get', 'p'])).toMatchObject({ code: 0, stdout: '2' });
   });
 
+  it('lends the terminal to an editor, a pager and a pipe, and takes it back', async () => {
+    const [editor, pager] = [join(home, 'ask'), join(home, 'pager')];
+    await writeFile(editor, '#!/bin/sh\necho how many; read n; echo "[$(seq -s, $n)]" > "$1"\n', {
+      mode: 0o700,
+    });
+    await writeFile(pager, '#!/bin/sh\necho paged $(wc -l)\n', { mode: 0o700 });
+    const at = await shell({ EDITOR: editor, PAGER: pager });
+    await at.type('edit numbers\r');
+    await at.ends('how many');
+    await at.type('40\r');
+    await at.ends('is new\nn1*> ');
+    await at.type('get numbers\r');
+    await at.ends('paged 42\nn1*> ');
+    await at.type('watch a | echo $((6 * 7)) begun; cat\r');
+    await at.shows('42 begun');
+    await at.keys('C-c');
+    await at.ends('n1*> ');
+    await rm(pager);
+    await at.type('get numbers\r');
+    await at.ends('  40\n]\nn1*> ');
+    await at.paste('get a\nget a | cat\n');
+    await at.keys('Enter');
+    await at.shows('in a single line');
+  });
+
   it('counts the columns of wide characters', async () => {
     const at = await shell();
     await at.type('set -q w 値値');

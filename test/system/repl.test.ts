@@ -34,6 +34,10 @@ it('runs a thousand sets over one connection, in their order', async () => {
   expect(stdout).toBe('990\n999');
 });
 
+it('has no pipes in a script, and formats no value', async () => {
+  expect(await repl('set -q | [1,2]; get |')).toEqual({ code: 0, stdout: '[1,2]', stderr: '' });
+});
+
 it('writes output into a file for its owner alone, unless there is one', async () => {
   const [made, present] = [join(home, 'made'), join(home, 'present')];
   await writeFile(present, '', { mode: 0o644 });

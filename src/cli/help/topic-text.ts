@@ -50,6 +50,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   lang: 'locale, if neither LC_ALL nor LC_CTYPE is set',
   visual: "editor for 'mokv edit'",
   editor: "editor for 'mokv edit' if VISUAL is not set (default: vi)",
+  pager: 'shows long output in the shell (default: less)',
 };
 
 const variables = `${twoColumns(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}

@@ -31,7 +31,7 @@ export async function printEntries(
   const { stdout } = context;
   const output = new BufferedOutput(stdout);
   const leftOut = new LeftOutKeys(context, options);
-  const rows = options.values || options.meta ? await alignedRows(options, stdout) : undefined;
+  const rows = options.values || options.meta ? await alignedRows(options, context) : undefined;
   let printed = 0;
   try {
     for await (const entry of entries) {

@@ -72,7 +72,7 @@ async function history(
   const isSelected = selection ? keyTest(selection) : () => true;
   const { stdout } = context;
   const leftOut = new LeftOutKeys(context, options);
-  const rows = await alignedRows(options, stdout);
+  const rows = await alignedRows(options, context);
   let isEmpty = true;
   const from = await withClient(context, options, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.

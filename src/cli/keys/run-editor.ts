@@ -1,5 +1,5 @@
 import { isatty } from 'node:tty';
-import { runChild } from './run-child.ts';
+import { runChild, takingCtrlC } from './run-child.ts';
 
 /**
  * Has the user edit a file, and returns the exit code of the editor. A shell runs it, because EDITOR and VISUAL may
@@ -17,14 +17,8 @@ export async function runEditor(
   const run = (script: string): Promise<number> =>
     runChild({ words: ['/bin/sh', '-c', script, 'sh', path], variables: {}, interruption });
   if (!isatty(0)) return run(`${editor} "$1"`);
-  const listeners = process.listeners('SIGINT');
-  const ignore = (): void => undefined;
-  process.on('SIGINT', ignore);
-  for (const listener of listeners) process.off('SIGINT', listener);
-  try {
-    return await run(`trap : INT TERM; ${editor} "$1"`);
-  } finally {
-    for (const listener of listeners) process.on('SIGINT', listener);
-    process.off('SIGINT', ignore);
-  }
+  return takingCtrlC(
+    () => undefined,
+    () => run(`trap : INT TERM; ${editor} "$1"`),
+  );
 }

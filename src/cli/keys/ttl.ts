@@ -190,7 +190,12 @@ async function showSelected(
   const { stdout } = context;
   const output = new BufferedOutput(stdout);
   const leftOut = new LeftOutKeys(context, options);
-  const rows = await alignedRows(options, stdout);
+  const rows = await alignedRows(options, context);
+  const print = (key: string, { text, record }: ReturnType<typeof answerOf>): Promise<void> => {
+    if (rows !== undefined) return rows.add(plain(key, 'strong'), text);
+    const line = `${renderKey(key, options, stdout)}\t${text}`;
+    return output.add(`${isJson(options.output) ? jsonText(record) : line}\n`);
+  };
   let leases: LeaseTimes | undefined;
   let isEmpty = true;
   await withClient(context, options, async (client, call) => {
@@ -199,10 +204,7 @@ async function showSelected(
       if (item.type === 'group') continue;
       if (!(await leftOut.admits({ ...item, hasFields: true }))) continue;
       if (item.leaseId !== 0) leases ??= await leaseTimes(client, call);
-      const { text, record } = answerOf(item, leases ?? noLeases);
-      const line = `${renderKey(item.key, options, stdout)}\t${text}`;
-      if (rows !== undefined) await rows.add(plain(item.key, 'strong'), text);
-      else await output.add(`${isJson(options.output) ? jsonText(record) : line}\n`);
+      await print(item.key, answerOf(item, leases ?? noLeases));
       isEmpty = false;
     }
   }).finally(() => (rows ?? output).flush());

@@ -1,14 +1,17 @@
+import { setImmediate } from 'node:timers/promises';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { jsonSpans } from '../../terminal/json-lines.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { clip, expandTabs, printable, widthOf } from '../../terminal/terminal-text.ts';
 import { formatOf, formattedLines } from '../../terminal/value-lines.ts';
-import { decodedText, previewText } from '../../terminal/value-preview.ts';
+import { decodedText, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { OutputStream } from '../command-context.ts';
 
 const limits = {
-  /** So many rows are measured before the first is shown. Later ones can only widen a column. */
-  rowsAtOnce: 5000,
+  /** So many rows are read before any is laid out, which would use up the time of the call. */
+  heldRows: 500_000,
+  /** The keyboard is read between two such pieces. */
+  shownRows: 500,
   previewBytes: 512,
   /** What one long key leaves to the values of the other rows. */
   valueCells: 16,
@@ -22,7 +25,15 @@ export interface ShellScreen {
 /** Long lines are left to the terminal, so that a token can be copied in one piece. */
 export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Promise<void> {
   const value = { head: bytes, sizeBytes: bytes.length };
-  const lines = formattedLines(value, formatOf(value, 'auto'), columns);
+  const format = formatOf(value, 'auto');
+  // A stray line end behind a password stays visible.
+  const lines =
+    format === 'text'
+      ? Buffer.from(bytes)
+          .toString()
+          .split('\n')
+          .map((line) => plain(line))
+      : formattedLines(value, format, columns);
   return show(
     lines.map((line) =>
       line.map(({ text, tone }) => ({ text: escapeLine(expandTabs(text)), tone })),
@@ -34,9 +45,11 @@ export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Pr
 export class AlignedRows {
   readonly #screen: ShellScreen;
   readonly #widths: number[] = [];
-  readonly #rows: { readonly cells: Line; readonly last: Line }[] = [];
+  readonly #rows: { readonly cells: Line; readonly last: string | ValuePreview }[] = [];
+  readonly #signal: AbortSignal;
 
-  constructor(screen: ShellScreen) {
+  constructor(screen: ShellScreen, signal: AbortSignal) {
+    this.#signal = signal;
     this.#screen = screen;
   }
 
@@ -48,14 +61,17 @@ export class AlignedRows {
       if (width + limits.valueCells > this.#screen.columns) continue;
       this.#widths[column] = Math.max(this.#widths[column] ?? 0, width);
     }
-    this.#rows.push({ cells, last: typeof last === 'string' ? plain(last, 'dim') : inShort(last) });
-    if (this.#rows.length >= limits.rowsAtOnce) await this.flush();
+    this.#rows.push({ cells, last: typeof last === 'string' ? last : headOf(last) });
+    if (this.#rows.length >= limits.heldRows) await this.flush();
   }
 
-  flush(): Promise<void> {
-    return this.#screen.show(
-      this.#rows.splice(0).map(({ cells, last }) => this.#line(cells, last)),
-    );
+  async flush(): Promise<void> {
+    const rows = this.#rows.splice(0);
+    for (let at = 0; at < rows.length; at += limits.shownRows) {
+      await setImmediate(undefined, { signal: this.#signal });
+      const some = rows.slice(at, at + limits.shownRows);
+      await this.#screen.show(some.map(({ cells, last }) => this.#line(cells, inShort(last))));
+    }
   }
 
   #line(cells: Line, last: Line): Line {
@@ -74,10 +90,19 @@ export class AlignedRows {
   }
 }
 
-function inShort(bytes: Uint8Array): Line {
-  const value = { head: bytes.subarray(0, limits.previewBytes), sizeBytes: bytes.length };
+/** Copies from a large value, so that the rest of it can be freed. */
+function headOf(bytes: Uint8Array): ValuePreview {
+  const head =
+    bytes.length > limits.previewBytes
+      ? Buffer.from(bytes.subarray(0, limits.previewBytes))
+      : bytes;
+  return { head, sizeBytes: bytes.length };
+}
+
+function inShort(value: string | ValuePreview): Line {
+  if (typeof value === 'string') return plain(value, 'dim');
   const text = decodedText(value);
   if (text === undefined) return plain(previewText(value), 'dim');
-  const more = bytes.length > limits.previewBytes ? '…' : '';
+  const more = value.sizeBytes > limits.previewBytes ? '…' : '';
   return plain(printable(text.replace(/\r?\n\s*|\t/g, ' '), 'unicode') + more);
 }

@@ -4,7 +4,7 @@ import type { Item } from '../../client/kv-api.ts';
 import { formatContact } from '../../shared/quantity.ts';
 import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
-import type { OutputStream } from '../command-context.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
 import { type OutputOptions, write } from './output.ts';
 import { addFormatFlag } from './output-options.ts';
 import type { AlignedRows, ShellScreen } from './shown-output.ts';
@@ -52,12 +52,12 @@ export async function printValue(
 /** Undefined where fields stand between tabs. */
 export async function alignedRows(
   options: ValueOutputOptions & { readonly null?: boolean },
-  stdout: OutputStream,
+  { stdout, signal }: CommandContext,
 ): Promise<AlignedRows | undefined> {
   const screen = screenOf(stdout, options);
   if (screen === undefined || options.null) return undefined;
   const shown = await import('./shown-output.ts');
-  return new shown.AlignedRows(screen);
+  return new shown.AlignedRows(screen, signal);
 }
 
 /** Renders a value for stdout: as its exact bytes or, for a terminal, with escaped control characters. */

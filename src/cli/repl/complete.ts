@@ -1,4 +1,4 @@
-import { quoteWord, splitText, withoutRepeat } from '../../terminal/shell-words.ts';
+import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { completeWords } from '../command-line/complete-words.ts';
 import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
@@ -24,7 +24,8 @@ export async function completeLine(
   line: string,
   waitMs: number = limits.candidatesMs,
 ): Promise<LineCompletion> {
-  const { commands, open } = splitText(line);
+  const { commands, open, pipe } = splitTyped(line);
+  if (pipe !== undefined) return { candidates: [], typed: '' };
   const words = commands.at(-1) ?? [];
   const last = words.at(-1);
   const isOnWord = last !== undefined && (last.end === line.length || open !== undefined);

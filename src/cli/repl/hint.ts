@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { splitText, withoutRepeat } from '../../terminal/shell-words.ts';
+import { splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import type { CommandContext } from '../command-context.ts';
 import { findCommand } from '../command-context.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
@@ -14,10 +14,10 @@ import { dotCommandArguments } from './dot-commands.ts';
  * Empty when there is no hint.
  */
 export async function hintFor(context: CommandContext, line: string): Promise<string> {
-  const { commands, open } = splitText(line);
+  const { commands, open, pipe } = splitTyped(line);
   const words = withoutRepeat((commands.at(-1) ?? []).map(({ value }) => value));
   const [first] = words;
-  if (first === undefined || open !== undefined) return '';
+  if (first === undefined || open !== undefined || pipe !== undefined) return '';
   const rest = first.startsWith('.')
     ? dotArgumentsAfter(words)
     : (foreignHint(words) ??

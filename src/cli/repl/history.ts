@@ -4,7 +4,7 @@ import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { readSmallText } from '../../shared/small-file.ts';
-import { joinCommands, splitText } from '../../terminal/shell-words.ts';
+import { joinCommands, splitText, splitTyped } from '../../terminal/shell-words.ts';
 import type { Environment } from '../environment.ts';
 
 const limits = {
@@ -91,7 +91,8 @@ async function readEntries(path: string): Promise<string[]> {
 
 function onOneLine(text: string): string {
   if (!text.includes('\n')) return text;
-  const commands = splitText(text).commands.filter((words) => words.length > 0);
+  // The shell has refused a pipe here. Quoted, it would come back as the name of a key.
+  const commands = splitTyped(text).commands.filter((words) => words.length > 0);
   const start = text.startsWith(' ') ? ' ' : '';
   return `${start}${joinCommands(commands.map((words) => words.map(({ value }) => value)))}`;
 }

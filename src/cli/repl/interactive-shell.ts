@@ -1,12 +1,13 @@
 import { Readable } from 'node:stream';
 import type { ChalkInstance } from 'chalk';
 import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
-import { splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { splitTyped } from '../../terminal/shell-words.ts';
 import type { OutputStream } from '../command-context.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
 import { LineEditor } from './line-editor.ts';
+import { fitsWindow, runPager } from './pager.ts';
 import { promptText, type ServerLink, ServerLinkMonitor } from './prompt.ts';
 import type { Session } from './session.ts';
 import { type Keyboard, TerminalInput } from './terminal-input.ts';
@@ -92,6 +93,38 @@ export class InteractiveShell {
     this.#input.release();
   }
 
+  async lend<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { output, session } = this.#options;
+    // The line editor would draw its prompt over the other program.
+    const redraws = output.listeners('resize') as (() => void)[];
+    output.removeAllListeners('resize').write(bracketedPaste.off);
+    this.#input.lend();
+    try {
+      return await work();
+    } finally {
+      if (!session.isOver) {
+        this.#input.takeBack();
+        output.write(bracketedPaste.on);
+        for (const redraw of redraws) output.on('resize', redraw);
+      }
+    }
+  }
+
+  /** The pager starts when the command has ended, because a slow reader would make it miss its deadline. */
+  async page(work: () => Promise<number>): Promise<number> {
+    const { screen, output, session } = this.#options;
+    screen.hold();
+    const exit = await work();
+    const { data, messages } = screen.release();
+    const fits = fitsWindow(data, output);
+    const isDone =
+      !fits &&
+      (this.#running?.signal.aborted || (await this.lend(() => runPager(session.context, data))));
+    if (!isDone) screen.stdout.write(data);
+    screen.stderr.write(messages);
+    return exit;
+  }
+
   clearScreen(): void {
     this.#editor.clearScreen();
   }
@@ -129,23 +162,23 @@ export class InteractiveShell {
       const line = this.#lines.shift();
       if (line === undefined || this.#options.session.isOver) break;
       const text = this.#unfinished + this.#pasted.expand(line);
-      const { commands, open } = splitText(text);
+      const { open } = splitTyped(text);
       this.#unfinished = open === undefined ? '' : `${text}\n`;
-      if (open === undefined) await this.#runEntry(text, wordsOf(commands));
+      if (open === undefined) await this.#runEntry(text);
     }
     if (this.#options.session.isOver) return this.#leave();
     this.#prompt();
     this.#input.release();
   }
 
-  async #runEntry(text: string, commands: readonly (readonly string[])[]): Promise<void> {
+  async #runEntry(text: string): Promise<void> {
     const { session, history, screen, signal, report } = this.#options;
     await history.add(text).catch(report);
     this.#editor.history = history.entries;
-    if (commands.length === 0) return;
+    if (text.trim() === '') return;
     const running = new AbortController();
     this.#running = running;
-    await session.run(commands, AbortSignal.any([running.signal, signal]));
+    await session.runTyped(text, AbortSignal.any([running.signal, signal]));
     this.#running = undefined;
     this.#waitingInput = undefined;
     screen.freshLine();
@@ -157,7 +190,7 @@ export class InteractiveShell {
   #interrupt(): void {
     const { screen } = this.#options;
     if (this.#running !== undefined) {
-      if (this.#waitingInput === undefined) screen.stdout.write('^C\n');
+      if (this.#waitingInput === undefined) screen.stderr.write('^C\n');
       else this.#editor.abandonLine();
       screen.forgetLastLine();
       this.#lines.length = 0;

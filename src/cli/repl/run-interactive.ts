@@ -21,7 +21,8 @@ export async function runInteractive(
   home: HostPort | undefined,
 ): Promise<number> {
   const { environment, signal } = outer;
-  const screen = new TerminalOutput(outer.stdout, outer.stderr);
+  const paint = await paintFor(colorLevel({}, environment, outer.stdout));
+  const screen = new TerminalOutput(outer.stdout, outer.stderr, paint);
   const context: CommandContext = {
     ...outer,
     stdout: screen.stdout,
@@ -44,16 +45,16 @@ export async function runInteractive(
     settings,
     home,
     isInteractive: true,
+    terminal: { lend: (work) => shell.lend(work), page: (work) => shell.page(work) },
     saveSettings: () => writeSettings(settingsFile, settings),
     clearScreen: () => shell.clearScreen(),
   });
   const withoutFile = () => History.open(undefined);
   const history = await orReport(History.open(historyPath(environment)), report, withoutFile);
-  const paint = await paintFor(colorLevel({}, environment, outer.stdout));
   // runShell has checked that stdin is a terminal.
   const input = outer.stdin as Keyboard;
   const output = outer.stdout;
-  const shell = new InteractiveShell({
+  const shell: InteractiveShell = new InteractiveShell({
     ...{ session, history, screen, paint },
     ...{ input, output, signal, report },
   });

@@ -72,6 +72,36 @@ describe('a line of the shell', () => {
     expect(attempts).toEqual(['/api.KV/Set', '/api.KV/Get']);
   });
 
+  it('gives the exact bytes to a program, with the cluster of the shell', async () => {
+    server.items.set('p', Buffer.of(0xff, 0x1b));
+    server.items.set('|', Buffer.from('bar'));
+    expect(await run(`get '|'; get p | base64; echo "$MOKV_ENDPOINTS"; exit 9`, true)).toEqual({
+      exit: 9,
+      lines: ['bar', '/xs=', server.endpoint],
+    });
+    expect((await run('get p | cat')).lines).toEqual([
+      expect.stringContaining('read-only'),
+      'hint: W allows changes',
+    ]);
+  });
+
+  it('ends reads with their reader, but no changes', async () => {
+    let calls = 0;
+    await run('50 set h 1 | true', true, {
+      onAttempt: () => {
+        calls += 1;
+      },
+    });
+    expect(calls).toBe(50);
+    expect(await run('1000000 get h | head -1', true)).toEqual({ exit: 0, lines: ['1'] });
+  });
+
+  it('stops a program when it is stopped', async () => {
+    const stop = new AbortController();
+    const terminal = { signal: stop.signal, onLine: () => stop.abort('SIGINT') };
+    expect((await run('help | head -1; sleep 600', true, terminal)).exit).toBeGreaterThan(128);
+  });
+
   it('goes on behind ; up to the first failure', async () => {
     server.items.set('b', Buffer.from('1'));
     expect(await run('mokv get b; get gone; get b')).toEqual({
@@ -105,6 +135,10 @@ describe('a line of the shell', () => {
     ["get 'a", "' is not closed"],
     ['.context other', 'stays with its cluster'],
     ['watch --exec date', 'a terminal of its own'],
+    ['edit d', 'no command of the shell'],
+    ['set d |', 'between a command and a program'],
+    ['set d 1; | cat', 'between a command and a program'],
+    ['set d 1\nget d | cat', 'in a single line'],
     ['set d', 'value'],
     ['set d -', 'no value'],
   ])('%s is refused', async (line, said) => {

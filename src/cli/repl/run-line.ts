@@ -5,7 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
 import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
-import { splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { splitTyped } from '../../terminal/shell-words.ts';
 import { type Line, plain, type Tone } from '../../terminal/styled-text.ts';
 import { expandTabs } from '../../terminal/terminal-text.ts';
 import { withClient } from '../arguments/connection-options.ts';
@@ -82,7 +82,7 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
   return {
     history: await openHistory(outer),
     run: async (line, given) => {
-      const { commands, open } = splitText(line);
+      const { open } = splitTyped(line);
       if (open !== undefined) {
         given.onLine(plain(`mokv: ${open} is not closed`, 'bad'));
         return 2;
@@ -91,10 +91,7 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
       terminal = given;
       settings.readonly = readonly();
       try {
-        return await session.run(
-          wordsOf(commands),
-          AbortSignal.any([given.signal, closing.signal]),
-        );
+        return await session.runTyped(line, AbortSignal.any([given.signal, closing.signal]));
       } finally {
         await session.endLine();
         for (const stream of [stdout, stderr]) stream.endLine();

@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
+import { Readable } from 'node:stream';
 import {
   type ResolvedConnection,
   resolveConnection,
@@ -10,6 +11,7 @@ import type { HostPort } from '../../shared/host-port.ts';
 import { formatContact, formatRtt } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
+import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import {
   commandIndex,
   endOfFlags,
@@ -18,7 +20,13 @@ import {
   withFlags,
 } from '../arguments/argv.ts';
 import { ClientPool } from '../client-pool.ts';
-import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';
+import {
+  asksForHelp,
+  type CommandContext,
+  type CommandEntry,
+  findCommand,
+  mayChange,
+} from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { withLowerCaseNames } from '../other-tools/letter-case.ts';
@@ -28,6 +36,7 @@ import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
 import { HeldOutput, type OutputFile, openOutputFile, SeparatedOutput } from './command-output.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
+import { type Pipe, pipeAtTerminal, runPipe } from './pipe.ts';
 import { runScript, type ScriptText } from './run-script.ts';
 import type { Settings } from './settings.ts';
 import { environmentFor } from './shell-environment.ts';
@@ -42,6 +51,27 @@ const limits = {
 
 const existsAnswers: Readonly<Record<number, string>> = { 0: 'yes\n', 3: 'no\n' };
 
+/** Commands whose output may be long, and that end by themselves unless they are told to follow. */
+const pagedCommands = [
+  'get',
+  'list',
+  'history',
+  'ttl',
+  'diff',
+  'export',
+  'events',
+  'schema',
+  'help',
+];
+
+/** What a shell can do that has the terminal to itself. Both return the exit code of `work`. */
+interface OwnTerminal {
+  /** Leaves the keyboard and the screen to the programs that `work` runs. */
+  lend(work: () => Promise<number>): Promise<number>;
+  /** Shows the output of `work` when it is complete, in a pager if it is long. */
+  page(work: () => Promise<number>): Promise<number>;
+}
+
 interface SessionOptions {
   readonly context: CommandContext;
   /** The environment, with the connection that the flags of the shell name. */
@@ -50,6 +80,7 @@ interface SessionOptions {
   readonly settings: Settings;
   /** The address of the node that runs in this process. */
   readonly home: HostPort | undefined;
+  readonly terminal?: OwnTerminal;
   readonly trace?: ClientPool['trace'];
   /** Whether a user types the commands. */
   readonly isInteractive: boolean;
@@ -71,6 +102,10 @@ export class Session implements Shell {
   #connection: ResolvedConnection;
   readonly #screen: SeparatedOutput;
   #file: OutputFile | undefined;
+  #pipe: { readonly output: SeparatedOutput; readonly ended: AbortSignal } | undefined;
+  #scriptDepth = 0;
+  /** The milliseconds that the user has spent in pagers and editors, which are not those of a command. */
+  #awayMs = 0;
   #signal: AbortSignal;
   readonly #transactions: Transactions;
   #isOver = false;
@@ -117,11 +152,58 @@ export class Session implements Shell {
     return {
       ...context,
       argv: [],
-      commands: context.commands.filter(({ ownsTerminal }) => !ownsTerminal),
+      commands: context.commands.filter((entry) => this.#offers(entry)),
       environment,
-      ...(this.#file?.output ?? this.#screen).forCommand(this.#signal, isRaw),
+      // The keyboard belongs to the program behind a pipe, so nobody could answer a question.
+      ...(this.#pipe && { stdin: noKeyboard() }),
+      ...((this.#pipe ?? this.#file)?.output ?? this.#screen).forCommand(this.#signal, isRaw),
       clients: this.clients,
     };
+  }
+
+  /** Undefined in a script and before a pipe. */
+  get #terminal(): OwnTerminal | undefined {
+    return this.#pipe === undefined && this.#scriptDepth === 0 ? this.#options.terminal : undefined;
+  }
+
+  #offers({ name, ownsTerminal }: CommandEntry): boolean {
+    return !ownsTerminal || (name === 'edit' && this.#terminal !== undefined);
+  }
+
+  /** Runs what a person has typed, whose last command may feed a program. */
+  async runTyped(text: string, signal: AbortSignal): Promise<number> {
+    const { commands, pipe } = splitTyped(text);
+    const words = wordsOf(commands);
+    if (pipe === undefined) return this.run(words, signal);
+    return this.#attempt(async () => {
+      // Several lines are mostly a pasted script, in which the bar is a word, and which the prompt does not show.
+      if (pipe === '' || commands.at(-1)?.length === 0 || text.includes('\n')) {
+        throw new MokvError(
+          'USAGE',
+          '| must stand between a command and a program, in a single line',
+          { hint: "write '|' for a key or value" },
+        );
+      }
+      const exit = await this.run(words.slice(0, -1), signal);
+      return exit !== 0 || this.#isOver ? exit : this.#runPiped(words.slice(-1), pipe);
+    });
+  }
+
+  #runPiped(commands: readonly (readonly string[])[], script: string): Promise<number> {
+    this.#refuseIfReadOnly(`| ${script}`);
+    const { terminal, context: screen } = this.#options;
+    const { context } = this;
+    const feed = async ({ input, ended, signal }: Pipe): Promise<number> => {
+      this.#pipe = { output: new SeparatedOutput({ stdout: input, stderr: screen.stderr }), ended };
+      try {
+        const exit = await this.run(commands, signal);
+        return exit === exitCodeOfSignal('SIGINT') && !signal.aborted ? 0 : exit;
+      } finally {
+        this.#pipe = undefined;
+      }
+    };
+    if (terminal === undefined) return runPipe(context, script, feed, screen);
+    return terminal.lend(() => pipeAtTerminal(context, script, feed));
   }
 
   /** Runs commands in sequence until one fails, and returns its exit code. `signal` stops them. */
@@ -185,13 +267,13 @@ export class Session implements Shell {
     const [first = '', ...rest] = words;
     if (first === 'mokv' && rest.length > 0) return this.#runWords(rest, isRepeated);
     if (/^[1-9]\d*$/.test(first) && rest.length > 0) return this.#repeat(Number(first), rest);
-    const startedAt = performance.now();
+    const startedAt = performance.now() - this.#awayMs;
     const dotWords = asDotCommand(words);
     const exit = await this.#attempt(() =>
       dotWords === undefined ? this.runCommand(words, isRepeated) : runDotCommand(this, dotWords),
     );
-    const elapsedMs = performance.now() - startedAt;
-    const isSlow = this.#options.isInteractive && elapsedMs >= limits.slowMs;
+    const elapsedMs = performance.now() - this.#awayMs - startedAt;
+    const isSlow = this.#options.isInteractive && !this.#pipe && elapsedMs >= limits.slowMs;
     if (isSlow || this.settings.timing === 'on') {
       await write(this.context.stderr, `(${elapsedText(elapsedMs)})\n`);
     }
@@ -254,9 +336,10 @@ export class Session implements Shell {
       await this.print(shellHelp(context));
       return 0;
     }
-    if (asksForHelp(words)) return run({ ...context, commands, argv: words });
+    if (asksForHelp(words)) return this.#runNamed('help', { ...context, commands, argv: words });
     const { name = '' } = splitCommandLine(words);
-    if (findCommand({ commands }, name)?.ownsTerminal) {
+    const entry = findCommand({ commands }, name);
+    if (entry !== undefined && !this.#offers(entry)) {
       throw new MokvError('USAGE', `${quoted(name)} is no command of the shell`, {
         hint: `run 'mokv ${name}' outside of it`,
       });
@@ -264,10 +347,35 @@ export class Session implements Shell {
     const isChange = this.#transactions.commitsChanges(words) || mayChange(context, words);
     if (isChange) this.#refuseIfReadOnly(name);
     if (await this.#transactions.take(context, words)) return 0;
-    const exit = await run({ ...context, argv: words });
+    // A reader that has enough, such as head, stops a read. A change goes on to its end.
+    const signal =
+      this.#pipe && !isChange
+        ? AbortSignal.any([context.signal, this.#pipe.ended])
+        : context.signal;
+    const exit = await this.#runNamed(entry?.name ?? name, { ...context, signal, argv: words });
     // Nobody sees the exit code of a command in a shell, and that is all the answer of exists.
     const answer = name === 'exists' && context.stdout.isTTY ? existsAnswers[exit] : undefined;
     await write(context.stderr, answer ?? '');
+    return exit;
+  }
+
+  async #runNamed(name: string, context: CommandContext): Promise<number> {
+    const terminal = this.#terminal;
+    const follows =
+      name === 'events' && context.argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
+    const isRaw = formatsOf(context.argv, context.environment).includes('raw');
+    const isPaged =
+      this.settings.pager === 'on' && pagedCommands.includes(name) && !follows && !isRaw;
+    if (terminal === undefined || !(isPaged || name === 'edit')) return run(context);
+    let awayAt = performance.now();
+    const exit = isPaged
+      ? await terminal.page(() =>
+          run(context).finally(() => {
+            awayAt = performance.now();
+          }),
+        )
+      : await terminal.lend(() => run(context));
+    this.#awayMs += performance.now() - awayAt;
     return exit;
   }
 
@@ -298,10 +406,13 @@ export class Session implements Shell {
   }
 
   async readFile(path: string): Promise<number> {
+    this.#scriptDepth += 1;
     try {
       return await this.runScript(createReadStream(path), false);
     } catch (error) {
       throw fileErrorOf(error, 'read', path);
+    } finally {
+      this.#scriptDepth -= 1;
     }
   }
 
@@ -337,6 +448,18 @@ export class Session implements Shell {
     await this.redirect(undefined);
     await this.clients.close();
   }
+}
+
+function noKeyboard(): Readable {
+  return new Readable({
+    read() {
+      this.destroy(
+        new MokvError('USAGE', 'a command before | has no input', {
+          hint: 'give a value or a file',
+        }),
+      );
+    },
+  });
 }
 
 function elapsedText(ms: number): string {

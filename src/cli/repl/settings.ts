@@ -8,6 +8,7 @@ export const settingChoices = {
   timing: ['off', 'on'],
   'complete keys': ['on', 'off'],
   hints: ['on', 'off'],
+  pager: ['on', 'off'],
   readonly: ['off', 'on'],
 } as const;
 
@@ -21,6 +22,7 @@ export const settingMeanings: Readonly<Record<SettingName, string>> = {
   timing: 'show the time of fast commands, too',
   'complete keys': 'complete keys, which asks the cluster',
   hints: 'show what a command takes as you type',
+  pager: 'show long output in $PAGER or less',
   readonly: 'refuse commands that change something',
 };
 
@@ -28,13 +30,14 @@ export const settingMeanings: Readonly<Record<SettingName, string>> = {
 const unsaved: readonly SettingName[] = ['readonly'];
 
 export function defaultSettings(): Settings {
-  const { mode, consistency, timing, hints, readonly } = settingChoices;
+  const { mode, consistency, timing, hints, pager, readonly } = settingChoices;
   return {
     mode: mode[0],
     consistency: consistency[0],
     timing: timing[0],
     'complete keys': settingChoices['complete keys'][0],
     hints: hints[0],
+    pager: pager[0],
     readonly: readonly[0],
   };
 }

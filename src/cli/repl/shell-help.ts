@@ -16,6 +16,7 @@ export function shellHelp(context: CommandContext): string {
     ['Transaction', 'multi, then set, get, delete and ttl, then exec or discard'],
     ['Other tools', "keys 'a*', SETEX, MSET, kv get, endpoint health: help other-tools"],
     ['In sequence', 'get a; list b/ (up to the first that fails); 3 get a (3 times)'],
+    ['Pipe', 'get a | jq .db (when typed, not in a script)'],
     ['Words', `set k "two\\nlines", set k 'as it is', set k @file, # a comment`],
     ['Typing', 'Tab completes, Up and Ctrl-R recall, Ctrl-C stops, Ctrl-D leaves'],
     ['More', `help COMMAND; .help for the shell; help ${topicNames().join(', ')}`],

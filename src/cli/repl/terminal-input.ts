@@ -59,6 +59,17 @@ export class TerminalInput extends Readable {
     for (const input of waiting) this.#pass(input);
   }
 
+  /** Leaves the keys to another program, until `takeBack`. */
+  lend(): void {
+    this.#source.pause();
+    this.setRawMode(false);
+  }
+
+  takeBack(): void {
+    this.setRawMode(true);
+    this.#source.resume();
+  }
+
   /** Stops reading from the terminal. */
   close(): void {
     this.#source.off('data', this.#take);

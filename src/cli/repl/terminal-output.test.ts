@@ -1,10 +1,11 @@
 import { PassThrough } from 'node:stream';
+import { Chalk } from 'chalk';
 import { expect, it } from 'vitest';
 import { TerminalOutput } from './terminal-output.ts';
 
 it('knows what stands on the last line, whoever wrote it', () => {
   const terminal = new PassThrough();
-  const screen = new TerminalOutput(terminal, terminal);
+  const screen = new TerminalOutput(terminal, terminal, new Chalk());
   screen.stdout.write('one\ntwo');
   screen.stderr.write(' three');
   expect(screen.lastLine).toBe('two three');

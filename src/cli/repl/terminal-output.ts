@@ -1,15 +1,24 @@
 import { Writable } from 'node:stream';
+import type { ChalkInstance } from 'chalk';
+import { type Line, type Span, type Style, styles } from '../../terminal/styled-text.ts';
 import type { OutputStream } from '../command-context.ts';
+import { write } from '../output/output.ts';
 
-/** Remembers the unfinished last line that commands have written to stdout or stderr. */
+const limits = {
+  /** More output is printed as it comes. */
+  heldBytes: 256 * 1024 * 1024,
+} as const;
+
+/** The stdout and stderr of commands. It remembers their unfinished last line, and can hold them back for a pager. */
 export class TerminalOutput {
   readonly stdout: OutputStream;
   readonly stderr: OutputStream;
   #lastLine = '';
+  #held: { readonly data: Buffer[]; readonly messages: Buffer[]; bytes: number } | undefined;
 
-  constructor(stdout: OutputStream, stderr: OutputStream) {
-    this.stdout = new WatchedStream(stdout, (text) => this.#see(text));
-    this.stderr = new WatchedStream(stderr, (text) => this.#see(text));
+  constructor(stdout: OutputStream, stderr: OutputStream, paint: ChalkInstance) {
+    this.stdout = new WatchedStream(stdout, paint, (chunk) => this.#see(this.#passData(chunk)));
+    this.stderr = new WatchedStream(stderr, paint, (chunk) => this.#see(this.#passMessage(chunk)));
   }
 
   /** A prompt must not overwrite this text. */
@@ -29,20 +38,51 @@ export class TerminalOutput {
     this.#lastLine = '';
   }
 
-  #see(text: string): void {
+  hold(): void {
+    this.#held = { data: [], messages: [], bytes: 0 };
+  }
+
+  /** Returns what has not been printed since `hold`. */
+  release(): { readonly data: Buffer; readonly messages: Buffer } {
+    const { data = [], messages = [] } = this.#held ?? {};
+    this.#held = undefined;
+    return { data: Buffer.concat(data), messages: Buffer.concat(messages) };
+  }
+
+  #passData(chunk: Buffer): Buffer {
+    if (this.#held === undefined) return chunk;
+    this.#held.data.push(chunk);
+    this.#held.bytes += chunk.length;
+    return Buffer.concat(this.#held.bytes > limits.heldBytes ? this.#held.data.splice(0) : []);
+  }
+
+  /** A message waits only for the data before it. */
+  #passMessage(chunk: Buffer): Buffer {
+    if (!this.#held?.data.length) return chunk;
+    this.#held.messages.push(chunk);
+    return Buffer.alloc(0);
+  }
+
+  #see(chunk: Buffer): Buffer {
+    const text = chunk.toString();
     const at = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r'));
     this.#lastLine = at < 0 ? this.#lastLine + text : text.slice(at + 1);
+    return chunk;
   }
 }
 
 class WatchedStream extends Writable {
   readonly #target: OutputStream;
-  readonly #see: (text: string) => void;
+  /** Returns what shall be printed now. */
+  readonly #pass: (chunk: Buffer) => Buffer;
+  readonly show: OutputStream['show'];
 
-  constructor(target: OutputStream, see: (text: string) => void) {
+  constructor(target: OutputStream, paint: ChalkInstance, pass: (chunk: Buffer) => Buffer) {
     super();
     this.#target = target;
-    this.#see = see;
+    this.#pass = pass;
+    const textOf = (line: Line) => `${line.map((span) => painted(span, paint)).join('')}\n`;
+    this.show = target.isTTY ? (lines) => write(this, lines.map(textOf).join('')) : undefined;
   }
 
   get isTTY(): boolean {
@@ -54,9 +94,15 @@ class WatchedStream extends Writable {
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
-    this.#see(chunk.toString());
     // Writes at once, so that the output of the line editor comes after it.
-    if (this.#target.write(chunk)) done();
+    if (this.#target.write(this.#pass(chunk))) done();
     else this.#target.once('drain', done);
   }
+}
+
+function painted({ text, tone }: Span, paint: ChalkInstance): string {
+  const { color, bold, dimColor }: Style = styles[tone];
+  const colored = color === undefined ? text : paint[color](text);
+  if (bold) return paint.bold(colored);
+  return dimColor ? paint.dim(colored) : colored;
 }

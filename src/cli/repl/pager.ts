@@ -1,0 +1,32 @@
+import { stripVTControlCharacters } from 'node:util';
+import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
+import { runChild, takingCtrlC } from '../keys/run-child.ts';
+
+/** Whether the text leaves a row of the window for the prompt. */
+export function fitsWindow(text: Buffer, { rows, columns }: OutputStream): boolean {
+  if (!rows || !columns) return true;
+  const heights = text
+    .toString()
+    .replace(/\n$/, '')
+    .split('\n', rows)
+    .map((line) => stripVTControlCharacters(line).slice(0, rows * columns))
+    .map((line) => Math.ceil(widthOf(expandTabs(line)) / columns) || 1);
+  return heights.reduce((sum, height) => sum + height) < rows;
+}
+
+/** Shows the text in $PAGER, else in less. @returns false if there is no such program. */
+export async function runPager(
+  { environment, signal }: Pick<CommandContext, 'environment' | 'signal'>,
+  input: Uint8Array,
+): Promise<boolean> {
+  const pager = environment.pager ?? 'command -v less >/dev/null || exit 127; exec less';
+  // As under git, less shows colours (R), and leaves its last page on the screen (X).
+  const script = `trap : INT; export LESS="-R \${LESS--FX}"; ${pager}`;
+  const exit = await takingCtrlC(
+    () => undefined,
+    () =>
+      runChild({ words: ['/bin/sh', '-c', script], variables: {}, input, interruption: signal }),
+  );
+  return exit !== 126 && exit !== 127;
+}

@@ -1,0 +1,57 @@
+import { PassThrough } from 'node:stream';
+import { variableNames } from '../../client/contexts/connection-environment.ts';
+import type { CommandContext, OutputStream } from '../command-context.ts';
+import { runChild, takingCtrlC } from '../keys/run-child.ts';
+
+/** The program behind a `|`, as the command before it sees it. */
+export interface Pipe {
+  readonly input: OutputStream;
+  /** Aborted when the program has ended. What is written after that is dropped. */
+  readonly ended: AbortSignal;
+  /** Aborted by Ctrl-C. */
+  readonly signal: AbortSignal;
+}
+
+/** Writes to the pipe, and returns an exit code. */
+type Feed = (pipe: Pipe) => Promise<number>;
+
+/** Runs a line of /bin/sh on the terminal, which the caller has given up. */
+export function pipeAtTerminal(
+  context: CommandContext,
+  script: string,
+  feed: Feed,
+): Promise<number> {
+  const stop = new AbortController();
+  const signal = AbortSignal.any([context.signal, stop.signal]);
+  // With the trap, sh waits for a program that outlives Ctrl-C, as less does.
+  return takingCtrlC(
+    () => stop.abort('SIGINT'),
+    () => runPipe({ ...context, signal }, `trap : INT; ${script}`, feed),
+  );
+}
+
+/** Returns the exit code of `feed` if that fails, else that of the program. With `output` it gets no terminal. */
+export async function runPipe(
+  { environment, signal }: CommandContext,
+  script: string,
+  feed: Feed,
+  output?: Pick<CommandContext, 'stdout' | 'stderr'>,
+): Promise<number> {
+  const input = new PassThrough();
+  const ended = new AbortController();
+  // `| xargs mokv delete` must reach the cluster of this shell, and not the default one.
+  const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
+  const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
+  const program = runChild({
+    words: ['/bin/sh', '-c', script],
+    ...{ variables, input, interruption: signal },
+    ...(output && { output, end: signal }),
+  }).finally(() => {
+    ended.abort('SIGINT');
+    input.unpipe().resume();
+  });
+  const fed = feed({ input, ended: ended.signal, signal }).finally(() => input.end());
+  await Promise.allSettled([fed, program]);
+  const exit = await program;
+  return (await fed) || exit;
+}
