@@ -74,6 +74,17 @@ it('shows where a value has what is searched, and follows its changes', async ()
   await expect.poll(rows).toHaveLength(1);
 });
 
+it('misses no change of a flood, and catches up in one go', async () => {
+  const { client, watch, rows } = browse({ 'a/1': '', 'b/1': '', c: '' });
+  await expect.poll(rows).toHaveLength(3);
+  await client.set('c', 'seen');
+  await expect.poll(() => rows()[2]).toContain('seen');
+  for (let at = 0; at < 100; at += 1) context.cluster.store.putAll([['a/1', '']]);
+  await client.set('b/1', '');
+  await until('the last change', () => rows().find((row) => row === 'b/ * 1 key'));
+  expect(watch).toHaveBeenCalledTimes(2);
+});
+
 it('lights a folder at once and for a while, and about once a second while changes go on', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -107,9 +118,13 @@ function browse(keys: Record<string, string>, search = '') {
   const calls = {
     range: client.range.bind(client),
     count: client.count.bind(client),
-    watch: client.watch.bind(client),
+    watch: vi.fn(client.watch.bind(client)),
   };
-  return { client, ...start(Object.assign(new FakeSourceClient(), calls), search) };
+  return {
+    client,
+    watch: calls.watch,
+    ...start(Object.assign(new FakeSourceClient(), calls), search),
+  };
 }
 
 function start(client: SourceClient, filter: string) {

@@ -1,4 +1,4 @@
-import type { Item, WatchEvent } from '../../client/kv-api.ts';
+import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { bufferOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { compileContains, compilePattern } from '../../shared/key-pattern.ts';
@@ -15,9 +15,19 @@ const limits = {
   idleMs: 60_000,
   /** The maximum of keys and folders whose last change is remembered. */
   changedMax: 2000,
+  /**
+   * A watch that brings so many revisions in this time is closed for as long, and then gets what it missed at once.
+   * To be woken for each of 100 writes a second takes 3 % of a core, and this takes half.
+   */
+  flood: { revisions: 20, ms: 800 },
   /** When a page takes longer, the pane says that what it shows is old. */
   lateMs: 5000,
 } as const;
+
+interface Seen {
+  readonly key: string;
+  readonly revision: number;
+}
 
 /**
  * Loads the visible page of the keys with one prefix, again after each change that concerns it.
@@ -42,6 +52,8 @@ export class KeysPane {
   #failures = 0;
   /** Of the watch. Without it, the page is read again and again. */
   #isInTouch = true;
+  /** The last change before the watch was closed for a flood. */
+  #closedAt: Seen | undefined;
 
   constructor(context: SourceContext, query: KeysQuery, changed: Map<string, number>) {
     this.#changed = changed;
@@ -101,6 +113,8 @@ export class KeysPane {
    */
   async followChanges(signal: AbortSignal): Promise<number> {
     const { client, intervalMs } = this.#context;
+    const last = this.#closedAt;
+    this.#closedAt = undefined;
     try {
       const range = { prefix: this.#query.prefix };
       // With the values, a change that does not concern a search in them costs no walk through all keys.
@@ -108,6 +122,7 @@ export class KeysPane {
       const options = {
         keysOnly: !needsValues,
         previous: needsValues,
+        fromRevision: last && last.revision + 1,
         signal,
         onOutOfTouch: (reason: unknown) => {
           showFailure(this.#context, 'keys', reason);
@@ -116,16 +131,37 @@ export class KeysPane {
         onInTouch: () => this.#setInTouch(true),
       };
       this.#isInTouch = true;
-      for await (const message of client.watch(range, options)) {
-        // The page must be read after the watch has begun, to have all earlier changes.
-        if (message.type === 'created') this.#outdate('count');
-        if (message.type === 'changes') for (const event of message.events) this.#onEvent(event);
-      }
+      // A watch does not say when it has caught up. Counting one key is a cheap way to the present revision.
+      const present =
+        last && (await client.count({ start: last.key, end: `${last.key}\0` }, { signal }));
+      this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
+      if (this.#closedAt !== undefined) return limits.flood.ms;
     } catch (error) {
       if (!signal.aborted) failureOf(error, Date.now());
     }
     this.#outdate('count');
     return intervalMs();
+  }
+
+  /** Ends at a flood, but not before it has all that was missed. */
+  async #takeChanges(
+    messages: AsyncIterable<WatchMessage>,
+    missedUntil = 0,
+  ): Promise<Seen | undefined> {
+    let recent = { revisions: 0, endMs: 0 };
+    for await (const message of messages) {
+      // The page must be read after the watch has begun, to have all earlier changes.
+      if (message.type === 'created' && missedUntil === 0) this.#outdate('count');
+      if (message.type !== 'changes') continue;
+      const { events, revision } = message;
+      for (const event of events) this.#onEvent(event);
+      const nowMs = performance.now();
+      if (nowMs > recent.endMs) recent = { revisions: 0, endMs: nowMs + limits.flood.ms };
+      recent.revisions += 1;
+      if (recent.revisions >= limits.flood.revisions && revision >= missedUntil && events[0])
+        return { key: keyOf(events[0]), revision };
+    }
+    return undefined;
   }
 
   #setInTouch(isInTouch: boolean): void {
@@ -135,7 +171,7 @@ export class KeysPane {
   }
 
   #onEvent(event: WatchEvent): void {
-    const key = event.type === 'set' ? event.item.key : event.key;
+    const key = keyOf(event);
     const isHit = event.type === 'set' && this.#matches(key, event.item);
     const wasHit =
       (event.type === 'delete' || event.item.version > 1) && this.#matches(key, event.previous);
@@ -225,6 +261,10 @@ export class KeysPane {
     const [oldest] = this.#changed.keys();
     if (oldest !== undefined) this.#changed.delete(oldest);
   }
+}
+
+function keyOf(event: WatchEvent): string {
+  return event.type === 'set' ? event.item.key : event.key;
 }
 
 /** Whether the search finds a key. One whose value is not known may be found. */
