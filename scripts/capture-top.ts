@@ -1,4 +1,4 @@
-// Runs `mokv top` on three real nodes under load, and draws its screen as docs/top/*.svg. It takes a minute and a half.
+// Runs `mokv top` on three real nodes under load, kills the leader, and draws its screen as docs/top/*.svg. It takes a minute and a half.
 //   node scripts/build.ts && node scripts/capture-top.ts
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -21,6 +21,10 @@ await client.import(
 );
 await client.set('config/checkout', JSON.stringify(checkout));
 await client.set('config/flags/dark-mode', 'off');
+await client.set('config/flags/new-cart', 'on');
+await client.set('config/db/host', 'db.internal');
+await client.set('config/db/port', '5432');
+await client.set('config/replicas', '3');
 await client.set('config/log-level', 'info');
 await client.set('config/banner', 'maintenance at noon', { ttlMs: 3_600_000 });
 await using _held = await lock(client, 'jobs/backup');
@@ -28,7 +32,7 @@ await using _held = await lock(client, 'jobs/backup');
 const ending = new AbortController();
 const load = makeLoad(client, ending.signal);
 try {
-  await using top = new RealDashboard(cluster, { columns: 120, rows: 32 });
+  await using top = new RealDashboard(cluster, { columns: 120, rows: 38 });
   const save = async (name: string): Promise<void> => {
     // The frame that matched may not have arrived whole.
     await delay(300);
@@ -36,14 +40,18 @@ try {
     writeFileSync(`docs/top/${name}.svg`, svgOf(top.screen));
   };
   await top.press('', /quorum 3\/3/);
-  await client.cluster.transferLeadership('n2', {});
-  await delay(75_000);
-  await top.press('W4v', /▸config\//);
-  await top.press('\r', /▸banner/);
-  await top.press('j\r', /"retries": 3/);
-  await top.press(':set config/log-level debug\r', /OK rev/);
+  await delay(60_000);
+  await top.press('\r', /▸db\//);
+  await top.press('jjj', /"retries": 3/);
+  await top.press(':count --prefix users/\r', /users\/ +n\d/);
+  await top.press('get config/log-level\r', /log-level +n\d/);
+  await top.press('set config/log-level debug\r', /debug +n\d/);
+  const leader = Number(/leader n(\d)/.exec(top.text())?.[1]);
+  await cluster.nodes[leader - 1]?.end('SIGKILL');
+  await delay(12_000);
+  await top.press('set config/replicas 5\r', /replicas 5 .* leader/);
   await save('keys');
-  await top.press('2', /longest delay/);
+  await top.press('\x1b2', /event loop delay/);
   await save('load');
 } finally {
   ending.abort();

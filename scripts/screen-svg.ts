@@ -22,15 +22,16 @@ const palette = [
 const arms: Readonly<Record<string, string>> = {
   '─': 'lr',
   '│': 'ud',
-  '┌': 'rd',
-  '┐': 'ld',
-  '└': 'ru',
-  '┘': 'lu',
-  '├': 'rud',
-  '┤': 'lud',
-  '┬': 'lrd',
-  '┴': 'lru',
-  '┼': 'lrud',
+  '╭': 'rd',
+  '╮': 'ld',
+  '╰': 'ru',
+  '╯': 'lu',
+  '━': 'lr',
+  '┃': 'ud',
+  '┏': 'rd',
+  '┓': 'ld',
+  '┗': 'ru',
+  '┛': 'lu',
 };
 const bars = '▁▂▃▄▅▆▇█';
 
@@ -42,7 +43,7 @@ interface Run {
 
 /** Draws the screen of a terminal. Borders and bars are shapes, because fonts leave gaps between them. */
 export function svgOf(screen: Terminal): string {
-  const rows = screen.rows - 1;
+  const { rows } = screen;
   const shapes = Array.from({ length: rows }, (_, row) =>
     runsOf(screen, row)
       .map((run) => shapeOf(run, row))
@@ -91,7 +92,8 @@ function shapeOf({ column, first, text }: Run, row: number): string {
     const ends = { l: `H${x}`, r: `H${x + width}`, u: `V${y}`, d: `V${y + cell.height}` };
     const lines = Object.entries(ends).filter(([side]) => sides.includes(side));
     const path = lines.map(([, end]) => `M${x + width / 2} ${y + cell.height / 2}${end}`).join('');
-    return `<path d="${path}" stroke="${color}"${faint}/>`;
+    const thick = /[━┃┏┓┗┛]/.test(text) ? ' stroke-width="2" stroke-linecap="square"' : '';
+    return `<path d="${path}" stroke="${color}"${thick}${faint}/>`;
   }
   if (bars.includes(text.charAt(0))) {
     const steps = [...text].map(

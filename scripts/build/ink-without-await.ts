@@ -19,7 +19,7 @@ export const inkWithoutAwait: Plugin = {
   },
   resolveId: (source, importer) => {
     if (source === 'yoga-layout' || source === yoga) return yoga;
-    return source.endsWith('/run-screen.ts') && importer !== screen ? screen : undefined;
+    return source.endsWith('/run-screen.tsx') && importer !== screen ? screen : undefined;
   },
   load: (id) => sources[id],
 };
@@ -34,6 +34,6 @@ const sources: Readonly<Record<string, string>> = {
     import { load } from ${JSON.stringify(yoga)};
     export async function runScreen(options) {
       await load();
-      return (await import(${JSON.stringify(resolve('src/tui/screen/run-screen.ts'))})).runScreen(options);
+      return (await import(${JSON.stringify(resolve('src/tui/run-screen.tsx'))})).runScreen(options);
     }`,
 };

@@ -13,11 +13,7 @@ export interface CommandShell {
   ): Promise<{ readonly candidates: readonly string[]; readonly typed: string }>;
   /** What may follow the line. */
   hint(line: string): Promise<string>;
-  /** Has the user edit a file that holds `before`. `failure` says how an editor ended that did not end well. */
-  edit(
-    path: string,
-    before: Uint8Array,
-  ): Promise<{ readonly value: Uint8Array; readonly failure: string | undefined }>;
+  isInTransaction(): boolean;
   /** Stops the line that runs. */
   close(): Promise<void>;
 }
@@ -32,6 +28,8 @@ export interface LineTerminal {
   /** Called with each line of stdout and stderr. It may be wider than `columns`, and hold control characters. */
   readonly onLine: (line: Line) => void;
   /** Called for each server that the picker has sent a call of the line to. */
-  readonly onAttempt: (attempt: AttemptTrace) => void;
-  readonly ask: (question: string) => Promise<string>;
+  readonly onAttempt?: (attempt: AttemptTrace) => void;
+  readonly ask?: (question: string) => Promise<string>;
+  /** Leaves the real terminal to a command that opens an editor. */
+  readonly lend?: (work: () => Promise<number>) => Promise<number>;
 }

@@ -28,6 +28,28 @@ export function clip(text: string, width: number, charset: Charset): string {
   return `${headOf(text, width - 1)}${ellipsis}`;
 }
 
+/** The same with the ellipsis in its middle, for names that differ at either end. */
+export function shortenMiddle(text: string, width: number, charset: Charset): string {
+  if (widthOf(text) <= width) return text;
+  const head = clip(text, Math.ceil(width / 2), charset);
+  let tail = '';
+  for (const { segment } of [...graphemes.segment(text.slice(-4 * width))].reverse()) {
+    if (widthOf(segment + tail) > width - widthOf(head)) break;
+    tail = segment + tail;
+  }
+  return head + tail;
+}
+
+/** What all texts begin with. It never ends within a character. */
+export function commonStart([first = '', ...others]: readonly string[]): string {
+  let start = '';
+  for (const character of first) {
+    if (!others.every((other) => other.startsWith(character, start.length))) break;
+    start += character;
+  }
+  return start;
+}
+
 /** Cuts or fills a text to exactly `width` cells. */
 export function padTo(
   text: string,

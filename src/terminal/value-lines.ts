@@ -18,8 +18,16 @@ export function valueLines(
     ? [plain(`(the first ${formatSize(head.length)} of ${formatSize(sizeBytes)} bytes)`, 'dim')]
     : [];
   return [...formattedLines(value, formatOf(value, format), width), ...rest].flatMap((line) =>
-    wrapped(escaped(line, charset), width),
+    wrapSpans(line, { width, charset }),
   );
+}
+
+/** Escapes a line, and breaks it into lines of at most `width` cells. */
+export function wrapSpans(
+  line: Line,
+  { width, charset }: { readonly width: number; readonly charset: Charset },
+): readonly Line[] {
+  return wrapped(escaped(line, charset), width);
 }
 
 /** What `auto` means for a value. */

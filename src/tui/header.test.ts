@@ -7,8 +7,7 @@ import {
   exampleNowMs,
 } from '../../test/support/tui/example-dashboard.ts';
 import { widthOf } from '../terminal/terminal-text.ts';
-import { failureText, headerCells, oneLine, quorumText, segmentGap } from './header.ts';
-import type { DashboardState } from './state/state.ts';
+import { failureText, pageHeader as header, oneLine, quorumText } from './header.ts';
 import { reduce } from './state/store.ts';
 
 const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
@@ -16,13 +15,7 @@ const calm = arrive(state, exampleNowMs, [
   { type: 'cluster', cluster: { ...exampleCluster, alarms: [] } },
 ]);
 
-function header(of: DashboardState, width: number): string {
-  return headerCells(of, width)
-    .map(({ text }) => text)
-    .join(segmentGap);
-}
-
-describe('headerCells', () => {
+describe('the segments of the header', () => {
   it('tell where it looks, who leads, how sure the cluster is and what may be done', () => {
     expect(header(calm, 140)).toBe(
       'mokv top  prod ▸ n1  leader n1  term 7  commit 48213  quorum 2/3, can lose 0  writes 415/s p99 3.1ms  ⟳2s  READ-ONLY',

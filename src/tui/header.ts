@@ -5,8 +5,10 @@ import {
   formatCount,
   formatMicros,
 } from '../shared/quantity.ts';
+import type { Span, Tone } from '../terminal/styled-text.ts';
+import type { Charset } from '../terminal/terminal-text.ts';
 import { clip, printable, widthOf } from '../terminal/terminal-text.ts';
-import type { Cell, Tone } from './lists/table.ts';
+import { cellGap } from './lists/table.ts';
 import { loadSummary } from './state/load-summary.ts';
 import type { ClusterState, Quorum, Resource } from './state/model.ts';
 import { shownAtMs, shownCluster } from './state/selectors.ts';
@@ -14,34 +16,33 @@ import type { DashboardState } from './state/state.ts';
 
 const limits = { loadSeconds: 60 } as const;
 
-interface Segment extends Cell {
+interface Segment extends Span {
   /**
    * When there is no room, the segments with the lowest number are hidden first; 0 is never hidden.
    */
   readonly hideOrder: number;
 }
 
-/** Separates two segments of the header. */
-export const segmentGap = '  ';
-
-/**
- * The first line of the screen. The texts are escaped and, joined by `segmentGap`, at most `width`
- * wide.
- */
-export function headerCells(state: DashboardState, width: number): readonly Cell[] {
-  const { charset } = state.setup;
-  const segments = segmentsOf(state).map((segment) => ({
-    ...segment,
-    text: printable(segment.text, charset),
-  }));
-  const shown = segmentsThatFit(segments, width);
-  let left = width;
-  return shown.flatMap(({ text, tone }, at) => {
-    const room = left - (at === 0 ? 0 : segmentGap.length);
-    const clipped = clip(text, room, charset);
-    left = room - widthOf(clipped);
-    return clipped === '' ? [] : [{ text: clipped, tone }];
-  });
+/** The first line of a page of text. */
+export function pageHeader(state: DashboardState, width: number): string {
+  const { clusterName, charset } = state.setup;
+  const cluster = shownCluster(state);
+  const connected = cluster ? ` ${charset === 'ascii' ? '>' : '▸'} ${cluster.connectedId}` : '';
+  const segments = [
+    segment('mokv top', 'dim', 1),
+    segment(clusterName + connected, 'normal', 0),
+    ...stateSegments(state),
+    ...loadSegments(state),
+    segment(`${charset === 'ascii' ? 'every ' : '⟳'}${state.ui.intervalMs / 1000}s`, 'dim', 2),
+    state.ui.writes === 'on' ? segment('WRITES ON', 'warning', 9) : segment('READ-ONLY', 'dim', 6),
+  ];
+  return clip(
+    fitSegments(segments, width, charset)
+      .map(({ text }) => text)
+      .join(cellGap),
+    width,
+    charset,
+  );
 }
 
 /** The whole state on one line, for a very small terminal: "leader n1 t7 3/3 lag 0 412w/s". */
@@ -81,32 +82,9 @@ export function failureText(
   return `no answer${age}: ${message}`;
 }
 
-function segmentsOf(state: DashboardState): readonly Segment[] {
-  const { setup, ui } = state;
+/** What the header says on the screen and on a page. */
+export function stateSegments(state: DashboardState): readonly Segment[] {
   const cluster = shownCluster(state);
-  const isAscii = setup.charset === 'ascii';
-  return [
-    { text: 'mokv top', tone: 'dim', hideOrder: 1 },
-    {
-      text: `${setup.clusterName}${cluster === undefined ? '' : ` ${isAscii ? '>' : '▸'} ${cluster.connectedId}`}`,
-      tone: setup.isProduction ? 'bad' : 'normal',
-      hideOrder: 0,
-    },
-    ...warnings(state),
-    ...(cluster === undefined ? [] : clusterSegments(cluster)),
-    ...loadSegments(state),
-    {
-      text: `${isAscii ? 'every ' : '⟳'}${intervalText(ui.intervalMs)}`,
-      tone: 'dim',
-      hideOrder: 2,
-    },
-    ui.writes === 'off'
-      ? { text: 'READ-ONLY', tone: 'dim', hideOrder: 6 }
-      : { text: 'WRITES ON', tone: 'warning', hideOrder: 9 },
-  ];
-}
-
-function warnings(state: DashboardState): readonly Segment[] {
   const { connection, ui } = state;
   const isFrozen = ui.position.type === 'frozen';
   return [
@@ -114,15 +92,16 @@ function warnings(state: DashboardState): readonly Segment[] {
     ...(isFrozen
       ? [segment(`FROZEN ${formatClock(state.nowMs - shownAtMs(state))}`, 'warning', 0)]
       : []),
+    ...(cluster === undefined ? [] : clusterSegments(cluster)),
   ];
 }
 
-function connectionText({ connection, cluster, nowMs }: DashboardState): string {
+function connectionText({ connection, nowMs }: DashboardState): string {
   switch (connection.type) {
     case 'live':
       return 'connected';
     case 'connecting':
-      return cluster.failure?.type === 'denied' ? 'no right to observe the nodes' : 'connecting';
+      return 'connecting';
     case 'stale': {
       const { sinceMs, retryAtMs, reason } = connection;
       const retry = Math.max(Math.ceil((retryAtMs - nowMs) / 1000), 0);
@@ -169,21 +148,22 @@ function loadSegments(state: DashboardState): readonly Segment[] {
   return [segment(`writes ${formatCount(perSecond)}/s${latency}`, 'normal', 5)];
 }
 
-function segment(text: string, tone: Tone, hideOrder: number): Segment {
+export function segment(text: string, tone: Tone, hideOrder: number): Segment {
   return { text, tone, hideOrder };
 }
 
-function intervalText(ms: number): string {
-  return `${ms / 1000}s`;
-}
-
 /** Keeps the most important segments, and fills the rest of the line with others that fit. */
-function segmentsThatFit(segments: readonly Segment[], width: number): readonly Segment[] {
+export function fitSegments(
+  all: readonly Segment[],
+  width: number,
+  charset: Charset,
+): readonly Segment[] {
+  const segments = all.map((one) => ({ ...one, text: printable(one.text, charset) }));
   const importance = ({ hideOrder }: Segment): number => (hideOrder === 0 ? 100 : hideOrder);
   const kept = new Set<Segment>();
-  let left = width + segmentGap.length;
+  let left = width + cellGap.length;
   for (const one of segments.toSorted((a, b) => importance(b) - importance(a))) {
-    const cells = widthOf(one.text) + segmentGap.length;
+    const cells = widthOf(one.text) + cellGap.length;
     if (one.hideOrder > 0 && cells > left) continue;
     kept.add(one);
     left -= cells;

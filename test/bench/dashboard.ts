@@ -30,7 +30,7 @@ try {
   await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
   print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} ms`);
   await phase('left alone', 0.5, () => delay(1000), await top.pid());
-  await top.press('4', /▸g00\//);
+
   for (let minute = 1; minute <= minutes; minute += 1)
     await phase(`minute ${minute}`, 1, () => work(top), await top.pid());
 } finally {
@@ -76,16 +76,16 @@ async function work(top: RealDashboard): Promise<void> {
   };
   for (let row = 1; row <= 5; row += 1) await step('key to frame', 'j', new RegExp(`▸g0${row}/`));
   await step('open a prefix', '\r', /▸item-0000005/);
-  await step('open a key', '\r', /B as text/);
-  await step('key to frame', '\x1b[D', /^(?!.*B as text)/s);
+  await step('open a key', '\r', /created at/);
+  await step('key to frame', '\x1b[D', /^(?!.*created at)/s);
   await step('back to the top of the tree', '\x1b[D', /▸g05\//);
   const sought = keyOf(Math.floor(Math.random() * keys));
-  await step('key to frame', '/', /^\/ *$/m);
+  await step('key to frame', '/', /a part of a name/);
   await step('search all keys', sought.slice(-12), new RegExp(`▸${sought}`));
   await top.press('\x1b', /▸g00\//);
-  await step('key to frame', ':', /Tab completes/);
-  await step(':get', `get ${sought}\r`, new RegExp(`:get ${sought} +[x\\d]|:get ${sought} ─`));
-  await top.press('\x1b', /^(?!.*:get)/s);
+  await step('key to frame', ':', /Tab complete/);
+  await step('get in the console', `get ${sought}\r`, new RegExp(`> get ${sought} +n\\d`));
+  await top.press('\x1b', /q quit/);
 }
 
 /** Repeats a job, and prints what the nodes and the process of the dashboard took meanwhile. */

@@ -1,6 +1,6 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { startGossipNode } from '../../src/node/gossip-node/gossip-node.ts';
@@ -18,6 +18,7 @@ import { Terminal } from '../support/processes/terminal.ts';
 
 const binary = fileURLToPath(new URL('../../dist/mokv.js', import.meta.url));
 const hasTmux = hasProgram('tmux', 'tests of the dashboard at a terminal', '-V');
+const confirm = '\x1b[C\r';
 const limits = { idleFrameBytes: 1024 } as const;
 
 // In order: the leader is killed last.
@@ -71,11 +72,11 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
 
   it('shows within its live page of keys what somebody else writes', async () => {
     const at = await top();
-    await at.keys('4');
+
     await at.shows('no keys');
     expect(await nodes[1].run(['set', 'elsewhere', 'seen'])).toMatchObject({ code: 0 });
     await at.shows('elsewhere');
-    await at.keys('v');
+
     await at.shows('seen');
   });
 
@@ -89,29 +90,47 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     const at = await top(undefined, '', editor);
     await at.type('W:watch work/\r');
     await at.shows('nothing has changed');
-    await at.type('nwork/a\rfirst\r');
+    await at.keys('Escape');
+    await at.shows('q quit');
+    await at.type(`nwork/a\rfirst\r${confirm}`);
     await at.shows('▸a ');
-    await at.type('T1h\r');
+    await at.type(`T1h\r${confirm}`);
     await at.shows('59m');
     await at.type('e');
-    expect(await at.shows('is set, 6 bytes')).not.toContain('FROZEN');
+    expect(await at.shows(' edited ')).not.toContain('FROZEN');
     await at.type('\r');
     expect(await at.shows('Last versions')).toMatch(/rev \d+ +edited.*rev \d+ +first/s);
-    await at.type('R2\r');
+    await at.type(`R2\r${confirm}`);
     expect(await at.shows('▸a2')).toContain('59m');
     await at.type(':get wor');
     // A busy machine may not have the keys in the time that Tab waits for them.
     await until('the key', async () => {
       await at.keys('Tab');
-      return (await at.screen()).includes(':get work/a2') || undefined;
+      return (await at.screen()).includes('> get work/a2') || undefined;
     });
     await at.keys('Enter');
-    await at.shows(':get work/a2  edited');
+    expect(await at.shows('┃ edited')).toContain('> get work/a2');
     await at.type(':set work/b 1; delete --prefix work/\r');
     await at.shows('Delete 2 keys');
     await at.type('y\r');
-    expect(await at.shows('no keys below work/')).toContain('★ leader');
-    await at.shows('deleted  work/b');
+    expect(await at.shows('no keys below work/')).toContain('★');
+    await expect.poll(() => at.screen()).toMatch(/deleted +work\/b/);
+  });
+
+  it('says where the text is when it is ended while an editor has the terminal', async () => {
+    const editor = join(home, 'ending-editor');
+    await writeFile(editor, '#!/bin/sh\necho unsaved > "$1"; echo editing; read -r line\n', {
+      mode: 0o700,
+    });
+    const at = await top(undefined, '', editor);
+    await at.type(':edit draft\r');
+    await at.shows('editing');
+    process.kill(await at.pid(), 'SIGTERM');
+    await at.keys('Enter');
+    const [, path = ''] = /what you wrote is in (\S+)/.exec(await at.shows('ended with 143')) ?? [];
+    expect(await readFile(path, 'utf8')).toBe('unsaved\n');
+    await rm(dirname(path), { recursive: true });
+    expect(await at.flags()).toBe('0 1');
   });
 
   it('shows who holds a lock and who has written, and breaks the lock', async () => {
@@ -120,8 +139,8 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type('W8');
     expect(await at.shows('▸job')).toMatch(/job +holds +root/);
     await at.type('d');
-    await at.shows('1 key will be gone: job/');
-    await at.keys('Tab', 'Enter');
+    await at.shows('> lease revoke');
+    await at.keys('Right', 'Enter');
     await at.shows('no locks or elections');
     expect((await holder).code).not.toBe(0);
     await at.type('9');
@@ -136,11 +155,11 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     }
     const screen = await until('a whole frame', async () => {
       const lines = (await at.screen()).split('\n');
-      const isWhole = lines[1]?.startsWith('┌1 Nodes') && lines.length === 23;
+      const isWhole = lines[1]?.startsWith('╭─ [1] Nodes') && lines.length === 24;
       return isWhole ? lines : undefined;
     });
-    expect(screen.at(-2)).toMatch(/^└1 Nodes .{70}┘$/);
-    expect(screen.filter((line) => line.startsWith('┌'))).toHaveLength(1);
+    expect(screen.at(-2)).toMatch(/^╰─ 1 Nodes .{68}╯$/);
+    expect(screen.filter((line) => line.startsWith('╭─ [1] Nodes'))).toHaveLength(1);
   });
 
   it('writes little while nothing happens, and never erases what is above it', async () => {
@@ -207,27 +226,22 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await terminal.flags()).toBe('0 1');
   });
 
-  it('shows how a follower that hears nothing falls behind, and catches up', async () => {
-    const at = await top({ columns: 100, rows: 30 });
+  it('shows a follower that is paused as lost, without numbers, and then as well again', async () => {
+    const at = await top();
     const position = nodes.indexOf(await leader()) === 2 ? 1 : 2;
     const follower = nodes[position];
     const pid = follower?.pid;
     if (pid === undefined) throw new Error('the follower does not run');
-    const lagOf = async (): Promise<number> => {
-      // The header names the node, too, when the dashboard asks that one.
-      const row = new RegExp(`n${position + 1} .*(?:alive|suspect|failed) +\\d+ +(\\d+) `);
-      return Number(row.exec(await at.screen())?.[1] ?? Number.NaN);
-    };
+    const name = `n${position + 1}`;
     process.kill(pid, 'SIGSTOP');
     try {
-      await until('a lag', async () => {
-        await nodes[0].run(['set', 'lag', 'grows']);
-        return (await lagOf()) > 2 || undefined;
-      });
+      expect(await at.shows('last heard')).toMatch(
+        new RegExp(`✗ +${name} +- +\\w+[- ]+last heard`),
+      );
     } finally {
       process.kill(pid, 'SIGCONT');
     }
-    await until('no lag', async () => (await lagOf()) === 0 || undefined);
+    await expect.poll(() => at.screen()).toMatch(new RegExp(`│ +${name} +follower +alive`));
     await at.shows('quorum 3/3');
   });
 
@@ -244,21 +258,31 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
       onEvent: () => {},
       onFailure: () => {},
     });
-    await at.shows('(n6)');
+    await expect.poll(() => at.screen()).toMatch(/[!✗] +n6 +- +alive/);
     await stranger.stop();
   });
 
-  it('shows the new leader when the old one is killed', async () => {
+  it('shows the new leader when the old one is killed, and that the next set goes there', async () => {
     const at = await top();
     const old = await leader();
     const name = `n${nodes.indexOf(old) + 1}`;
     await at.shows(`leader ${name}`);
+    const setAt = (value: string): Promise<string> =>
+      until(
+        'the node that has answered',
+        async () => new RegExp(`set way ${value} .*(n\\d) leader`).exec(await at.screen())?.[1],
+      );
+    await at.type('set way before\r');
+    expect(await setAt('before')).toBe(name);
     await old.end('SIGKILL');
+    await at.type('set way after --timeout 30s\r');
     const next = await until('the new leader', async () => {
       const found = /leader (n\d)/.exec(await at.screen());
       return found !== null && found[1] !== name ? found[1] : undefined;
     });
     expect(`n${nodes.indexOf(await leader()) + 1}`).toBe(next);
     await at.shows('quorum 2/3, can lose 0');
+    expect(await setAt('after')).toBe(next);
+    await at.shows(`${next} leads since`);
   });
 });

@@ -2,7 +2,6 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { Drafts } from '../../tui/screen/drafts.ts';
 import { LiveSource } from '../../tui/source/live-source.ts';
 import { unhealthyReason } from '../../tui/state/selectors.ts';
 import { initialState } from '../../tui/state/state.ts';
@@ -66,7 +65,8 @@ export function register(program: Command, context: CommandContext): void {
       'count',
     ]),
   );
-  command.option('--write', 'allow changes from the start; else W does');
+  command.option('--write', 'start as after W: single keys may change something');
+  command.addOption(new Option('--read-only', 'allow no changes, typed or not').conflicts('write'));
   command.option('--ascii', 'draw with ASCII only');
   addOutputOptions(command);
   addConnectionOptions(command);
@@ -93,6 +93,7 @@ interface TopOptions extends ClientCommandOptions, Omit<TopModeOptions, 'output'
   readonly interval: number;
   readonly ascii?: boolean;
   readonly write?: boolean;
+  readonly readOnly?: boolean;
 }
 
 /**
@@ -114,10 +115,13 @@ async function runTop(context: CommandContext, options: TopOptions): Promise<voi
       subscriptionsOf: mode === 'screen' ? subscriptionsOf : () => noSubscriptions,
     });
     const filling = source.run(signal);
+    const showing = show(context, options, { mode, store, source, signal });
     try {
-      await Promise.race([filling, show(context, options, { mode, store, source, signal })]);
+      await Promise.race([filling, showing]);
     } finally {
       ending.abort();
+      // An editor may still have the terminal.
+      if (mode === 'screen') await Promise.allSettled([showing]);
       await filling;
     }
   });
@@ -144,7 +148,7 @@ async function createStore(
       },
       nowMs: Date.now(),
       intervalMs: options.interval,
-      writes: options.write ? 'on' : 'off',
+      writes: options.readOnly ? 'forbidden' : options.write ? 'on' : 'off',
     }),
   );
 }
@@ -207,29 +211,25 @@ async function showScreen(
   { store, source, signal }: Show,
 ): Promise<void> {
   const [{ runScreen }, { openCommandShell }] = await Promise.all([
-    import('../../tui/screen/run-screen.ts'),
+    import('../../tui/run-screen.tsx'),
     import('../repl/run-line.ts'),
   ]);
   const environment = environmentFor(context.environment, options);
   const shell = await openCommandShell({ ...context, environment, signal });
-  const drafts = new Drafts();
   try {
     await runScreen({
       store,
       source,
       stdin: process.stdin,
       stdout: process.stdout,
-      colorLevel: colorLevel(options, environment, context.stdout),
+      colors: colorLevel(options, environment, context.stdout) === 0 ? 'off' : 'on',
       signal,
       shell,
 
-      drafts,
       saveDirectory: process.cwd(),
     });
   } finally {
     await shell.close();
-    for (const line of await drafts.close())
-      await write(context.stderr, `mokv: ${escapeLine(line)}\n`);
   }
 }
 

@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { type Move, moveKey } from '../../client/keys/move-key.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
@@ -13,6 +12,7 @@ import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printNote, printResult } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
+import { type Move, moveKey } from './move-key.ts';
 
 interface MoveOptions extends ClientCommandOptions {
   readonly overwrite?: boolean;

@@ -135,7 +135,7 @@ describe('a line of the shell', () => {
     ["get 'a", "' is not closed"],
     ['.context other', 'stays with its cluster'],
     ['watch --exec date', 'a terminal of its own'],
-    ['edit d', 'no command of the shell'],
+    ['edit d', 'needs a terminal'],
     ['set d |', 'between a command and a program'],
     ['set d 1; | cat', 'between a command and a program'],
     ['set d 1\nget d | cat', 'in a single line'],

@@ -1,18 +1,19 @@
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
+import {
+  type ResolvedConnection,
+  resolveConnection,
+} from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { quoted } from '../../shared/quoted.ts';
-import { readSmallFile } from '../../shared/small-file.ts';
 import type { CommandShell, LineTerminal } from '../../terminal/command-shell.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
-import { type Line, plain, type Tone } from '../../terminal/styled-text.ts';
+import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { expandTabs } from '../../terminal/terminal-text.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { ClientPool } from '../client-pool.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { withoutAddedLineEnd } from '../keys/edit.ts';
-import { runEditor } from '../keys/run-editor.ts';
+import { exitCodeOfSignal } from '../exit-codes.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import { History, historyPath } from './history.ts';
@@ -43,80 +44,115 @@ class DashboardSession extends Session {
 }
 
 export async function openCommandShell(outer: CommandContext): Promise<CommandShell> {
-  let terminal: LineTerminal | undefined;
-  const stdout = new LineStream(() => terminal, 'normal');
-  const stderr = new LineStream(() => terminal, 'dim');
-  // Without colours, and without progress bars, which move the cursor.
-  const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
-  const settings = defaultSettings();
-  const readonly = () => (terminal?.readOnlyHint === undefined ? 'off' : 'on');
-  const session = new DashboardSession({
-    context: {
-      ...outer,
-      ...{ environment, stdout, stderr },
-      get stdin() {
-        return noInput();
+  const connection = await resolveConnection(outer.environment, {});
+  return new ConsoleShell(outer, connection, await openHistory(outer));
+}
+
+class ConsoleShell implements CommandShell {
+  readonly history: History;
+  readonly #outer: CommandContext;
+  readonly #session: Session;
+  readonly #stdout = new LineStream(() => this.#terminal, 'normal');
+  readonly #stderr = new LineStream(() => this.#terminal, 'dim');
+  /** Completion has clients of its own, whose attempts belong to no line. */
+  readonly #clients = new ClientPool();
+  readonly #closing = new AbortController();
+  readonly #stopConnecting: () => Promise<unknown>;
+  /** That of the line that runs. */
+  #terminal: LineTerminal | undefined;
+  #editing: Promise<number> | undefined;
+
+  constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
+    this.history = history;
+    this.#outer = outer;
+    // Without colours, and without progress bars, which move the cursor.
+    const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
+    const settings = defaultSettings();
+    this.#session = new DashboardSession({
+      context: {
+        ...outer,
+        ...{ environment, stdout: this.#stdout, stderr: this.#stderr },
+        get stdin() {
+          return noInput();
+        },
+        ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
       },
-      ask: async (question) => (await terminal?.ask(question)) ?? '',
-    },
-    environment,
-    connection: await resolveConnection(environment, {}),
-    settings,
-    home: undefined,
-    trace: (attempt) => terminal?.onAttempt(attempt),
-    isInteractive: false,
-    readOnlyHint: () => terminal?.readOnlyHint,
-    saveSettings: async () => {
-      if (settings.readonly === readonly()) return;
-      settings.readonly = readonly();
-      throw new MokvError('USAGE', '.readonly has no effect in the dashboard', {
-        hint: terminal?.readOnlyHint,
-      });
-    },
-    clearScreen: () => undefined,
-  });
-  const closing = new AbortController();
-  const stopConnecting = connectAhead(session.context);
-  // Completion has clients of its own, whose attempts belong to no line.
-  const clients = new ClientPool();
-  return {
-    history: await openHistory(outer),
-    run: async (line, given) => {
-      const { open } = splitTyped(line);
-      if (open !== undefined) {
-        given.onLine(plain(`mokv: ${open} is not closed`, 'bad'));
-        return 2;
-      }
-      await stopConnecting();
-      terminal = given;
-      settings.readonly = readonly();
-      try {
-        return await session.runTyped(line, AbortSignal.any([given.signal, closing.signal]));
-      } finally {
-        await session.endLine();
-        for (const stream of [stdout, stderr]) stream.endLine();
-        if (session.isInTransaction)
-          given.onLine(
-            plain('mokv: not sent yet: exec sends the transaction, discard forgets it', 'dim'),
-          );
-        terminal = undefined;
-      }
-    },
+      ...{ environment, connection, settings, home: undefined, isInteractive: false },
+      trace: (attempt) => this.#terminal?.onAttempt?.(attempt),
+      terminal: { lend: (work) => this.#lend(work) },
+      readOnlyHint: () => this.#terminal?.readOnlyHint,
+      saveSettings: async () => {
+        if (settings.readonly === this.#readonly) return;
+        settings.readonly = this.#readonly;
+        throw new MokvError('USAGE', '.readonly has no effect in the dashboard', {
+          hint: this.#terminal?.readOnlyHint,
+        });
+      },
+      clearScreen: () => undefined,
+    });
+    this.#stopConnecting = connectAhead(this.#session.context);
+  }
+
+  async run(line: string, terminal: LineTerminal): Promise<number> {
+    const { open } = splitTyped(line);
+    if (open !== undefined) {
+      terminal.onLine(plain(`mokv: ${open} is not closed`, 'bad'));
+      return 2;
+    }
+    await this.#stopConnecting();
+    const signal = AbortSignal.any([terminal.signal, this.#closing.signal]);
+    // A line that was waiting when the user quit must not open new connections.
+    if (signal.aborted) return exitCodeOfSignal('SIGINT');
+    const onLine = (one: Line): void => {
+      // A signal has ended the screen, and an interrupted `edit` has yet to say where the text is.
+      if (this.#editing === undefined || !this.#outer.signal.aborted) terminal.onLine(one);
+      else this.#outer.stderr.write(`${escapeLine(textOf(one))}\n`);
+    };
+    this.#terminal = { ...terminal, onLine };
+    this.#session.settings.readonly = this.#readonly;
+    try {
+      return await this.#session.runTyped(line, signal);
+    } finally {
+      await this.#session.endLine();
+      for (const stream of [this.#stdout, this.#stderr]) stream.endLine();
+      if (this.isInTransaction())
+        terminal.onLine(
+          plain('mokv: not sent yet: exec sends the transaction, discard forgets it', 'dim'),
+        );
+      this.#terminal = undefined;
+      this.#editing = undefined;
+    }
+  }
+
+  complete(line: string): ReturnType<CommandShell['complete']> {
     // The signal of the session is that of the last line, which may have been stopped.
-    complete: (line) =>
-      completeLine(
-        { ...session.context, clients, signal: closing.signal },
-        line,
-        limits.completionMs,
-      ),
-    hint: (line) => hintFor(session.context, line),
-    edit: (path, before) => editFile(outer, path, before),
-    close: async () => {
-      closing.abort('SIGTERM');
-      await stopConnecting();
-      await Promise.all([session.close(), clients.close()]);
-    },
-  };
+    const own = { clients: this.#clients, signal: this.#closing.signal };
+    return completeLine({ ...this.#session.context, ...own }, line, limits.completionMs);
+  }
+
+  hint(line: string): Promise<string> {
+    return hintFor(this.#session.context, line);
+  }
+
+  isInTransaction(): boolean {
+    return this.#session.isInTransaction;
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort('SIGTERM');
+    await Promise.allSettled([this.#stopConnecting(), this.#editing]);
+    await Promise.all([this.#session.close(), this.#clients.close()]);
+  }
+
+  get #readonly(): 'on' | 'off' {
+    return this.#terminal?.readOnlyHint === undefined ? 'off' : 'on';
+  }
+
+  #lend(work: () => Promise<number>): Promise<number> {
+    this.#editing = this.#terminal?.lend?.(work);
+    if (this.#editing !== undefined) return this.#editing;
+    throw new MokvError('USAGE', 'an editor needs a terminal of its own');
+  }
 }
 
 /** Lets the picker learn the nodes before the first line. @returns a function that ends the call. */
@@ -130,20 +166,6 @@ function connectAhead(context: CommandContext): () => Promise<unknown> {
   return () => {
     stop.abort();
     return ended;
-  };
-}
-
-export async function editFile(
-  { environment, signal }: Pick<CommandContext, 'environment' | 'signal'>,
-  path: string,
-  before: Uint8Array,
-): ReturnType<CommandShell['edit']> {
-  const editor = environment.visual ?? environment.editor ?? 'vi';
-  const code = await runEditor(editor, path, signal);
-  return {
-    value: withoutAddedLineEnd(before, (await readSmallFile(path)).bytes),
-    failure:
-      code === 0 ? undefined : `${quoted(editor)} ended with ${code}; EDITOR names the editor`,
   };
 }
 

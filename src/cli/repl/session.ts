@@ -64,12 +64,12 @@ const pagedCommands = [
   'help',
 ];
 
-/** What a shell can do that has the terminal to itself. Both return the exit code of `work`. */
+/** What a shell can do with its terminal. Both return the exit code of `work`. */
 interface OwnTerminal {
   /** Leaves the keyboard and the screen to the programs that `work` runs. */
   lend(work: () => Promise<number>): Promise<number>;
-  /** Shows the output of `work` when it is complete, in a pager if it is long. */
-  page(work: () => Promise<number>): Promise<number>;
+  /** Shows the output of `work` when it is complete, in a pager if it is long. A shell within another screen has none. */
+  page?(work: () => Promise<number>): Promise<number>;
 }
 
 interface SessionOptions {
@@ -202,7 +202,7 @@ export class Session implements Shell {
         this.#pipe = undefined;
       }
     };
-    if (terminal === undefined) return runPipe(context, script, feed, screen);
+    if (terminal?.page === undefined) return runPipe(context, script, feed, screen);
     return terminal.lend(() => pipeAtTerminal(context, script, feed));
   }
 
@@ -366,10 +366,11 @@ export class Session implements Shell {
     const isRaw = formatsOf(context.argv, context.environment).includes('raw');
     const isPaged =
       this.settings.pager === 'on' && pagedCommands.includes(name) && !follows && !isRaw;
-    if (terminal === undefined || !(isPaged || name === 'edit')) return run(context);
+    const page = isPaged ? terminal?.page : undefined;
+    if (terminal === undefined || !(page || name === 'edit')) return run(context);
     let awayAt = performance.now();
-    const exit = isPaged
-      ? await terminal.page(() =>
+    const exit = page
+      ? await page(() =>
           run(context).finally(() => {
             awayAt = performance.now();
           }),

@@ -1,6 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { formatAge, formatTimeOfDay } from '../../shared/quantity.ts';
-import type { Column, Tone } from './table.ts';
+import type { Tone } from '../../terminal/styled-text.ts';
+import type { Column } from './table.ts';
+import { textColumn } from './table.ts';
 
 /** An event that one or several nodes reported. */
 export interface EventRow {
@@ -36,23 +38,10 @@ export function eventOf({
 }
 
 export const eventColumns: readonly Column<EventRow>[] = [
-  {
-    name: 'TIME',
-    align: 'left',
-    hideOrder: 0,
-    text: ({ timeMs }) => formatTimeOfDay(timeMs),
-    sortKey: ({ timeMs }) => timeMs,
-  },
-  { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type, tone: eventTone },
-  {
-    name: 'EVENT',
-    align: 'left',
-    hideOrder: 0,
-    flexible: { min: 30 },
-    text: eventText,
-    tone: eventTone,
-  },
-  { name: 'SEEN BY', align: 'left', hideOrder: 1, text: ({ seenBy }) => seenBy.join(' ') },
+  textColumn('TIME', 0, ({ timeMs }) => formatTimeOfDay(timeMs)),
+  { name: 'TYPE', align: 'left', hideOrder: 2, text: ({ type }) => type },
+  textColumn('EVENT', 0, eventText, { flexible: { min: 30 } }),
+  textColumn('SEEN BY', 1, ({ seenBy }) => seenBy.join(' ')),
 ];
 
 export function eventText({ text, cause }: EventRow): string {

@@ -1,6 +1,8 @@
 import { formatAge, formatBytes, formatCount } from '../../shared/quantity.ts';
-import { decodedText, type ValuePreview } from '../../terminal/value-preview.ts';
-import type { Column, Tone } from './table.ts';
+import type { Tone } from '../../terminal/styled-text.ts';
+import { decodedText, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import type { Column } from './table.ts';
+import { textColumn } from './table.ts';
 
 const limits = {
   /** How long a row is marked after a change. */
@@ -72,60 +74,58 @@ export type KeyEntry =
       readonly changedAtMs: number | undefined;
     };
 
-/** Keys are shown without the prefix. */
+/** Keys are shown without the prefix. A narrow pane has one column for a short value, or else its size. */
 export function keyColumns(
   { prefix, search }: KeysQuery,
   nowMs: number,
+  pane: 'narrow' | 'wide',
 ): readonly Column<KeyEntry>[] {
   const { in: where, text } = searchOf(search);
   const sought = where === 'values' ? text : '';
   const isLit = ({ changedAtMs }: KeyEntry) =>
     changedAtMs !== undefined && nowMs - changedAtMs < limits.litMs;
   const toneOf = (entry: KeyEntry, tone: Tone): Tone => (isLit(entry) ? 'warning' : tone);
+  const size = textColumn('SIZE', 4, sizeOf, {
+    align: 'right',
+    tone: (entry) => toneOf(entry, 'dim'),
+    sortKey: (entry) => (entry.type === 'group' ? entry.keys : entry.value?.sizeBytes),
+  });
+  const valueText = (entry: KeyEntry): string =>
+    contentOf(entry, sought) ??
+    (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
+  const value = textColumn('VALUE', 5, valueText, {
+    flexible: { min: 20 },
+    tone: (entry) => toneOf(entry, 'normal'),
+  });
   return [
-    {
-      name: 'KEY',
-      align: 'left',
-      hideOrder: 0,
+    textColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
       flexible: { min: 16 },
       shorten: 'middle',
-      text: (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry),
       tone: (entry) => toneOf(entry, entry.type === 'group' ? 'leader' : 'normal'),
       sortKey: nameOf,
-    },
+    }),
     // The blank keeps the room of the sign, so that the other columns do not jump.
+    textColumn('', 0, (entry) => (isLit(entry) ? '*' : ' '), {
+      tone: (entry) => toneOf(entry, 'normal'),
+    }),
+    pane === 'wide'
+      ? size
+      : {
+          ...size,
+          name: 'VALUE',
+          align: sought ? 'left' : 'right',
+          hideOrder: 0,
+          flexible: { min: sought ? 20 : 9 },
+          text: (entry) => contentOf(entry, sought) ?? sizeOf(entry),
+          tone: (entry) => toneOf(entry, contentOf(entry, sought) ? 'normal' : 'dim'),
+        },
+    keyColumn('TTL', 3, ({ expiresAtMs }) => expiresAtMs && Math.max(expiresAtMs - nowMs, 0)),
+    { ...keyColumn('REV', 2, ({ revision }) => revision, String), wideOnly: true },
     {
-      name: '',
-      align: 'left',
-      hideOrder: 0,
-      text: (entry) => (isLit(entry) ? '*' : ' '),
-      tone: () => 'warning',
-    },
-    {
-      name: 'VALUE',
-      align: sought ? 'left' : 'right',
-      hideOrder: 0,
-      flexible: { min: sought ? 20 : 9 },
-      text: (entry) => contentOf(entry, sought) ?? sizeOf(entry),
-      tone: (entry) => toneOf(entry, contentOf(entry, sought) ? 'normal' : 'dim'),
-      sortKey: (entry) => (entry.type === 'group' ? entry.keys : entry.value?.sizeBytes),
-    },
-    keyColumn(
-      'TTL',
-      3,
-      ({ expiresAtMs }) => expiresAtMs,
-      (atMs) => formatAge(Math.max(atMs - nowMs, 0)),
-    ),
-    keyColumn('REV', 2, ({ revision }) => revision, String),
-    {
-      ...keyColumn(
-        'CHANGED',
-        1,
-        ({ changedAtMs }) => changedAtMs,
-        (atMs) => formatAge(Math.max(nowMs - atMs, 0)),
-      ),
+      ...keyColumn('CHANGED', 1, ({ changedAtMs: at }) => at && Math.max(nowMs - at, 0)),
       wideOnly: true,
     },
+    ...(pane === 'wide' ? [value] : []),
   ];
 }
 
@@ -159,7 +159,7 @@ function keyColumn(
   name: string,
   hideOrder: number,
   numberOf: (entry: KeyEntry & { type: 'key' }) => number | undefined,
-  format: (number: number) => string,
+  format: (number: number) => string = formatAge,
 ): Column<KeyEntry> {
   const sortKey = (entry: KeyEntry) => (entry.type === 'key' ? numberOf(entry) : undefined);
   const text = (entry: KeyEntry): string => {

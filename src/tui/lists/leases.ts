@@ -1,7 +1,7 @@
 import type { SessionInfo } from '../../client/kv-api.ts';
 import { formatAge } from '../../shared/quantity.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type Column, numberColumn } from './table.ts';
+import { type Column, numberColumn, textColumn } from './table.ts';
 
 /** What clients hold in the cluster: leases, the locks that rest on them, and sessions. */
 
@@ -42,54 +42,34 @@ export interface LockRow {
 export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
   return [
     numberColumn('LEASE', 0, ({ id }) => id),
-    { name: 'OWNER', align: 'left', hideOrder: 3, text: ({ owner }) => owner },
+    textColumn('OWNER', 3, ({ owner }) => owner),
     numberColumn('TTL', 2, ({ ttlMs }) => ttlMs, formatAge),
     numberColumn('LEFT', 0, (lease) => leftMs(lease, nowMs), formatAge),
     numberColumn('KEYS', 4, ({ keysCount }) => keysCount),
-    {
-      name: 'NAMES',
-      align: 'left',
-      hideOrder: 1,
-      flexible: { min: 16 },
-      text: ({ keys }) => keys.join(' '),
-    },
+    textColumn('NAMES', 1, ({ keys }) => keys.join(' '), { flexible: { min: 16 } }),
   ];
 }
 
 export function lockColumns(nowMs: number, showsValues: boolean): readonly Column<LockRow>[] {
   return [
     { name: 'LOCK', align: 'left', hideOrder: 0, flexible: { min: 16 }, text: ({ name }) => name },
-    {
-      name: 'STATE',
-      align: 'left',
-      hideOrder: 0,
-      text: ({ place }) => (place === 0 ? 'holds' : `waits #${place}`),
+    textColumn('STATE', 0, ({ place }) => (place === 0 ? 'holds' : `waits #${place}`), {
       tone: ({ place }) => (place === 0 ? 'good' : 'dim'),
       sortKey: ({ place }) => place,
-    },
-    { name: 'OWNER', align: 'left', hideOrder: 5, text: ({ lease }) => lease?.owner ?? '-' },
+    }),
+    textColumn('OWNER', 5, ({ lease }) => lease?.owner ?? '-'),
     numberColumn('TOKEN', 2, ({ fencingToken }) => fencingToken),
     numberColumn('LEASE', 3, ({ leaseId }) => leaseId),
     numberColumn('LEFT', 4, ({ lease }) => lease && leftMs(lease, nowMs), formatAge),
-    {
-      name: 'VALUE',
-      align: 'left',
-      hideOrder: 1,
+    textColumn('VALUE', 1, ({ value }) => (showsValues ? previewText(value) : ''), {
       flexible: { min: 8 },
-      text: ({ value }) => (showsValues ? previewText(value) : ''),
-    },
+    }),
   ];
 }
 
 export const sessionColumns: readonly Column<SessionInfo>[] = [
-  { name: 'USER', align: 'left', hideOrder: 0, text: ({ user }) => user },
-  {
-    name: 'CLIENT',
-    align: 'left',
-    hideOrder: 0,
-    flexible: { min: 16 },
-    text: ({ client }) => client,
-  },
+  textColumn('USER', 0, ({ user }) => user),
+  textColumn('CLIENT', 0, ({ client }) => client, { flexible: { min: 16 } }),
   numberColumn('LAST WRITE', 2, ({ lastSequence }) => lastSequence),
   numberColumn('ANSWERS KEPT', 1, ({ answers }) => answers),
   numberColumn('IDLE', 3, ({ idleMs }) => idleMs, formatAge),

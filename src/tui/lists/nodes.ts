@@ -9,9 +9,10 @@ import {
   formatRtt,
   formatSize,
 } from '../../shared/quantity.ts';
+import type { Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { spanText } from './events.ts';
-import { type Column, numberColumn, type Tone } from './table.ts';
+import { type Column, numberColumn, textColumn } from './table.ts';
 
 type Status = mokv.v1.StatusResponse;
 
@@ -166,32 +167,16 @@ export function nodeColumns({
 }): readonly Column<NodeRow>[] {
   const star = charset === 'ascii' ? '*' : '★';
   return [
-    {
-      name: 'NODE',
-      align: 'left',
-      hideOrder: 0,
-      text: ({ id, ghost }) =>
+    textColumn(
+      'NODE',
+      0,
+      ({ id, ghost }) =>
         `${ghost === 'gossip-only' ? `(${id})` : id}${id === connectedId ? '*' : ''}`,
-      tone: nodeTone,
-      sortKey: ({ id }) => id,
-    },
-    {
-      name: 'RAFT',
-      align: 'left',
-      hideOrder: 0,
-      text: (row) => `${markOf(row, star)} ${roleText(row)}`,
-      tone: nodeTone,
-    },
+    ),
+    textColumn('RAFT', 0, (row) => `${markOf(row, star)} ${roleText(row)}`),
     gossipColumn,
     ...factColumns(nowMs),
-    {
-      name: '',
-      align: 'left',
-      hideOrder: 6.5,
-      flexible: { min: 20 },
-      text: problemText,
-      tone: nodeTone,
-    },
+    textColumn('', 6.5, problemText, { flexible: { min: 20 } }),
   ];
 }
 
@@ -261,7 +246,7 @@ function factColumns(nowMs: number): readonly Column<NodeRow>[] {
       tone: ({ certificateExpiryMs: expiry }) =>
         expiry !== undefined && expiry - nowMs < limits.certificateMs ? 'warning' : 'normal',
     },
-    { name: 'VER', align: 'left', hideOrder: 1, text: ({ version }) => version ?? '-' },
+    textColumn('VER', 1, ({ version }) => version ?? '-'),
     { name: 'ADDR', align: 'left', hideOrder: 1, wideOnly: true, text: ({ addr }) => addr ?? '-' },
   ];
 }
@@ -306,11 +291,6 @@ function roleText({ raft, role }: NodeRow): string {
   if (raft === undefined) return '-';
   if (raft !== 'voter') return raft;
   return role === 'candidate' ? 'candidate' : 'follower';
-}
-
-function nodeTone({ raft, problem, gossip }: NodeRow): Tone {
-  if (problem !== undefined) return gossip === 'suspect' ? 'warning' : 'bad';
-  return raft === 'leader' ? 'leader' : 'normal';
 }
 
 function gossipTone(gossip: string | undefined): Tone {

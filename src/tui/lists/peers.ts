@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { MemberRecord } from '../../client/administration/member-records.ts';
-import { formatContact, formatShare } from '../../shared/quantity.ts';
-import { type Column, numberColumn } from './table.ts';
+import { formatContact, formatShare, formatSize } from '../../shared/quantity.ts';
+import { type Column, numberColumn, textColumn } from './table.ts';
 
 /** A follower and the progress of its replication, as the leader reports it. */
 export interface PeerRow {
@@ -32,20 +32,12 @@ export interface RaftTail {
 }
 
 export const peerColumns: readonly Column<PeerRow>[] = [
-  {
-    name: 'FOLLOWER',
-    align: 'left',
-    hideOrder: 0,
-    text: ({ id, voter }) => (voter ? id : `${id} (non-voter)`),
+  textColumn('FOLLOWER', 0, ({ id, voter }) => (voter ? id : `${id} (non-voter)`), {
     sortKey: ({ id }) => id,
-  },
-  {
-    name: 'STATE',
-    align: 'left',
-    hideOrder: 0,
-    text: ({ state }) => state ?? '-',
+  }),
+  textColumn('STATE', 0, ({ state }) => state ?? '-', {
     tone: ({ state }) => (state === 'pipeline' ? 'good' : 'warning'),
-  },
+  }),
   numberColumn('MATCH', 6, ({ matchIndex }) => matchIndex),
   numberColumn('NEXT', 3, ({ nextIndex }) => nextIndex),
   numberColumn('IN FLIGHT', 2, ({ inFlight }) => inFlight),
@@ -83,3 +75,14 @@ export function peerRowOf(
 function stateOf(state: string | null | undefined): PeerRow['state'] {
   return state === 'probe' || state === 'pipeline' || state === 'snapshot' ? state : undefined;
 }
+
+export const logColumns: readonly Column<RaftTail['entries'][number]>[] = [
+  numberColumn('INDEX', 0, ({ index }) => index),
+  numberColumn('TERM', 3, ({ term }) => term),
+  textColumn('TYPE', 0, ({ type }) => type),
+  numberColumn('COMMANDS', 2, ({ commands }) => commands),
+  numberColumn('BYTES', 1, ({ bytes }) => bytes, formatSize),
+  textColumn('STATE', 4, ({ committed }) => (committed ? 'committed' : 'not committed'), {
+    tone: ({ committed }) => (committed ? 'normal' : 'warning'),
+  }),
+];

@@ -1,6 +1,8 @@
 import { formatTimeOfDay } from '../../shared/quantity.ts';
+import type { Tone } from '../../terminal/styled-text.ts';
 import { type EventRow, eventText, eventTone, spanText } from './events.ts';
-import type { Column, Tone } from './table.ts';
+import type { Column } from './table.ts';
+import { textColumn } from './table.ts';
 
 const limits = {
   /** The steps of one change, such as a restart, follow each other within this time. */
@@ -25,22 +27,11 @@ export interface Happening {
 }
 
 export const storyColumns: readonly Column<Happening>[] = [
-  {
-    name: 'TIME',
-    align: 'left',
-    hideOrder: 0,
-    text: ({ timeMs }) => formatTimeOfDay(timeMs),
+  textColumn('TIME', 0, ({ timeMs }) => formatTimeOfDay(timeMs), {
     tone: () => 'dim',
     sortKey: ({ timeMs }) => timeMs,
-  },
-  {
-    name: 'EVENT',
-    align: 'left',
-    hideOrder: 0,
-    flexible: { min: 30 },
-    text: ({ text }) => text,
-    tone: ({ tone }) => tone,
-  },
+  }),
+  textColumn('EVENT', 0, ({ text }) => text, { flexible: { min: 30 }, tone: ({ tone }) => tone }),
 ];
 
 /** Both lists have the newest first. Each event is behind exactly one line. */

@@ -1,14 +1,16 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { textOf } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import {
   type Column,
   cellGap,
   filterRows,
   fitTable,
-  lineOf,
+  joinCells,
   numberColumn,
   sortRows,
+  textColumn,
 } from './table.ts';
 
 interface Fruit {
@@ -32,13 +34,13 @@ const rows: readonly Fruit[] = [
 function table(width: number, change: { readonly wide?: boolean } = {}): readonly string[] {
   const { header, rows: lines } = fitTable(columns, {
     rows,
-    idOf: ({ name }) => name,
+
     width,
     charset: 'unicode',
     wide: false,
     ...change,
   });
-  return [header.join(cellGap).trimEnd(), ...lines.map(({ cells }) => lineOf(cells))];
+  return [header.join(cellGap).trimEnd(), ...lines.map((cells) => textOf(joinCells(cells)))];
 }
 
 describe('fitTable', () => {
@@ -62,6 +64,24 @@ describe('fitTable', () => {
     expect(table(80, { wide: true })[0]).toBe('NAME   WEIGHT  COLOUR  NOTE');
   });
 
+  it('shortens names in the middle, and keeps apart those that differ only there', () => {
+    const names = [
+      'checkout-service-eu-west.json',
+      'export-of-invoices-17-to-the-archive',
+      'export-of-invoices-18-to-the-archive',
+    ];
+    const column = textColumn('KEY', 0, (name: string) => name, {
+      flexible: { min: 8 },
+      shorten: 'middle',
+    });
+    const drawn = fitTable([column], { rows: names, width: 18, charset: 'unicode', wide: false });
+    expect(drawn.rows.map(textOf)).toEqual([
+      'checkout…west.json',
+      '…nvoices-17-to-th…',
+      '…nvoices-18-to-th…',
+    ]);
+  });
+
   it('never draws a line that is wider than it may be', () => {
     const text = fc.string({ unit: 'binary', maxLength: 30 });
     const fruit = fc.record({
@@ -73,15 +93,12 @@ describe('fitTable', () => {
       fc.property(fc.array(fruit), fc.nat(70), fc.boolean(), (some, width, wide) => {
         const drawn = fitTable(columns, {
           rows: some,
-          idOf: ({ name }) => name,
+
           width,
           charset: 'unicode',
           wide,
         });
-        const lines = [
-          drawn.header,
-          ...drawn.rows.map(({ cells }) => cells.map((one) => one.text)),
-        ];
+        const lines = [drawn.header, ...drawn.rows.map((cells) => cells.map((one) => one.text))];
         for (const line of lines) expect(widthOf(line.join(cellGap))).toBeLessThanOrEqual(width);
         expect(new Set(lines.map((line) => widthOf(line.join(cellGap)))).size).toBe(1);
       }),

@@ -1,10 +1,13 @@
-import { type Charset, padTo, printable, widthOf } from '../../terminal/terminal-text.ts';
-
-/**
- * The meaning of a text. styled-line.ts has a colour for each; symbols say the same without
- * colours.
- */
-export type Tone = 'normal' | 'dim' | 'good' | 'warning' | 'bad' | 'leader';
+import type { Line, Span, Tone } from '../../terminal/styled-text.ts';
+import {
+  type Charset,
+  clip,
+  commonStart,
+  padTo,
+  printable,
+  shortenMiddle,
+  widthOf,
+} from '../../terminal/terminal-text.ts';
 
 /** How a list shows, sorts and filters one field of its rows. */
 export interface Column<Row> {
@@ -29,6 +32,15 @@ export interface Column<Row> {
   readonly sortKey?: (row: Row) => number | string | undefined;
 }
 
+export function textColumn<Row>(
+  name: string,
+  hideOrder: number,
+  text: (row: Row) => string,
+  rest: Partial<Column<Row>> = {},
+): Column<Row> {
+  return { name, align: 'left', hideOrder, text, ...rest };
+}
+
 /** A column of numbers, with "-" for unknown ones. */
 export function numberColumn<Row>(
   name: string,
@@ -51,17 +63,7 @@ export function numberColumn<Row>(
 /** A table that fits the terminal: each cell is escaped and exactly as wide as its column. */
 export interface Table {
   readonly header: readonly string[];
-  readonly rows: readonly TableRow[];
-}
-
-export interface TableRow {
-  readonly id: string;
-  readonly cells: readonly Cell[];
-}
-
-export interface Cell {
-  readonly text: string;
-  readonly tone: Tone;
+  readonly rows: readonly (readonly Span[])[];
 }
 
 /** Separates two cells. */
@@ -69,7 +71,7 @@ export const cellGap = '  ';
 
 interface TableOptions<Row> {
   readonly rows: readonly Row[];
-  readonly idOf: (row: Row) => string;
+
   /** Width of a line in terminal cells. */
   readonly width: number;
   readonly charset: Charset;
@@ -81,23 +83,37 @@ interface TableOptions<Row> {
  * `width` wide.
  */
 export function fitTable<Row>(columns: readonly Column<Row>[], placed: TableOptions<Row>): Table {
-  const { rows, idOf, width, charset, wide } = placed;
+  const { rows, width, charset, wide } = placed;
   const drawn = columns
     .filter(({ wideOnly }) => wide || !wideOnly)
     .map((column) => draw(column, placed));
-  const shown = withWidths(columnsThatFit(drawn, width), width);
+  const shown = withWidths(columnsThatFit(drawn, width), width).map((one) =>
+    one.column.shorten ? { ...one, texts: shortened(one.texts, one.width, charset) } : one,
+  );
   return {
     header: shown.map(({ column, width: cells }) =>
       padTo(column.name, cells, column.align, charset),
     ),
-    rows: rows.map((row, index) => ({
-      id: idOf(row),
-      cells: shown.map(({ column, texts, width: cells }) => ({
+    rows: rows.map((row, index) =>
+      shown.map(({ column, texts, width: cells }) => ({
         text: padTo(texts[index] ?? '', cells, column.align, charset),
         tone: column.tone?.(row) ?? 'normal',
       })),
-    })),
+    ),
   };
+}
+
+/** Names that would look the same show where they begin to differ. */
+function shortened(names: readonly string[], width: number, charset: Charset): readonly string[] {
+  const short = names.map((name) => shortenMiddle(name, width, charset));
+  return names.map((name, at) => {
+    const alike = names.filter((other, index) => other !== name && short[index] === short[at]);
+    if (alike.length === 0) return short[at] ?? name;
+    const same = Math.max(...alike.map((other) => [...commonStart([name, other])].length));
+    return (
+      clip(name, 1, charset) + [...name].slice(Math.max(same - Math.floor(width / 2), 1)).join('')
+    );
+  });
 }
 
 /** Sorts by a column, or keeps the order. */
@@ -198,10 +214,13 @@ function compareKeys(left: Key, right: Key, sign: 1 | -1): number {
   return sign * (`${left}` < `${right}` ? -1 : Number(`${left}` > `${right}`));
 }
 
-/** Joins the cells of a row to a line without colours. */
-export function lineOf(cells: readonly { readonly text: string }[]): string {
-  return cells
-    .map(({ text }) => text)
-    .join(cellGap)
-    .trimEnd();
+/** Joins cells to a line with few spans, and without blanks at its end: Ink spends time on each. */
+export function joinCells(cells: readonly Span[]): Line {
+  const line: Span[] = [];
+  const shown = cells.slice(0, cells.findLastIndex(({ text }) => text.trim() !== '') + 1);
+  for (const [at, { text, tone }] of shown.entries()) {
+    const before = line.at(-1)?.tone === tone ? line.pop()?.text : '';
+    line.push({ text: before + (at === shown.length - 1 ? text.trimEnd() : text + cellGap), tone });
+  }
+  return line;
 }

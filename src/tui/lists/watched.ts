@@ -1,6 +1,7 @@
 import { formatTimeOfDay } from '../../shared/quantity.ts';
+import type { Tone } from '../../terminal/styled-text.ts';
 import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
-import { type Column, numberColumn, type Tone } from './table.ts';
+import { type Column, numberColumn, textColumn } from './table.ts';
 
 /** Which changes are wanted. */
 export interface WatchQuery {
@@ -53,28 +54,12 @@ export function changeColumns(
   return [
     { name: 'TIME', align: 'left', hideOrder: 3, text: time, sortKey: ({ revision }) => revision },
     numberColumn('REV', 2, ({ revision }) => revision),
-    {
-      name: 'CHANGE',
-      align: 'left',
-      hideOrder: 0,
-      text: ({ type }) => type,
-      tone: ({ type }) => tones[type],
-    },
+    textColumn('CHANGE', 0, ({ type }) => type, { tone: ({ type }) => tones[type] }),
     { name: 'KEY', align: 'left', hideOrder: 0, flexible: { min: 20 }, text: ({ key }) => key },
-    {
-      name: 'VALUE',
-      align: 'left',
-      hideOrder: 4,
+    textColumn('VALUE', 4, ({ after }) => textOf(after), { flexible: { min: 12 } }),
+    textColumn('WAS', 1, ({ before }) => textOf(before), {
       flexible: { min: 12 },
-      text: ({ after }) => textOf(after),
-    },
-    {
-      name: 'WAS',
-      align: 'left',
-      hideOrder: 1,
-      flexible: { min: 12 },
-      text: ({ before }) => textOf(before),
       tone: () => 'dim',
-    },
+    }),
   ];
 }

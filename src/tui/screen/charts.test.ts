@@ -6,20 +6,20 @@ import { barChart, sparkline } from './charts.ts';
 it.each([
   [[0, 1, 4, 8], 4, 'unicode', '▁▂▅█'],
   [[0, 1, 4, 8], 4, 'ascii', '.:+#'],
-  [[undefined, 3, 3], 3, 'unicode', ' ██'],
-  [[1, 2, 3, 4], 2, 'unicode', '▇█'],
-  [[5], 3, 'unicode', '  █'],
+  [[undefined, 30, 30], 3, 'unicode', ' ██'],
+  [[10, 20, 30, 40], 2, 'unicode', '▇█'],
+  [[1], 3, 'unicode', '  ▂'],
   [[0, 0], 2, 'unicode', '▁▁'],
   [[1], 0, 'unicode', ''],
 ] as const)('of %j in %i cells of %s is %j', (values, width, charset, line) => {
-  expect(sparkline(values, width, charset)).toBe(line);
+  expect(barChart(values, { width, height: 1 }, charset).lines[0]).toBe(line);
 });
 
-it('is as wide as it was asked to be', () => {
+it('has a cell for each value', () => {
   const value = fc.option(fc.double({ min: 0, max: 1e12, noNaN: true }), { nil: undefined });
   fc.assert(
-    fc.property(fc.array(value), fc.nat(80), (values, width) => {
-      expect(widthOf(sparkline(values, width, 'unicode'))).toBe(width);
+    fc.property(fc.array(value), (values) => {
+      expect(widthOf(sparkline(values, 'unicode'))).toBe(values.length);
     }),
   );
 });

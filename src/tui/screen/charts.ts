@@ -1,5 +1,10 @@
 import type { Charset } from '../../terminal/terminal-text.ts';
 
+const limits = {
+  /** A single call on a quiet cluster must not look like a peak. */
+  scaleMin: 8,
+} as const;
+
 /** One value for each second or cell, oldest first; undefined without data. */
 export type Series = readonly (number | undefined)[];
 
@@ -16,20 +21,9 @@ export function averaged(counts: Series, cells: number): Series {
 
 const bars = { unicode: '▁▂▃▄▅▆▇█', ascii: '.:-=+*%#' } as const;
 
-/**
- * Draws one cell for each of the last `width` values, the largest at full height. Undefined values
- * are blank.
- */
-export function sparkline(values: Series, width: number, charset: Charset): string {
-  const shown = values.slice(-Math.max(width, 0));
-  const levels = [...bars[charset]];
-  const largest = Math.max(1, ...shown.map((value) => value ?? 0));
-  const cells = shown.map((value) => {
-    if (value === undefined) return ' ';
-    if (value <= 0) return levels[0];
-    return levels[Math.ceil((value / largest) * (levels.length - 1))];
-  });
-  return width <= 0 ? '' : cells.join('').padStart(width);
+/** Draws one cell for each value. */
+export function sparkline(values: Series, charset: Charset): string {
+  return barChart(values, { width: values.length, height: 1 }, charset).lines.join('');
 }
 
 /** Draws the last `width` values as bars of `height` lines, top line first. `largest` reaches the top. */
@@ -41,10 +35,10 @@ export function barChart(
   const shown = width <= 0 ? [] : values.slice(-width);
   const levels = [' ', ...bars[charset]];
   const steps = levels.length - 1;
-  const largest = Math.max(0, ...shown.map((value) => value ?? 0));
+  const largest = Math.max(limits.scaleMin, ...shown.map((value) => value ?? 0));
   // The lowest step stands for 0, so that a quiet second differs from one without data.
   const tops = shown.map((value) =>
-    value === undefined ? 0 : 1 + Math.ceil((value / (largest || 1)) * (steps * height - 1)),
+    value === undefined ? 0 : 1 + Math.ceil((value / largest) * (steps * height - 1)),
   );
   const lines = Array.from({ length: height }, (_, line) => {
     const below = (height - 1 - line) * steps;

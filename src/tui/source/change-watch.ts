@@ -2,7 +2,7 @@ import type { Item, WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { previewOf, type ValuePreview } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/watched.ts';
-import { retryMs, type SourceContext, showFailure } from './source-context.ts';
+import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   rowsMax: 1000,
@@ -68,7 +68,7 @@ export class ChangeWatch {
       this.#failures += 1;
       if (error instanceof MokvError && error.code === 'COMPACTED')
         return this.#skipForgotten(error);
-      return retryMs(showFailure(this.#context, 'changes', error), this.#failures);
+      return afterFailure(this.#context, 'changes', { error, failures: this.#failures }, signal);
     } finally {
       clearTimeout(this.#publishing);
       this.#publishing = undefined;

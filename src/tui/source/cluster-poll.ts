@@ -131,7 +131,7 @@ export class ClusterPoll {
 
   async #failed(error: unknown, signal: AbortSignal): Promise<number> {
     const failure = failureOf(error, Date.now());
-    const waitMs = retryMs(failure, this.#failures);
+    const waitMs = retryMs(this.#failures);
     this.#showContact(failure, waitMs);
     if (failure.type !== 'denied') return waitMs;
     this.#context.updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');

@@ -2,7 +2,7 @@ import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
-import { expiryOf, retryMs, type SourceContext, showFailure } from './source-context.ts';
+import { afterFailure, expiryOf, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   historyMax: 50,
@@ -56,7 +56,7 @@ export class KeyWatch {
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
-      return retryMs(showFailure(this.#context, 'keyDetail', error), this.#failures);
+      return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);
     }
   }
 

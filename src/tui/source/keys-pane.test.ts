@@ -5,16 +5,17 @@ import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.t
 import { keyColumns, nameOf } from '../lists/keys.ts';
 import type { Action } from '../state/actions.ts';
 import { selectedEntry, shownEntries, shownPage } from '../state/lists.ts';
+import { keysQuery } from '../state/selectors.ts';
 import { type DashboardState, initialState, withList, withUi } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
-import { keysQuery } from '../state/subscriptions.ts';
+import { subscriptionsOf } from '../state/subscriptions.ts';
 import { LiveSource } from './live-source.ts';
 import type { SourceClient } from './source-context.ts';
 
 const context = clusterForEachTest(1);
 
 it('lists folders first, with short values and the sizes of others', async () => {
-  const { source, rows } = browse({
+  const { store, rows } = browse({
     a: 'info',
     b: 'x'.repeat(10_240),
     'c:1': '',
@@ -23,12 +24,9 @@ it('lists folders first, with short values and the sizes of others', async () =>
     'z/1': '',
   });
   await expect.poll(rows).toEqual(['c: 2 keys', 'z/ 1 key', 'a info', 'b 10.0 KiB', 'h:80 1 B']);
-  const peeked = await source.peek(
-    'c:',
-    { rows: 1, values: 'shown' },
-    new AbortController().signal,
-  );
-  expect(peeked.map(nameOf)).toEqual(['c:2/']);
+  await expect
+    .poll(() => store.getState().folder.latest?.value.entries.map(nameOf))
+    .toEqual(['c:2/', 'c:1']);
 });
 
 it.each([
@@ -104,7 +102,8 @@ it('lights a folder at once and for a while, and about once a second while chang
   store.subscribe(frames);
   for (let at = 0; at < 100; at += 1) await change(100);
   expect(frames.mock.calls.length).toBeLessThanOrEqual(12);
-  expect(range).not.toHaveBeenCalled();
+  // Only the preview of the folder is read again.
+  expect(range.mock.calls.filter(([{ prefix }]) => prefix !== 'a/')).toEqual([]);
   await vi.advanceTimersByTimeAsync(5000);
   expect(rows()).toEqual(['a/ 1 key']);
   await change(250);
@@ -135,7 +134,7 @@ function start(client: SourceClient, filter: string) {
   const source = new LiveSource({
     client,
     store,
-    subscriptionsOf: (state) => ({ keys: keysQuery(state) }),
+    subscriptionsOf,
   });
   const ending = new AbortController();
   const running = source.run(ending.signal);
@@ -157,7 +156,7 @@ function start(client: SourceClient, filter: string) {
 }
 
 function rowsOf(state: DashboardState): string[] {
-  const columns = keyColumns(keysQuery(state), state.nowMs).slice(0, 3);
+  const columns = keyColumns(keysQuery(state), state.nowMs, 'narrow').slice(0, 3);
   return shownEntries(state).map((entry) =>
     columns.flatMap(({ text }) => text(entry).trim() || []).join(' '),
   );

@@ -5,7 +5,14 @@ import { compileContains, compilePattern } from '../../shared/key-pattern.ts';
 import { foldersOf, type KeysQuery, nameOf, searchOf } from '../lists/keys.ts';
 import { Polling } from './polling.ts';
 import { type Page, readKeys, searchOptions } from './read-keys.ts';
-import { failureOf, restMs, retryMs, type SourceContext, showFailure } from './source-context.ts';
+import {
+  afterFailure,
+  failureOf,
+  restMs,
+  type SourceContext,
+  showFailure,
+  untilRulesChange,
+} from './source-context.ts';
 import type { Urgency } from './update-buffer.ts';
 
 const limits = {
@@ -98,9 +105,14 @@ export class KeysPane {
       await this.#keep(page, signal);
     } catch (error) {
       if (signal.aborted) return 0;
-      const failure = showFailure(this.#context, 'keys', error);
       this.#failures += 1;
-      await this.#context.polling.pause(retryMs(failure, this.#failures), signal);
+      const waitMs = await afterFailure(
+        this.#context,
+        'keys',
+        { error, failures: this.#failures },
+        signal,
+      );
+      await this.#context.polling.pause(waitMs, signal);
     } finally {
       paneSignal.removeEventListener('abort', end);
     }
@@ -108,7 +120,7 @@ export class KeysPane {
   }
 
   /**
-   * Notes which keys change. When the watch is denied or ends, each attempt reloads the page
+   * Notes which keys change. When the watch is denied or ends, the page is read at each interval
    * instead.
    */
   async followChanges(signal: AbortSignal): Promise<number> {
@@ -137,7 +149,8 @@ export class KeysPane {
       this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
       if (this.#closedAt !== undefined) return limits.flood.ms;
     } catch (error) {
-      if (!signal.aborted) failureOf(error, Date.now());
+      if (!signal.aborted && failureOf(error, Date.now()).type === 'denied')
+        await untilRulesChange(this.#context, signal, () => this.#outdate('count'));
     }
     this.#outdate('count');
     return intervalMs();

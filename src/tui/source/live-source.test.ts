@@ -220,6 +220,7 @@ describe('the keys', () => {
   });
 
   it('are asked for when they are shown, a page of them, and left when they are not', async () => {
+    store.dispatch({ type: 'valuesToggled' });
     start();
     await until('the other streams', () => client.openStreams === 6 || undefined);
     expect(client.asked.some((call) => call.startsWith('range'))).toBe(false);
@@ -255,10 +256,10 @@ describe('the keys', () => {
     expect(pages.length).toBeLessThan(10);
   });
 
-  it('have their values, cut, once those are wanted', async () => {
+  it('have their values, cut', async () => {
     client.put('k000', 'x'.repeat(10_000));
     store.dispatch({ type: 'viewChosen', view: 'keys' });
-    store.dispatch({ type: 'valuesToggled' });
+
     start();
     const entry = await shows('a value', ({ keys }) =>
       keys.latest?.value.entries.find((one) => one.type === 'key' && one.key === 'k000'),

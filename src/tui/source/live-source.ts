@@ -1,12 +1,9 @@
 import { parseHostPort } from '../../shared/host-port.ts';
-import { type KeyEntry, type KeysQuery, searchOf } from '../lists/keys.ts';
-import type { DashboardSource, StoredValue } from '../screen/screen-options.ts';
-import type { Change, ChangePreview } from '../state/model.ts';
+import { searchOf } from '../lists/keys.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { DashboardStore } from '../state/store.ts';
 import type { Subscriptions } from '../state/subscriptions.ts';
 import { ChangeWatch } from './change-watch.ts';
-import { performChange, previewChange } from './changes.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
@@ -14,9 +11,11 @@ import { pollLeases, pollSessions } from './lease-polls.ts';
 import { pollNodeInfo, pollRaftLog } from './node-polls.ts';
 import { NodeStreams } from './node-streams.ts';
 import { Polling } from './polling.ts';
-import { readKeys } from './read-keys.ts';
+import { followFolder } from './read-keys.ts';
 import type { SourceClient, SourceContext } from './source-context.ts';
 import { UpdateBuffer } from './update-buffer.ts';
+
+const limits = { roleMs: 1000 } as const;
 
 /**
  * Loops that start and end together. `name` is what they are about, such as an address or a key.
@@ -33,7 +32,7 @@ type Job = (signal: AbortSignal) => Promise<number>;
  * Fills the store from a cluster. Each request and each stream has a loop of its own, so that none
  * waits for another. What is on the screen decides which loops run.
  */
-export class LiveSource implements DashboardSource {
+export class LiveSource {
   readonly #store: DashboardStore;
   readonly #client: SourceClient;
   readonly #subscriptionsOf: (state: DashboardState) => Subscriptions;
@@ -92,42 +91,23 @@ export class LiveSource implements DashboardSource {
     }
   }
 
+  /** Asks for everything at once, and connects without waiting for the next attempt. */
   refresh(): void {
     this.#keysPane?.refresh();
     this.#context.polling.wake();
   }
 
-  previewChange(change: Change): Promise<ChangePreview> {
-    const cluster = this.#store.getState().cluster.latest?.value;
-    return previewChange(this.#client, change, cluster);
+  /** What the node at this address says of itself; undefined when it does not say it soon. */
+  async nodeAt(address: string): Promise<{ nodeId: string; role: string } | undefined> {
+    if (this.#store.getState().cluster.failure?.type === 'denied') return undefined;
+    const deadline = Date.now() + limits.roleMs;
+    return this.#client.cluster.statusAt(address, { deadline }).catch(() => undefined);
   }
 
-  perform(change: Change): Promise<string> {
-    return performChange(this.#client, change);
-  }
-
-  async readValue(key: string): Promise<StoredValue | undefined> {
-    const item = await this.#client.find(key);
-    return item && { value: item.value, revision: item.modRevision };
-  }
-
-  /** The first entries of a folder, as its page would list them. */
-  async peek(
-    prefix: string,
-    { rows, values }: Pick<KeysQuery, 'rows' | 'values'>,
-    signal: AbortSignal,
-  ): Promise<readonly KeyEntry[]> {
-    const anchor = { type: 'first' } as const;
-    const query = {
-      prefix,
-      layout: 'tree',
-      search: '',
-      anchor,
-      rows: Math.ceil(rows / 2),
-      values,
-    } as const;
-    const { entries } = await readKeys(this.#client, query, signal);
-    return entries.slice(0, rows);
+  /** The whole value, to copy or edit it. */
+  async readValue(key: string): Promise<{ value: Uint8Array; revision: number }> {
+    const item = await this.#client.get(key);
+    return { value: item.value, revision: item.modRevision };
   }
 
   #follow(): void {
@@ -170,6 +150,7 @@ export class LiveSource implements DashboardSource {
       return [(own) => pane.readPage(own), (own) => pane.followChanges(own)];
     });
     if (wanted.keys !== undefined) this.#keysPane?.turnTo(wanted.keys);
+    this.#show('folder', wanted.folder, (folder) => [followFolder(context, folder)]);
     this.#show('raft', wanted.raft, () => [(own) => pollRaftLog(context, own)]);
     this.#show('leases', wanted.leases, () => [(own) => pollLeases(context, own)]);
     this.#show('sessions', wanted.sessions, () => [(own) => pollSessions(context, own)]);

@@ -89,7 +89,7 @@ export class NodeStreams {
       return untilRulesChange(this.#context, signal);
     }
     this.#failures[part] += 1;
-    return retryMs(failure, this.#failures[part]);
+    return retryMs(this.#failures[part]);
   }
 }
 

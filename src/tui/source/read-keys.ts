@@ -12,7 +12,8 @@ import {
   searchOf,
   standsFor,
 } from '../lists/keys.ts';
-import { expiryOf, type SourceClient } from './source-context.ts';
+import { selectedEntry } from '../state/lists.ts';
+import { expiryOf, poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {
   /** A level with more entries stays in the order of its names: to find its folders, a server would walk all of it. */
@@ -31,6 +32,7 @@ export async function readKeys(
   client: SourceClient,
   query: KeysQuery,
   signal: AbortSignal,
+  foldersFirstMax: number = limits.foldersFirstMax,
 ): Promise<Page> {
   const read: Read = async (bounds, { keysOnly = query.values === 'hidden', ...options }) => {
     const { entries, more, revision } = await client.range(
@@ -43,10 +45,32 @@ export async function readKeys(
     return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more, revision };
   };
   if (query.layout === 'flat') return byName(read, query);
-  const level = await read({}, { keysOnly: true, limit: limits.foldersFirstMax });
+  const level = await read({}, { keysOnly: true, limit: foldersFirstMax });
   if (level.more) return byName(read, query);
   const page = { ...foldersFirst(level.entries, query), revision: level.revision };
   return query.values === 'hidden' ? page : withValues(read, page);
+}
+
+/** The job that reads the beginning of the selected folder, again when its row has changed. */
+export function followFolder(
+  context: SourceContext,
+  { prefix, rows, values }: Pick<KeysQuery, 'prefix' | 'rows' | 'values'>,
+): (signal: AbortSignal) => Promise<number> {
+  const first = { layout: 'tree', search: '', anchor: { type: 'first' } } as const;
+  const query = { ...first, prefix, rows: Math.ceil(rows / 4), values };
+  let shownRow: string | undefined;
+  return (signal) =>
+    poll(context, 'folder', signal, async () => {
+      const row = JSON.stringify(selectedEntry(context.stateOf()));
+      if (row === shownRow) return;
+      const { entries } = await readKeys(context.client, query, signal, 2 * rows);
+      if (signal.aborted) return;
+      context.updates.add(
+        { type: 'folder', folder: { prefix, entries } },
+        shownRow ? 'later' : 'now',
+      );
+      shownRow = row;
+    });
 }
 
 /** A search finds its text anywhere. In names, only `*` and `?` are special: brackets are common in keys. */

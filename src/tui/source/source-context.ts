@@ -22,36 +22,11 @@ export interface SourceContext {
 /** The part of the client that the dashboard uses. */
 export type SourceClient = Pick<
   KvClient,
-  | 'range'
-  | 'count'
-  | 'watch'
-  | 'get'
-  | 'find'
-  | 'set'
-  | 'delete'
-  | 'deleteRange'
-  | 'touch'
-  | 'txn'
-  | 'leases'
-  | 'revokeLease'
-  | 'sessions'
+  'range' | 'count' | 'watch' | 'get' | 'leases' | 'sessions'
 > & {
   readonly cluster: Pick<
     ClusterClient,
-    | 'status'
-    | 'statusAt'
-    | 'leaderStatus'
-    | 'events'
-    | 'stats'
-    | 'raftLog'
-    | 'nodeInfo'
-    | 'okToStop'
-    | 'transferLeadership'
-    | 'promoteMember'
-    | 'demoteMember'
-    | 'removeMember'
-    | 'addMember'
-    | 'drain'
+    'status' | 'statusAt' | 'leaderStatus' | 'events' | 'stats' | 'raftLog' | 'nodeInfo'
   >;
   readonly gossip: Pick<GossipClient, 'members'>;
   readonly access: Pick<AccessClient, 'whoAmI'>;
@@ -61,7 +36,6 @@ export type SourceClient = Pick<
 export const retryLimits = {
   firstMs: 500,
   mostMs: 5000,
-  deniedMs: 30_000,
   pollMsMin: 1000,
   /** A right can also come with another model, which the rules of a user do not show. */
   sameRulesMs: 15 * 60_000,
@@ -85,10 +59,19 @@ export function showFailure(
   return failure;
 }
 
-/** After a denied request, the wait is long, because policies rarely change. */
-export function retryMs(failure: Failure, failures: number): number {
-  if (failure.type === 'denied') return retryLimits.deniedMs;
+export function retryMs(failures: number): number {
   return Math.min(retryLimits.firstMs * 2 ** Math.min(failures, 10), retryLimits.mostMs);
+}
+
+/** Shows why a pane gets no data. @returns how many milliseconds to wait before the next attempt. */
+export async function afterFailure(
+  context: SourceContext,
+  part: ResourceName,
+  { error, failures }: { readonly error: unknown; readonly failures: number },
+  signal: AbortSignal,
+): Promise<number> {
+  const { type } = showFailure(context, part, error);
+  return type === 'denied' ? untilRulesChange(context, signal) : retryMs(failures);
 }
 
 /**
@@ -142,8 +125,7 @@ export async function poll(
     return restMs(startedMs, Math.max(context.intervalMs(), retryLimits.pollMsMin));
   } catch (error) {
     if (signal.aborted) return 0;
-    const { type } = showFailure(context, part, error);
-    return type === 'denied' ? untilRulesChange(context, signal) : retryLimits.pollMsMin;
+    return afterFailure(context, part, { error, failures: 1 }, signal);
   }
 }
 

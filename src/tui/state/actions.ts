@@ -1,20 +1,14 @@
 import type { SessionsResult } from '../../client/kv-api.ts';
+import type { Line } from '../../terminal/styled-text.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import type { WatchedChanges } from '../lists/watched.ts';
-import type {
-  Change,
-  ChangePreview,
-  ClusterState,
-  Failure,
-  KeyDetail,
-  LoadBucket,
-  NodeDetail,
-} from './model.ts';
+import type { Change } from './changes.ts';
+import type { ClusterState, Failure, Folder, KeyDetail, LoadBucket, NodeDetail } from './model.ts';
 import type { Moment } from './moments.ts';
-import type { Detail, ListView, Notice, Purpose, View } from './state.ts';
+import type { DashboardState, Detail, Dialog, ListView, Notice, Purpose, View } from './state.ts';
 
 /**
  * Everything that changes the state. Only `received` comes from the source; all others come from
@@ -25,12 +19,21 @@ export type Action =
   | { readonly type: 'received'; readonly nowMs: number; readonly updates: readonly Update[] }
   | UiAction;
 
+/** A pure function for each action. */
+export type Reducers = {
+  readonly [Type in Action['type']]: (
+    state: DashboardState,
+    action: Action & { readonly type: Type },
+  ) => DashboardState;
+};
+
 /** The kinds of data that can fail on their own. */
 export type ResourceName =
   | 'cluster'
   | 'load'
   | 'events'
   | 'keys'
+  | 'folder'
   | 'raft'
   | 'changes'
   | 'leases'
@@ -47,6 +50,7 @@ export type Update =
     }
   | { readonly type: 'events'; readonly events: readonly EventRow[] }
   | { readonly type: 'keys'; readonly page: KeysPage }
+  | { readonly type: 'folder'; readonly folder: Folder }
   | { readonly type: 'raft'; readonly tail: RaftTail }
   | { readonly type: 'changes'; readonly changes: WatchedChanges }
   | { readonly type: 'leases'; readonly leases: Leases }
@@ -80,7 +84,7 @@ export type UiAction =
   | { readonly type: 'valuesToggled' }
   | { readonly type: 'keysLayoutToggled' }
   | { readonly type: 'prefixEntered'; readonly prefix: string }
-  /** Goes up to the previous "/". */
+  /** Goes up to the folder above. */
   | { readonly type: 'prefixLeft' }
   /** Selects a key, wherever it is. */
   | { readonly type: 'keyShown'; readonly key: string }
@@ -98,25 +102,14 @@ export type UiAction =
       readonly lines: number;
       /** The number of lines above the pane now. */
       readonly from: number;
-      readonly pane: 'help' | 'output' | 'detail';
+      readonly pane: 'help' | 'console' | 'detail';
     }
-  | { readonly type: 'helpOpened' }
-  | { readonly type: 'sortOpened'; readonly columns: readonly string[] }
-  | { readonly type: 'nodeActionsOpened'; readonly nodeId: string }
-  /** Moves in a dialog with a list; `count` is the number of choices. */
-  | { readonly type: 'choiceMoved'; readonly by: 1 | -1; readonly count: number }
-  /** Refused with a notice while writes are off. */
+  | { readonly type: 'dialogOpened'; readonly dialog: Dialog }
+  | { readonly type: 'choiceMoved'; readonly by: 1 | -1 }
   | { readonly type: 'changeProposed'; readonly change: Change }
-  | {
-      readonly type: 'previewReceived';
-      readonly change: Change;
-      readonly preview: ChangePreview;
-    }
-  | { readonly type: 'previewFailed'; readonly change: Change; readonly message: string }
-  | { readonly type: 'answerToggled' }
+  | { readonly type: 'costReceived'; readonly change: Change; readonly cost: readonly Line[] }
+  | { readonly type: 'answerChosen'; readonly choice: 'cancel' | 'confirm' }
   | { readonly type: 'answerTyped'; readonly text: string }
-  | { readonly type: 'changeStarted' }
-  | { readonly type: 'changeEnded' }
   | { readonly type: 'promptOpened'; readonly purpose: Purpose; readonly text: string }
   | { readonly type: 'promptEdited'; readonly text: string; readonly cursor: number }
   /** Ignored when the user has typed on since `text`. */
@@ -128,14 +121,21 @@ export type UiAction =
     }
   /** Closes the prompt; a filter stays. */
   | { readonly type: 'promptAccepted' }
-  | { readonly type: 'outputOpened'; readonly title: string }
-  /** The lines are not escaped yet. */
-  | { readonly type: 'outputWritten'; readonly lines: readonly string[] }
-  | { readonly type: 'outputEnded'; readonly exitCode: number }
-  | { readonly type: 'outputToggled' }
+  /** A command was begun in a pane. `before` is the screen without what its first letter did there. */
+  | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
+  | { readonly type: 'commandStarted'; readonly line: string }
+  | {
+      readonly type: 'commandPrinted';
+      readonly lines: readonly Line[];
+      readonly isQuestion: boolean;
+    }
+  | { readonly type: 'commandEnded'; readonly route: Line; readonly staysAtEnd: boolean }
+  /** A text of the dashboard's own that is too long for a notice. */
+  | { readonly type: 'consoleNoted'; readonly title: Line; readonly lines: readonly Line[] }
+  | { readonly type: 'consoleCleared' | 'consoleToggled' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }
   /**
-   * For Esc: closes the topmost of prompt, dialog, output and detail. Then it clears the filter, the
+   * For Esc: closes the topmost of prompt, dialog and detail. Then it clears the filter, the
    * freeze and the prefix.
    */
   | { readonly type: 'dismissed' };

@@ -1,14 +1,13 @@
-import { eventColumns } from '../lists/events.ts';
 import { type KeyEntry, type KeysPage, keyColumns, nameOf } from '../lists/keys.ts';
 import { leaseColumns, lockColumns, sessionColumns } from '../lists/leases.ts';
-import { nodeColumns } from '../lists/nodes.ts';
-import { peerColumns } from '../lists/peers.ts';
+import { paneColumns } from '../lists/nodes.ts';
+import { logColumns, peerColumns } from '../lists/peers.ts';
+import { storyColumns } from '../lists/story.ts';
 import { type Column, filterRows, fitTable, sortRows, type Table } from '../lists/table.ts';
 import { changeColumns, changeId } from '../lists/watched.ts';
 import { timeOfRevisions } from './moments.ts';
-import { shownAtMs, shownCluster, shownEvents, showsValues } from './selectors.ts';
+import { keysQuery, shownAtMs, shownCluster, shownStory, showsValues } from './selectors.ts';
 import type { DashboardState, ListView } from './state.ts';
-import { keysQuery } from './subscriptions.ts';
 
 /** The sorted and filtered rows of a view, and the selected one. */
 export interface List {
@@ -35,57 +34,102 @@ interface TableWindow {
 }
 
 export function listOf(state: DashboardState, view: ListView): List {
+  const cluster = shownCluster(state);
+  const nowMs = shownAtMs(state);
+  const { leases, locks } = state.leases.latest?.value ?? {};
+  const list = <Row>(
+    rows: readonly Row[] | undefined,
+    columns: readonly Column<Row>[],
+    idOf: (row: Row) => string,
+  ): List => {
+    const { sort, filter } = state.ui.lists[view];
+    // The server has searched the keys.
+    const listed = sortRows(
+      filterRows(rows ?? [], columns, view === 'keys' ? '' : filter),
+      columns,
+      sort,
+    );
+    const ids = listed.map(idOf);
+    return {
+      ...plainList(state, listed, columns),
+      ids,
+      selectedIndex: selectedIndexOf(state, view, ids),
+      total: rows?.length ?? 0,
+    };
+  };
   switch (view) {
-    case 'nodes': {
-      const cluster = shownCluster(state);
-      const columns = nodeColumns({
-        connectedId: cluster?.connectedId,
-        nowMs: shownAtMs(state),
-        charset: state.setup.charset,
-      });
-      return build(state, view, { rows: cluster?.nodes ?? [], columns, idOf: ({ id }) => id });
-    }
+    case 'nodes':
+      return list(
+        cluster?.nodes,
+        paneColumns({ cluster, nowMs, charset: state.setup.charset }),
+        ({ id }) => id,
+      );
     case 'events':
-      return build(state, view, {
-        rows: shownEvents(state),
-        columns: eventColumns,
-        idOf: ({ id }) => id,
-      });
-    case 'keys': {
-      const columns = keyColumns(keysQuery(state), state.nowMs);
-      return build(state, view, { rows: shownEntries(state), columns, idOf: entryId });
-    }
-    case 'raft': {
-      const rows = shownCluster(state)?.peers ?? [];
-      return build(state, view, { rows, columns: peerColumns, idOf: ({ id }) => id });
-    }
-    case 'changes': {
-      const rows = state.changes.latest?.value.rows ?? [];
-      return build(state, view, {
-        rows,
-        columns: changeColumns(timeOfRevisions(state), showsValues(state)),
-        idOf: changeId,
-      });
-    }
-    case 'leases': {
-      const rows = state.leases.latest?.value.leases ?? [];
-      return build(state, view, {
-        rows,
-        columns: leaseColumns(shownAtMs(state)),
-        idOf: ({ id }) => `${id}`,
-      });
-    }
-    case 'locks': {
-      const rows = state.leases.latest?.value.locks ?? [];
-      const columns = lockColumns(shownAtMs(state), showsValues(state));
-      return build(state, view, { rows, columns, idOf: ({ key }) => key });
-    }
-    case 'sessions': {
-      const rows = state.sessions.latest?.value.sessions ?? [];
-      const idOf = ({ user, client }: (typeof rows)[number]): string => `${user} ${client}`;
-      return build(state, view, { rows, columns: sessionColumns, idOf });
-    }
+      return list(shownStory(state), storyColumns, ({ id }) => id);
+    case 'keys':
+      return list(shownEntries(state), keyColumnsAt(state, keysQuery(state).prefix), entryId);
+    case 'raft':
+      return list(cluster?.peers, peerColumns, ({ id }) => id);
+    case 'changes':
+      return list(
+        state.changes.latest?.value.rows,
+        changeColumns(timeOfRevisions(state), showsValues(state)),
+        changeId,
+      );
+    case 'leases':
+      return list(leases, leaseColumns(nowMs), ({ id }) => `${id}`);
+    case 'locks':
+      return list(locks, lockColumns(nowMs, showsValues(state)), ({ key }) => key);
+    case 'sessions':
+      return list(
+        state.sessions.latest?.value.sessions,
+        sessionColumns,
+        ({ user, client }) => `${user} ${client}`,
+      );
   }
+}
+
+/** Rows of which none is selected. A column without content gives its room away. */
+export function plainList<Row>(
+  { setup, ui }: DashboardState,
+  rows: readonly Row[],
+  columns: readonly Column<Row>[],
+): List {
+  const hasContent = ({ text, hideOrder }: Column<Row>): boolean =>
+    hideOrder === 0 || rows.some((row) => !['', '-'].includes(text(row)));
+  return {
+    ids: [],
+    selectedIndex: -1,
+    total: rows.length,
+    sortColumns: columns.flatMap(({ name }) => name || []),
+    directionOf: (column) =>
+      columns.find(({ name }) => name === column)?.align === 'right' ? 'down' : 'up',
+    tableOf: ({ width, from, to }) =>
+      fitTable(columns.filter(hasContent), {
+        rows: rows.slice(from, to),
+        width,
+        charset: setup.charset,
+        wide: ui.wide,
+      }),
+  };
+}
+
+export function logList(state: DashboardState): List {
+  return plainList(state, state.raft.latest?.value.entries.toReversed() ?? [], logColumns);
+}
+
+export function folderList(state: DashboardState, prefix: string): List {
+  const folder = state.folder.latest?.value;
+  return plainList(
+    state,
+    folder?.prefix === prefix ? folder.entries : [],
+    keyColumnsAt(state, prefix),
+  );
+}
+
+function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
+  const pane = state.ui.size.columns >= 140 ? 'wide' : 'narrow';
+  return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane);
 }
 
 /** Names alone are not unique: there can be a key "a/" and a group "a/". */
@@ -116,47 +160,6 @@ export function shownPage(state: DashboardState): KeysPage | undefined {
 
 export function shownEntries(state: DashboardState): readonly KeyEntry[] {
   return shownPage(state)?.entries ?? [];
-}
-
-/** Index of the first visible row, when the selected row stays in the middle. */
-export function firstVisible({ ids, selectedIndex }: List, height: number): number {
-  const last = Math.max(ids.length - height, 0);
-  return Math.min(Math.max(selectedIndex - Math.floor(height / 2), 0), last);
-}
-
-interface Source<Row> {
-  readonly rows: readonly Row[];
-  readonly columns: readonly Column<Row>[];
-  readonly idOf: (row: Row) => string;
-}
-
-function build<Row>(
-  state: DashboardState,
-  view: ListView,
-  { rows, columns, idOf }: Source<Row>,
-): List {
-  const { sort, filter } = state.ui.lists[view];
-  // The server has searched the keys.
-  const found = view === 'keys' ? rows : filterRows(rows, columns, filter);
-  const listed = sortRows(found, columns, sort);
-  const ids = listed.map(idOf);
-  const named = columns.filter(({ name }) => name !== '');
-  return {
-    ids,
-    selectedIndex: selectedIndexOf(state, view, ids),
-    total: rows.length,
-    sortColumns: named.map(({ name }) => name),
-    directionOf: (column) =>
-      columns.find(({ name }) => name === column)?.align === 'right' ? 'down' : 'up',
-    tableOf: ({ width, from, to }) =>
-      fitTable(columns, {
-        rows: listed.slice(from, to),
-        idOf,
-        width,
-        charset: state.setup.charset,
-        wide: state.ui.wide,
-      }),
-  };
 }
 
 /**

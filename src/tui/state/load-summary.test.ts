@@ -41,6 +41,7 @@ describe('loadSummary', () => {
     });
     expect(loadSummary(state, undefined, 4)).toEqual({
       endSecond: 998,
+      counts: [undefined, 30, undefined, 40],
       kinds: [
         {
           kind: 'set',

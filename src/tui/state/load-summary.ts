@@ -26,6 +26,8 @@ export interface LoadSummary {
   readonly all: Rates;
   /** The operations set, delete and txn. */
   readonly writes: Rates;
+  /** The number of operations in each second, oldest first; undefined without data. */
+  readonly counts: readonly (number | undefined)[];
   /** The largest p99 of each second, oldest first; undefined without data. */
   readonly p99sUs: readonly (number | undefined)[];
   /** The longest delay of an event loop. */
@@ -74,15 +76,14 @@ export function loadSummary(
       kind === 'get' ||
       bySecond.some((buckets) => operationsOf(buckets, [kind]).length > 0),
   );
+  const countsOf = (some: readonly OperationKind[]): LoadSummary['counts'] =>
+    bySecond.map((buckets) =>
+      buckets.length === 0 ? undefined : sum(operationsOf(buckets, some), ({ count }) => count),
+    );
   return {
     endSecond,
-    kinds: kinds.map((kind) => ({
-      kind,
-      counts: bySecond.map((buckets) =>
-        buckets.length === 0 ? undefined : sum(operationsOf(buckets, [kind]), ({ count }) => count),
-      ),
-      ...ratesOf(bySecond, [kind]),
-    })),
+    counts: countsOf(answeredKinds),
+    kinds: kinds.map((kind) => ({ kind, counts: countsOf([kind]), ...ratesOf(bySecond, [kind]) })),
     all: ratesOf(bySecond, answeredKinds),
     writes: ratesOf(bySecond, ['set', 'delete', 'txn']),
     p99sUs: bySecond.map((buckets) =>
@@ -113,7 +114,12 @@ function windowOf(
   seconds: number,
 ): readonly (readonly LoadBucket[])[] {
   const window: LoadBucket[][] = Array.from({ length: seconds }, () => []);
-  for (const bucket of series.flat()) window[bucket.second - endSecond + seconds - 1]?.push(bucket);
+  for (const buckets of series) {
+    for (const bucket of buckets.slice(
+      buckets.findLastIndex(({ second }) => second <= endSecond - seconds) + 1,
+    ))
+      window[bucket.second - endSecond + seconds - 1]?.push(bucket);
+  }
   return window;
 }
 

@@ -1,4 +1,5 @@
 import type { ValuePreview } from '../../terminal/value-preview.ts';
+import type { KeyEntry } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
 
@@ -94,6 +95,11 @@ export interface OperationLoad {
   readonly maxUs: number;
 }
 
+export interface Folder {
+  readonly prefix: string;
+  readonly entries: readonly KeyEntry[];
+}
+
 /** The details of one key. */
 export interface KeyDetail {
   readonly key: string;
@@ -138,40 +144,4 @@ export interface NodeDetail {
   }[];
   /** Oldest line first. */
   readonly log: readonly string[];
-}
-
-/** A change that the user requests. */
-export type Change = KeyChange | ClusterChange;
-
-export type KeyChange =
-  /** The key keeps its time to live and its lease. */
-  | {
-      readonly type: 'set';
-      readonly key: string;
-      readonly value: Uint8Array;
-      /** The revision that the key must still have; undefined: it must not exist. */
-      readonly revision: number | undefined;
-    }
-  | { readonly type: 'copy' | 'rename'; readonly key: string; readonly to: string }
-  /** 0: the key does not expire. */
-  | { readonly type: 'ttl'; readonly key: string; readonly ttlMs: number }
-  | { readonly type: 'delete'; readonly key: string; readonly revision: number | undefined }
-  | { readonly type: 'deletePrefix'; readonly prefix: string }
-  | { readonly type: 'revokeLease'; readonly leaseId: number };
-
-export type ClusterChange =
-  | { readonly type: 'transferLeadership'; readonly target: string | undefined }
-  | { readonly type: 'promoteMember'; readonly id: string }
-  | { readonly type: 'demoteMember'; readonly id: string }
-  | { readonly type: 'removeMember'; readonly id: string }
-  | { readonly type: 'addMember'; readonly id: string; readonly addr: string }
-  | { readonly type: 'drain'; readonly id: string; readonly addr: string }
-  | { readonly type: 'undrain'; readonly id: string; readonly addr: string };
-
-/** What a change would do, for its dialog. */
-export interface ChangePreview {
-  /** Escaped lines such as "n3 removed: 2 voters left, can lose 0". */
-  readonly lines: readonly string[];
-  /** A change is dangerous when it would cost the quorum, or when the cluster says so. */
-  readonly severity: 'harmless' | 'careful' | 'dangerous';
 }

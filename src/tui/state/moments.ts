@@ -17,6 +17,9 @@ interface Point {
   readonly revision: number;
 }
 
+export const momentHint = 'such as 5m, 14:30 or a revision';
+export const ttlHint = '30s, 10m, 1h, 30d, or never';
+
 /** Reads a duration such as `5m`, a time of day such as `14:30`, or a revision. */
 export function parseMoment(text: string, nowMs: number): Moment | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };

@@ -1,50 +1,27 @@
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { foldersOf, type KeysAnchor, nameOf } from '../lists/keys.ts';
-import type { Movement, UiAction } from './actions.ts';
+import type { Movement, Reducers } from './actions.ts';
 import { listOf, shownEntries } from './lists.ts';
 import { type DashboardState, type ListView, withList, withNotice, withUi } from './state.ts';
 
-type ListAction = Extract<
-  UiAction,
-  {
-    readonly type:
-      | 'selectionMoved'
-      | 'sorted'
-      | 'sortReversed'
-      | 'keyShown'
-      | 'prefixEntered'
-      | 'prefixLeft'
-      | 'keysLayoutToggled'
-      | 'valuesToggled';
-  }
->;
-
 /** Selects and sorts rows, and moves through the keys. */
-export function reduceList(state: DashboardState, action: ListAction): DashboardState {
-  const { ui } = state;
-  switch (action.type) {
-    case 'selectionMoved':
-      return ui.view === 'load' ? state : moved(state, ui.view, action);
-    case 'sorted':
-      return sorted(state, action.view, action.column);
-    case 'sortReversed':
-      return ui.view === 'load' ? state : reversed(state, ui.view);
-    case 'keyShown':
-      return withKeyShown(state, action.key);
-    case 'prefixEntered':
-      return withPrefix(state, action.prefix, { type: 'first' }, undefined);
-    case 'prefixLeft':
-      return withParentPrefix(state);
-    case 'keysLayoutToggled': {
-      const layout = ui.keys.layout === 'tree' ? 'flat' : 'tree';
-      return withUi(state, { keys: { ...ui.keys, layout, anchor: { type: 'first' } } });
-    }
-    case 'valuesToggled': {
-      const values = ui.keys.values === 'hidden' ? 'shown' : 'hidden';
-      return withUi(state, { keys: { ...ui.keys, values } });
-    }
-  }
-}
+export const listReducers = {
+  selectionMoved: (state, action) =>
+    state.ui.view === 'load' ? state : moved(state, state.ui.view, action),
+  sorted: (state, action) => sorted(state, action.view, action.column),
+  sortReversed: (state) => (state.ui.view === 'load' ? state : reversed(state, state.ui.view)),
+  keyShown: (state, action) => withKeyShown(state, action.key),
+  prefixEntered: (state, action) => withPrefix(state, action.prefix, { type: 'first' }, undefined),
+  prefixLeft: (state) => withParentPrefix(state),
+  keysLayoutToggled: (state) => {
+    const layout = state.ui.keys.layout === 'tree' ? 'flat' : 'tree';
+    return withUi(state, { keys: { ...state.ui.keys, layout, anchor: { type: 'first' } } });
+  },
+  valuesToggled: (state) => {
+    const values = state.ui.keys.values === 'hidden' ? 'shown' : 'hidden';
+    return withUi(state, { keys: { ...state.ui.keys, values } });
+  },
+} satisfies Partial<Reducers>;
 
 /** Goes up and selects the folder that was left. Returns the same state at the top. */
 export function withParentPrefix(state: DashboardState): DashboardState {
@@ -99,7 +76,7 @@ function shownEnd(state: DashboardState, to: 'first' | 'last'): string | undefin
   return isThere ? listOf(state, 'keys').ids.at(to === 'first' ? 0 : -1) : undefined;
 }
 
-function movedIndex(
+export function movedIndex(
   from: number,
   length: number,
   { to, page }: { readonly to: Movement; readonly page: number },

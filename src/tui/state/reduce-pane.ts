@@ -1,11 +1,11 @@
 import { formatTimeOfDay } from '../../shared/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
-import type { Movement, UiAction } from './actions.ts';
+import type { Reducers, UiAction } from './actions.ts';
 import { type Moment, startOf } from './moments.ts';
-import { isUnderWay } from './reduce-dialog.ts';
-import { withParentPrefix } from './reduce-list.ts';
+
+import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt } from './reduce-prompt.ts';
-import { shownCluster } from './selectors.ts';
+import { forbidden, shownCluster } from './selectors.ts';
 import {
   type DashboardState,
   type Detail,
@@ -22,95 +22,59 @@ const recently: Moment = { type: 'ago', ms: 14 * 60_000 };
 /** The possible poll intervals in milliseconds. */
 const intervalsMs = [500, 1000, 2000, 5000, 10_000, 30_000, 60_000] as const;
 
-type PaneAction = Extract<
-  UiAction,
-  {
-    readonly type:
-      | 'resized'
-      | 'viewChosen'
-      | 'viewStepped'
-      | 'intervalChanged'
-      | 'writesToggled'
-      | 'freezeToggled'
-      | 'stepped'
-      | 'loadNodeStepped'
-      | 'wideToggled'
-      | 'detailOpened'
-      | 'formatStepped'
-      | 'scrolled'
-      | 'watchPinned'
-      | 'watchEnded'
-      | 'changesShown'
-      | 'noticed';
-  }
->;
-
 /** Changes the shown pane, the shown moment and the scroll position. */
-export function reducePane(state: DashboardState, action: PaneAction): DashboardState {
-  const { ui } = state;
-  switch (action.type) {
-    case 'resized':
-      return withUi(state, { size: { columns: action.columns, rows: action.rows } });
-    case 'viewChosen':
-      return withView(state, action.view);
-    case 'viewStepped': {
-      const index = (views.indexOf(ui.view) + action.by + views.length) % views.length;
-      return withView(state, views[index] ?? ui.view);
-    }
-    case 'intervalChanged':
-      return withUi(state, { intervalMs: nextInterval(ui.intervalMs, action.by) });
-    case 'writesToggled':
-      return withUi(state, { writes: ui.writes === 'off' ? 'on' : 'off', notice: undefined });
-    case 'freezeToggled':
-      return ui.position.type === 'frozen'
-        ? withUi(state, { position: { type: 'live' } })
-        : frozen(state, 0);
-    case 'stepped':
-      return frozen(state, action.by);
-    case 'loadNodeStepped':
-      return withUi(state, { loadNodeId: nextLoadNode(state) });
-    case 'wideToggled':
-      return withUi(state, { wide: !ui.wide });
-    case 'detailOpened':
-      return openedDetail(state, action.detail);
-    case 'formatStepped':
-      return withNextFormat(state);
-    case 'scrolled':
-      return scrolled(state, action);
-    case 'watchPinned':
-      return withPinnedWatch(state, action.prefix);
-    case 'watchEnded':
-      return withoutPin(state);
-    case 'changesShown':
-      return withChanges(state, action.prefix, action.since);
-    case 'noticed':
-      return withNotice(state, action.notice.severity, action.notice.text);
-  }
-}
+export const paneReducers = {
+  resized: (state, action) =>
+    withUi(state, { size: { columns: action.columns, rows: action.rows } }),
+  viewChosen: (state, action) => withView(state, action.view),
+  viewStepped: (state, action) => {
+    const index = (views.indexOf(state.ui.view) + action.by + views.length) % views.length;
+    return withView(state, views[index] ?? state.ui.view);
+  },
+  intervalChanged: (state, action) =>
+    withUi(state, { intervalMs: nextInterval(state.ui.intervalMs, action.by) }),
+  writesToggled: (state) => {
+    if (state.ui.writes === 'forbidden') return withNotice(state, 'warning', forbidden);
+    return withUi(state, { writes: state.ui.writes === 'off' ? 'on' : 'off', notice: undefined });
+  },
+  freezeToggled: (state) =>
+    state.ui.position.type === 'frozen'
+      ? withUi(state, { position: { type: 'live' } })
+      : frozen(state, 0),
+  stepped: (state, action) => frozen(state, action.by),
+  loadNodeStepped: (state) => withUi(state, { loadNodeId: nextLoadNode(state) }),
+  wideToggled: (state) => withUi(state, { wide: !state.ui.wide }),
+  detailOpened: (state, action) => openedDetail(state, action.detail),
+  formatStepped: (state) => withNextFormat(state),
+  scrolled: (state, action) => scrolled(state, action),
+  watchPinned: (state, action) => withPinnedWatch(state, action.prefix),
+  watchEnded: (state) => withoutPin(state),
+  changesShown: (state, action) => withChanges(state, action.prefix, action.since),
+  noticed: (state, action) => withNotice(state, action.notice.severity, action.notice.text),
+  dismissed: dismiss,
+} satisfies Partial<Reducers>;
 
 /** Esc closes one thing at a time, starting with the topmost. */
-export function dismiss(state: DashboardState): DashboardState {
-  const { prompt, dialog, output, detail, view, lists, position } = state.ui;
-  if (isUnderWay(state)) return state;
-  if (prompt !== undefined) return withoutPrompt(state, prompt);
+function dismiss(state: DashboardState): DashboardState {
+  const { prompt, dialog, detail, view, lists, position } = state.ui;
+
   if (dialog !== undefined) return withUi(state, { dialog: undefined });
-  if (output !== undefined) return withUi(state, { output: undefined });
+  if (prompt !== undefined) return withoutPrompt(state, prompt);
   if (detail !== undefined) return withUi(state, { detail: undefined });
   if (view !== 'load' && lists[view].filter !== '') return withFilter(state, '');
   if (view === 'keys' && state.ui.keys.prefix !== '') return withParentPrefix(state);
   return position.type === 'frozen' ? withUi(state, { position: { type: 'live' } }) : state;
 }
 
-/** A watch that is not pinned ends with its view, and so does an output that has ended. */
+/** A watch that is not pinned ends with its view. */
 function withView(state: DashboardState, view: View): DashboardState {
-  const { watch, output } = state.ui;
+  const { watch } = state.ui;
   const isKept = watch?.isPinned || view === state.ui.view;
   const chosen = withUi(state, {
     view,
     detail: undefined,
     notice: undefined,
     watch: isKept ? watch : undefined,
-    output: output?.exitCode === undefined ? output : undefined,
   });
   return view === 'changes' && !isKept ? withChanges(chosen, '', recently) : chosen;
 }
@@ -175,26 +139,21 @@ function withNextFormat(state: DashboardState): DashboardState {
 type Scrolling = Extract<UiAction, { readonly type: 'scrolled' }>;
 
 function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
-  const { output, detail } = state.ui;
-  const scroll = scrollOf(scrolling);
+  const { console, detail } = state.ui;
+  const scroll = movedIndex(
+    scrolling.from,
+    Math.max(scrolling.lines - scrolling.page, 0) + 1,
+    scrolling,
+  );
   switch (scrolling.pane) {
     case 'help':
       return withUi(state, { dialog: { type: 'help', scroll } });
-    case 'output':
-      return withUi(state, { output: output && { ...output, scroll } });
+    case 'console': {
+      // At its end the console follows a running command again.
+      const follows = console.activity !== 'idle' && scroll >= scrolling.lines - scrolling.page;
+      return withUi(state, { console: { ...console, scroll: follows ? undefined : scroll } });
+    }
     case 'detail':
       return withUi(state, { detail: detail && { ...detail, scroll } });
   }
-}
-
-function scrollOf({ from, to, page, lines }: Scrolling): number {
-  const steps: Readonly<Record<Movement, number>> = {
-    up: -1,
-    down: 1,
-    pageUp: -page,
-    pageDown: page,
-    first: -lines,
-    last: lines,
-  };
-  return Math.max(Math.min(from + steps[to], lines - page), 0);
 }

@@ -33,6 +33,8 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     }
     case 'keys':
       return acceptsPage(state, update.page) ? withPage(state, update.page) : state;
+    case 'folder':
+      return { ...state, folder: loaded(update.folder, nowMs) };
     case 'raft':
       return unlessFrozen(state, 'raft', update.tail);
     case 'changes':

@@ -1,6 +1,10 @@
 import type { EventRow } from '../lists/events.ts';
+import type { KeysQuery } from '../lists/keys.ts';
+import { type Happening, storyOf } from '../lists/story.ts';
 import type { ClusterState } from './model.ts';
 import type { DashboardState } from './state.ts';
+
+const limits = { rowsMin: 10, rowsMax: 200 } as const;
 
 /**
  * The shown state of the cluster: the latest or, when frozen, that of the chosen moment. Undefined
@@ -46,14 +50,52 @@ export function unhealthyReason(state: DashboardState): string | undefined {
   return cluster === undefined ? 'nothing has been heard of the cluster' : cluster.alarms[0];
 }
 
-/** Why nothing may be changed now; undefined when it may. */
+const stories = new WeakMap<object, readonly Happening[]>();
+
+/** The newest happening comes first. It is told anew only when the events or the shown moment have changed. */
+export function shownStory(state: DashboardState): readonly Happening[] {
+  const source = state.ui.position.type === 'live' ? state.events : state.ui.position;
+  const story = stories.get(source) ?? storyOf(shownEvents(state));
+  stories.set(source, story);
+  return story;
+}
+
+export const forbidden = 'read-only: start mokv top without --read-only to change something';
+
+/** Why a single key may change nothing now; undefined when it may. */
 export function refusalOfChanges({ ui }: DashboardState): string | undefined {
-  if (ui.writes === 'off') return 'read-only: W allows changes';
+  if (ui.writes === 'forbidden') return forbidden;
+  if (ui.writes === 'off') return 'W allows changes with single keys';
+  if (ui.console.activity !== 'idle') return 'a command is running: Ctrl-C stops it';
   if (ui.position.type === 'frozen') return 'frozen: z shows the present, which changes are about';
   return undefined;
 }
 
-/** Whether a key that was opened or is watched shows its value. In production that takes `v`. */
-export function showsValues({ ui, setup }: DashboardState): boolean {
-  return ui.keys.values === 'shown' || !setup.isProduction;
+/** The same for a typed command, which needs `W` only in production. */
+export function refusalOfCommands({ ui, setup }: DashboardState): string | undefined {
+  if (ui.writes === 'forbidden') return forbidden;
+  return ui.writes === 'off' && setup.isProduction
+    ? 'this is production: Esc, then W allows changes'
+    : undefined;
+}
+
+export function showsValues({ ui }: DashboardState): boolean {
+  return ui.keys.values === 'shown';
+}
+
+export function hasConsoleFocus({ ui }: DashboardState): boolean {
+  return ui.dialog === undefined && ui.prompt?.purpose.type === 'command';
+}
+
+export function hasViewFocus({ ui }: DashboardState): boolean {
+  return ui.dialog === undefined && ui.prompt?.purpose.type !== 'command';
+}
+
+/** A search goes through all keys, wherever the user is in the tree. */
+export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQuery {
+  const rows = Math.min(Math.max(size.rows, limits.rowsMin), limits.rowsMax);
+  const search = lists.keys.filter;
+  const scope = search === '' ? keys : ({ prefix: '', layout: 'flat' } as const);
+  const { anchor, values } = keys;
+  return { prefix: scope.prefix, layout: scope.layout, search, anchor, rows, values };
 }

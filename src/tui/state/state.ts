@@ -1,4 +1,5 @@
 import type { SessionsResult } from '../../client/kv-api.ts';
+import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -6,15 +7,8 @@ import type { KeysAnchor, KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
 import type { RaftTail } from '../lists/peers.ts';
 import type { WatchedChanges, WatchQuery } from '../lists/watched.ts';
-import type {
-  Change,
-  ChangePreview,
-  ClusterState,
-  KeyDetail,
-  LoadSeries,
-  NodeDetail,
-  Resource,
-} from './model.ts';
+import type { Change } from './changes.ts';
+import type { ClusterState, Folder, KeyDetail, LoadSeries, NodeDetail, Resource } from './model.ts';
 
 const limits = { noticeMs: 5000 } as const;
 
@@ -31,6 +25,8 @@ export interface DashboardState {
   readonly load: Resource<ReadonlyMap<string, LoadSeries>>;
   readonly events: Resource<readonly EventRow[]>;
   readonly keys: Resource<KeysPage>;
+  /** The first entries of the selected folder. */
+  readonly folder: Resource<Folder>;
   readonly raft: Resource<RaftTail>;
   readonly changes: Resource<WatchedChanges>;
   readonly leases: Resource<Leases>;
@@ -74,6 +70,11 @@ export const views = [
 ] as const;
 export type View = (typeof views)[number];
 
+/** With the key that chooses it, as in "[4] Keys". */
+export function viewTitle(view: View): string {
+  return `[${views.indexOf(view) + 1}] ${view.charAt(0).toUpperCase()}${view.slice(1)}`;
+}
+
 /** Views with rows to select, sort and filter. */
 export type ListView = Exclude<View, 'load'>;
 
@@ -81,7 +82,8 @@ interface UiState {
   readonly view: View;
   readonly size: { readonly columns: number; readonly rows: number };
   readonly intervalMs: number;
-  readonly writes: 'off' | 'on';
+  /** Whether single keys may change something, which `W` switches. With `forbidden` nothing may. */
+  readonly writes: 'off' | 'on' | 'forbidden';
   readonly position: Position;
   /** Undefined: all nodes together. */
   readonly loadNodeId: string | undefined;
@@ -92,8 +94,9 @@ interface UiState {
   readonly wide: boolean;
   readonly detail: Detail | undefined;
   readonly dialog: Dialog | undefined;
+  /** With the purpose `command`, the console has the focus. */
   readonly prompt: Prompt | undefined;
-  readonly output: Output | undefined;
+  readonly console: ConsoleState;
   /** One line that replaces the footer for some seconds. */
   readonly notice: Notice | undefined;
 }
@@ -134,18 +137,18 @@ export type Detail =
 
 export type Dialog =
   | { readonly type: 'help'; readonly scroll: number }
-  | { readonly type: 'sort'; readonly columns: readonly string[]; readonly chosen: number }
-  | { readonly type: 'nodeActions'; readonly nodeId: string; readonly chosen: number }
-  | { readonly type: 'confirm'; readonly confirmation: Confirmation };
+  | { readonly type: 'sort'; readonly choices: readonly string[]; readonly chosen: number }
+  | { readonly type: 'nodeActions'; readonly choices: readonly Change[]; readonly chosen: number }
+  | Confirmation;
 
 export interface Confirmation {
+  readonly type: 'confirm';
   readonly change: Change;
-  readonly preview: Resource<ChangePreview>;
-  /** What the user must type to confirm; undefined: nothing. */
-  readonly mustType: string | undefined;
+  /** What the line for the cost of the change has printed. */
+  readonly cost: readonly Line[] | undefined;
+  /** In production, this must be the name of the cluster. */
   readonly typed: string;
   readonly choice: 'cancel' | 'confirm';
-  readonly progress: 'asking' | 'running';
 }
 
 /** A line that the user types. */
@@ -163,25 +166,28 @@ export interface Prompt {
 export type Purpose =
   /** `before` is the previous filter, which Esc restores. */
   | { readonly type: 'filter'; readonly before: string }
-  /** `answer` is for a question of the running command, `since` for the moment of Changes. */
-  | { readonly type: 'command' | 'answer' | 'since' | 'newKey' }
+  | { readonly type: 'command' }
+  /** `since` is for the moment of Changes. */
+  | { readonly type: 'since' | 'newKey' }
   /** Without a revision the key is new. */
   | { readonly type: 'value'; readonly key: string; readonly revision: number | undefined }
   | { readonly type: 'copy' | 'rename' | 'ttl'; readonly key: string };
 
-/** What a command has printed, or another text that is too long for a notice. */
-export interface Output {
-  readonly title: string;
-  /** Escaped, and wrapped at the width that the screen had. */
-  readonly lines: readonly string[];
-  /** How many lines came after the last one that is kept. */
-  readonly dropped: number;
-  /** Undefined while the command runs. */
-  readonly exitCode: number | undefined;
-  /** Undefined until the user scrolls: the end is shown while the command runs, then the start. */
+export interface ConsoleState {
+  readonly rows: readonly ConsoleRow[];
+  /** While a command is `asking`, the next line is its answer. */
+  readonly activity: 'idle' | 'running' | 'asking';
+  /** The number of rows above the pane; undefined until the user scrolls. */
   readonly scroll: number | undefined;
-  /** Whether it covers the other panes. */
+  /** Whether it covers the view while it has the focus. */
   readonly isLarge: boolean;
+}
+
+export interface ConsoleRow {
+  /** An answer is wrapped at the width that the screen had. */
+  readonly line: Line;
+  /** Only the row of a command has it: who has answered, and how fast. */
+  readonly route?: Line;
 }
 
 export interface Notice {
@@ -216,6 +222,7 @@ export function initialState({
     load: nothing,
     events: nothing,
     keys: nothing,
+    folder: nothing,
     raft: nothing,
     changes: nothing,
     leases: nothing,
@@ -223,7 +230,7 @@ export function initialState({
     nodeDetail: nothing,
     keyDetail: nothing,
     ui: {
-      view: 'nodes',
+      view: 'keys',
       size,
       intervalMs,
       writes,
@@ -239,13 +246,18 @@ export function initialState({
         locks: plainList,
         sessions: plainList,
       },
-      keys: { prefix: '', layout: 'tree', anchor: { type: 'first' }, values: 'hidden' },
+      keys: {
+        prefix: '',
+        layout: 'tree',
+        anchor: { type: 'first' },
+        values: setup.isProduction ? 'hidden' : 'shown',
+      },
       watch: undefined,
       wide: false,
       detail: undefined,
       dialog: undefined,
       prompt: undefined,
-      output: undefined,
+      console: { rows: [], activity: 'idle', scroll: undefined, isLarge: false },
       notice: undefined,
     },
   };

@@ -5,18 +5,21 @@ import {
   exampleDashboard,
   exampleNowMs,
 } from '../../../test/support/tui/example-dashboard.ts';
-import { headerCells } from '../header.ts';
+import { plain, textOf } from '../../terminal/styled-text.ts';
+import { pageHeader } from '../header.ts';
 import type { KeysPage } from '../lists/keys.ts';
 import type { Action } from './actions.ts';
 import { entryId, listOf, selectedEntry } from './lists.ts';
-import type { Change, ClusterState } from './model.ts';
-import { isConfirmed } from './reduce-dialog.ts';
+import type { ClusterState } from './model.ts';
 import { shownCluster } from './selectors.ts';
 import type { DashboardState } from './state.ts';
 import { reduce } from './store.ts';
 import { subscriptionsOf } from './subscriptions.ts';
 
-const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
+const state = reduce(exampleDashboard({ size: { columns: 100, rows: 30 } }), {
+  type: 'viewChosen',
+  view: 'nodes',
+});
 
 function played(from: DashboardState, ...actions: readonly Action[]): DashboardState {
   return actions.reduce(reduce, from);
@@ -120,11 +123,11 @@ describe('freezing', () => {
     const frozen = played(
       state,
       { type: 'freezeToggled' },
-      { type: 'sorted', view: 'nodes', column: 'LAG' },
+      { type: 'sorted', view: 'nodes', column: 'RTT' },
       { type: 'selectionMoved', to: 'last', page: 5 },
     );
     expect(listOf(frozen, 'nodes')).toMatchObject({
-      ids: ['n3', 'n1', 'n2', 'n4'],
+      ids: ['n2', 'n1', 'n3', 'n4'],
       selectedIndex: 3,
     });
   });
@@ -240,63 +243,12 @@ describe('keys', () => {
   });
 });
 
-describe('changes', () => {
-  const change: Change = { type: 'removeMember', id: 'n3' };
-  const proposed: Action = { type: 'changeProposed', change };
-
-  it('are refused while nothing may be written, and while the past is shown', () => {
-    expect(played(state, proposed).ui).toMatchObject({
-      dialog: undefined,
-      notice: { text: 'read-only: W allows changes' },
-    });
-    const frozen = played(state, { type: 'writesToggled' }, { type: 'freezeToggled' }, proposed);
-    expect(frozen.ui.dialog).toBeUndefined();
-  });
-
-  it('begin with Cancel, and start only when they are confirmed', () => {
-    const asked = played(state, { type: 'writesToggled' }, proposed);
-    const confirmation = {
-      change,
-      preview: { latest: undefined, failure: undefined },
-      mustType: undefined,
-      typed: '',
-      choice: 'cancel',
-      progress: 'asking',
-    };
-    expect(asked.ui.dialog).toEqual({ type: 'confirm', confirmation });
-    expect(played(asked, { type: 'changeStarted' }).ui.dialog).toEqual(asked.ui.dialog);
-    const started = played(asked, { type: 'answerToggled' }, { type: 'changeStarted' });
-    expect(started.ui.dialog).toMatchObject({ confirmation: { progress: 'running' } });
-    expect(played(started, { type: 'dismissed' })).toBe(started);
-    expect(played(started, { type: 'changeEnded' }).ui.dialog).toBeUndefined();
-  });
-
-  it('of a production cluster are confirmed by its name', () => {
-    const production = exampleDashboard({
-      size: { columns: 80, rows: 24 },
-      setup: { isProduction: true },
-      writes: 'on',
-    });
-    const asked = played(production, proposed);
-    const confirmationOf = ({ ui }: DashboardState) => {
-      if (ui.dialog?.type !== 'confirm') throw new Error('there is no dialog');
-      return ui.dialog.confirmation;
-    };
-    expect(isConfirmed(confirmationOf(asked))).toBe(false);
-    const typed = played(asked, { type: 'answerTyped', text: 'prod' });
-    expect(isConfirmed(confirmationOf(typed))).toBe(true);
-  });
-
-  it('learn their preview only while their dialog is open', () => {
-    const asked = played(state, { type: 'writesToggled' }, proposed);
-    const preview = { lines: ['2 voters then'], severity: 'dangerous' } as const;
-    const known = played(asked, { type: 'previewReceived', change, preview });
-    expect(known.ui.dialog).toMatchObject({
-      confirmation: { preview: { latest: { value: preview } } },
-    });
-    const other = { ...change };
-    expect(played(asked, { type: 'previewReceived', change: other, preview })).toBe(asked);
-  });
+it('a change learns its cost only while its own dialog is open', () => {
+  const change = { title: 'Remove n3', command: 'member remove n3' };
+  const asked = played(state, { type: 'changeProposed', change });
+  const cost = [plain('2 voters then')];
+  expect(played(asked, { type: 'costReceived', change, cost }).ui.dialog).toMatchObject({ cost });
+  expect(played(asked, { type: 'costReceived', change: { ...change }, cost })).toBe(asked);
 });
 
 describe('panes', () => {
@@ -305,20 +257,20 @@ describe('panes', () => {
       state,
       { type: 'freezeToggled' },
       { type: 'detailOpened', detail: { type: 'node', id: 'n1', scroll: 0 } },
-      { type: 'outputOpened', title: 'status' },
-      { type: 'helpOpened' },
+      { type: 'promptOpened', purpose: { type: 'command' }, text: '' },
+      { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } },
     );
     const closed: string[] = [];
     while (open.ui.position.type === 'frozen') {
-      const { dialog, output, detail } = open.ui;
-      closed.push(dialog ? 'dialog' : output ? 'output' : detail ? 'detail' : 'freeze');
+      const { dialog, prompt, detail } = open.ui;
+      closed.push(dialog ? 'dialog' : prompt ? 'console' : detail ? 'detail' : 'freeze');
       open = played(open, { type: 'dismissed' });
     }
-    expect(closed).toEqual(['dialog', 'output', 'detail', 'freeze']);
+    expect(closed).toEqual(['dialog', 'console', 'detail', 'freeze']);
   });
 
   it('scroll from the first line to the last and no further', () => {
-    const help = played(state, { type: 'helpOpened' });
+    const help = played(state, { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } });
     const scrolled = (from: number, to: 'down' | 'last' | 'pageUp') =>
       played(help, { type: 'scrolled', pane: 'help', from, to, page: 10, lines: 25 }).ui.dialog;
     const positions = [
@@ -330,16 +282,25 @@ describe('panes', () => {
     expect(positions).toEqual([1, 15, 15, 0].map((scroll) => ({ type: 'help', scroll })));
   });
 
-  it('keep the beginning of a long output, and count the rest', () => {
-    const lines = ['x'.repeat(76 * 6000), 'y'];
-    const size = { type: 'resized', columns: 80, rows: 24 } as const;
-    const { output } = played(
+  it('keep the end of a very long answer below its command, and say so', () => {
+    const printed = (text: string): Action => ({
+      type: 'commandPrinted',
+      lines: [plain(text)],
+      isQuestion: false,
+    });
+    const { rows } = played(
       state,
-      size,
-      { type: 'outputOpened', title: '' },
-      { type: 'outputWritten', lines },
-    ).ui;
-    expect([output?.lines.length, output?.dropped]).toEqual([5000, 1001]);
+      { type: 'commandStarted', line: 'list' },
+      printed('x'.repeat(96 * 6000)),
+      printed('y'),
+    ).ui.console;
+    const texts = rows.map(({ line }) => textOf(line));
+    expect([texts.length, ...texts.slice(0, 2), texts.at(-1)]).toEqual([
+      5002,
+      '> list',
+      '(only the last 5000 lines are kept)',
+      'y',
+    ]);
   });
 
   it('forget one node when the detail of another is opened', () => {
@@ -358,7 +319,7 @@ describe('panes', () => {
     expect(slow.ui.intervalMs).toBe(60_000);
     const fast = played(slow, ...Array(9).fill({ type: 'intervalChanged', by: -1 }));
     expect(fast.ui.intervalMs).toBe(500);
-    expect(headerCells(fast, 200).map(({ text }) => text)).toContain('⟳0.5s');
+    expect(pageHeader(fast, 200)).toContain('⟳0.5s');
   });
 
   it('show the load of every node, then of one after the other', () => {

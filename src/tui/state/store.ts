@@ -1,8 +1,9 @@
-import type { Action } from './actions.ts';
-import { reduceDialog } from './reduce-dialog.ts';
-import { reduceList } from './reduce-list.ts';
-import { dismiss, reducePane } from './reduce-pane.ts';
-import { reducePrompt } from './reduce-prompt.ts';
+import type { Action, Reducers } from './actions.ts';
+import { consoleReducers } from './reduce-console.ts';
+import { dialogReducers } from './reduce-dialog.ts';
+import { listReducers } from './reduce-list.ts';
+import { paneReducers } from './reduce-pane.ts';
+import { promptReducers } from './reduce-prompt.ts';
 import { reduceUpdate } from './reduce-updates.ts';
 import type { DashboardState } from './state.ts';
 
@@ -37,44 +38,25 @@ export function createDashboardStore(initial: DashboardState): DashboardStore {
  * when nothing changes.
  */
 export function reduce(state: DashboardState, action: Action): DashboardState {
-  switch (action.type) {
-    case 'received':
-      return action.updates.reduce(reduceUpdate, withClock(state, action.nowMs));
-    case 'selectionMoved':
-    case 'sorted':
-    case 'sortReversed':
-    case 'keyShown':
-    case 'prefixEntered':
-    case 'prefixLeft':
-    case 'keysLayoutToggled':
-    case 'valuesToggled':
-      return reduceList(state, action);
-    case 'helpOpened':
-    case 'sortOpened':
-    case 'nodeActionsOpened':
-    case 'choiceMoved':
-    case 'changeProposed':
-    case 'previewReceived':
-    case 'previewFailed':
-    case 'answerToggled':
-    case 'answerTyped':
-    case 'changeStarted':
-    case 'changeEnded':
-      return reduceDialog(state, action);
-    case 'promptOpened':
-    case 'promptEdited':
-    case 'promptAdvised':
-    case 'promptAccepted':
-    case 'outputOpened':
-    case 'outputWritten':
-    case 'outputEnded':
-    case 'outputToggled':
-      return reducePrompt(state, action);
-    case 'dismissed':
-      return dismiss(state);
-    default:
-      return reducePane(state, action);
-  }
+  return reduceAs(action.type, state, action);
+}
+
+const reducers: Reducers = {
+  received: (state, { updates, nowMs }) => updates.reduce(reduceUpdate, withClock(state, nowMs)),
+  ...listReducers,
+  ...paneReducers,
+  ...dialogReducers,
+  ...promptReducers,
+  ...consoleReducers,
+};
+
+/** The type parameter tells the compiler that the reducer and the action belong together. */
+function reduceAs<Type extends Action['type']>(
+  type: Type,
+  state: DashboardState,
+  action: Action & { readonly type: Type },
+): DashboardState {
+  return reducers[type](state, action);
 }
 
 function withClock(state: DashboardState, nowMs: number): DashboardState {

@@ -1,13 +1,15 @@
 import { formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
+import { textOf } from '../../terminal/styled-text.ts';
 import { clip, printable } from '../../terminal/terminal-text.ts';
-import { failureText, headerCells, segmentGap } from '../header.ts';
+import { failureText, pageHeader } from '../header.ts';
+import { eventColumns } from '../lists/events.ts';
 import type { NodeRow } from '../lists/nodes.ts';
-import { lineOf } from '../lists/table.ts';
-import { listOf } from '../state/lists.ts';
+import { nodeColumns } from '../lists/nodes.ts';
+import { type Column, cellGap, fitTable, joinCells } from '../lists/table.ts';
 import { loadSummary, type Rates } from '../state/load-summary.ts';
 import type { ClusterState, Resource } from '../state/model.ts';
 import { isHealthy, shownCluster, shownEvents } from '../state/selectors.ts';
-import type { DashboardState, ListView } from '../state/state.ts';
+import type { DashboardState } from '../state/state.ts';
 
 const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 
@@ -15,33 +17,30 @@ const limits = { eventsMax: 15, loadSeconds: 60 } as const;
 export function snapshotText(state: DashboardState, width: number): readonly string[] {
   const cluster = shownCluster(state);
   const { charset } = state.setup;
-  const header = headerCells(state, width).map(({ text }) => text);
+  const tableLines = <Row>(all: readonly Row[], columns: readonly Column<Row>[]): string[] => {
+    const { header, rows } = fitTable(columns, { rows: all, width, charset, wide: false });
+    return all.length === 0
+      ? []
+      : [header.join(cellGap).trimEnd(), ...rows.map(joinCells).map(textOf)];
+  };
   return [
-    header.join(segmentGap),
+    pageHeader(state, width),
     '',
-    ...tableLines(state, 'nodes', { width, rowsMax: Number.POSITIVE_INFINITY }),
+    ...tableLines(
+      cluster?.nodes ?? [],
+      nodeColumns({ connectedId: cluster?.connectedId, nowMs: state.nowMs, charset }),
+    ),
     ...failureLines(state, 'cluster'),
     '',
     ...loadLines(state),
     ...failureLines(state, 'load'),
     '',
-    ...tableLines(state, 'events', { width, rowsMax: limits.eventsMax }),
+    ...tableLines(shownEvents(state).slice(0, limits.eventsMax), eventColumns),
     ...failureLines(state, 'events'),
     ...(cluster === undefined || cluster.alarms.length === 0
       ? []
       : ['', ...cluster.alarms.map((alarm) => printable(`! ${alarm}`, charset))]),
   ].map((line) => clip(line, width, charset));
-}
-
-function tableLines(
-  state: DashboardState,
-  view: ListView,
-  { width, rowsMax }: { readonly width: number; readonly rowsMax: number },
-): readonly string[] {
-  const list = listOf(state, view);
-  if (list.ids.length === 0) return [];
-  const { header, rows } = list.tableOf({ width, from: 0, to: rowsMax });
-  return [header.map((text) => ({ text })), ...rows.map(({ cells }) => cells)].map(lineOf);
 }
 
 function failureLines(

@@ -2,16 +2,13 @@ import { once } from 'node:events';
 import { Socket } from 'node:net';
 import type { Direction } from 'node:tty';
 import headless from '@xterm/headless';
-import { editFile } from '../../../src/cli/repl/run-line.ts';
+import { MokvError } from '../../../src/shared/errors.ts';
 import { plain } from '../../../src/terminal/styled-text.ts';
-import { Drafts } from '../../../src/tui/screen/drafts.ts';
-import { drawFrame } from '../../../src/tui/screen/frame.ts';
-import { runScreen } from '../../../src/tui/screen/run-screen.ts';
-import type { DashboardSource, ScreenOptions } from '../../../src/tui/screen/screen-options.ts';
-import type { ChangePreview } from '../../../src/tui/state/model.ts';
+import type { ScreenOptions } from '../../../src/tui/effects/screen-options.ts';
+import { runScreen } from '../../../src/tui/run-screen.tsx';
+import { screenText } from '../../../src/tui/screen/dashboard.tsx';
 import type { DashboardState } from '../../../src/tui/state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../../../src/tui/state/store.ts';
-import { commandContext } from '../cli/command-run.ts';
 import { until } from '../poll.ts';
 
 export interface ExampleScreen {
@@ -30,7 +27,7 @@ export interface ExampleScreen {
 /** The screen on a terminal of the size that the state names, with a source that answers at once. */
 export async function startExampleScreen(
   state: DashboardState,
-  { editor = 'false', ...change }: Partial<ScreenOptions> & { readonly editor?: string } = {},
+  change: Partial<ScreenOptions> = {},
 ): Promise<ExampleScreen> {
   const { columns, rows } = state.ui.size;
   const terminal = new FakeTerminal(columns, rows);
@@ -42,18 +39,9 @@ export async function startExampleScreen(
     source: exampleSource(asked),
     stdin: terminal.stdin,
     stdout: terminal.stdout,
-    colorLevel: 1,
+    colors: 'on',
     signal: abort.signal,
-    shell: {
-      ...exampleShell(asked),
-      edit: (path, before) =>
-        editFile(
-          { ...commandContext([], { environment: { editor } }), signal: abort.signal },
-          path,
-          before,
-        ),
-    },
-    drafts: new Drafts(),
+    shell: exampleShell(asked),
     saveDirectory: '/nonexistent',
     ...change,
   });
@@ -81,28 +69,36 @@ export async function startExampleScreen(
   };
 }
 
+const texts = new WeakMap<DashboardState, string>();
+
 function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
-  const lines = drawFrame(store.getState()).map((line) => line.map(({ text }) => text).join(''));
-  return (
-    lines
-      .map((line) => line.trimEnd())
-      .join('\n')
-      .trimEnd() === terminal.text()
-  );
+  const state = store.getState();
+  if (!texts.has(state)) texts.set(state, screenText(state).trimEnd());
+  return texts.get(state) === terminal.text();
 }
 
-/** `fail` fails, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
-function exampleShell(asked: string[]): Omit<ScreenOptions['shell'], 'edit'> {
+/** `failover` finds n1 gone, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
+function exampleShell(asked: string[]): ScreenOptions['shell'] {
   const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
     history: { entries, add: async (line) => void entries.unshift(line) },
-    run: async (line, { onLine, ask, signal }) => {
-      asked.push(`run ${line}`);
+    run: async (line, { onLine, onAttempt, ask, lend, signal, readOnlyHint }) => {
+      asked.push(`run ${line}${readOnlyHint === undefined ? '' : ', read-only'}`);
+      if (line === 'failover') {
+        onAttempt?.({
+          method: '',
+          server: '10.0.0.1:8400',
+          nodeId: 'n1',
+          ms: 1,
+          failure: new MokvError('UNAVAILABLE', 'refused'),
+        });
+        onAttempt?.({ method: '', server: '10.0.0.2:8400', ms: 1, failure: undefined });
+      }
       if (line === 'many') for (let at = 1; at <= 50; at += 1) onLine(plain(`row\t${at}`));
-      else if (line === 'ask') onLine(plain(`you said "${await ask('Delete 2 keys? [y/N] ')}"`));
+      else if (line === 'ask') onLine(plain(`you said "${await ask?.('Delete 2 keys? [y/N] ')}"`));
       else onLine(plain(`output of ${line}`));
       if (line === 'stream') await once(signal, 'abort');
-      return line === 'fail' ? 3 : 0;
+      return lend && line.startsWith('edit') ? lend(async () => 0) : 0;
     },
     complete: async (line) => {
       const typed = line.split(' ').at(-1) ?? '';
@@ -112,26 +108,15 @@ function exampleShell(asked: string[]): Omit<ScreenOptions['shell'], 'edit'> {
       };
     },
     hint: async (line) => (line === 'set ' ? '<key> [value]' : ''),
+    isInTransaction: () => asked.includes('run multi'),
     close: async () => undefined,
   };
 }
 
-export function exampleSource(asked: string[]): DashboardSource {
+export function exampleSource(asked: string[]): ScreenOptions['source'] {
   return {
     refresh: () => undefined,
-    previewChange: async (change): Promise<ChangePreview> => {
-      asked.push(`preview of ${change.type}`);
-      const isGrave = change.type === 'removeMember';
-      return {
-        lines: isGrave ? [`${change.id} removed: 2 voters left, can lose 0`] : ['nothing is lost'],
-        severity: isGrave ? 'dangerous' : 'harmless',
-      };
-    },
-    perform: async (change) => {
-      const value = change.type === 'set' && { value: Buffer.from(change.value).toString() };
-      asked.push(`perform ${JSON.stringify({ ...change, ...value })}`);
-      return `done: ${change.type}`;
-    },
+    nodeAt: async () => ({ nodeId: 'n2', role: 'leader' }),
     readValue: async (key) => {
       asked.push(`read ${key}`);
       return { value: new TextEncoder().encode('the value'), revision: 7 };

@@ -65,7 +65,6 @@ export class FakeSourceClient implements SourceClient {
   readonly keys = new Map<string, Item>();
   readonly granted: LeaseInfo[] = [];
   pool: mokv.v1.IMembersResponse;
-  okToStopAnswer: mokv.v1.IOkToStopResponse = { ok: true, reason: '2 of 3 stay' };
   /** Each call, with its argument. */
   readonly asked: string[] = [];
   /** Streams that somebody reads. */
@@ -132,19 +131,6 @@ export class FakeSourceClient implements SourceClient {
         log: ['started'],
       });
     },
-    okToStop: async (ids, call = {}) => {
-      await this.#answer('okToStop', ids.join(), call);
-      return mokv.v1.OkToStopResponse.create(this.okToStopAnswer);
-    },
-    transferLeadership: async (target, call) => {
-      await this.#answer('transferLeadership', target ?? '', call);
-      return target ?? 'n2';
-    },
-    promoteMember: (id, call) => this.#answer('promoteMember', id, call),
-    demoteMember: (id, call) => this.#answer('demoteMember', id, call),
-    removeMember: (id, call) => this.#answer('removeMember', id, call),
-    addMember: ({ id, addr }, call) => this.#answer('addMember', `${id} ${addr}`, call),
-    drain: (drained, { at, ...call } = {}) => this.#answer('drain', `${idOf(at)} ${drained}`, call),
   };
 
   readonly gossip: SourceClient['gossip'] = {
@@ -199,31 +185,12 @@ export class FakeSourceClient implements SourceClient {
     return { ...item, revision: 1, ageMs: undefined };
   }
 
-  async find(key: string, call: Call = {}) {
-    return this.keys.has(key) ? this.get(key, call) : undefined;
-  }
-
   async leases({ leaseId }: { leaseId?: number | undefined } = {}) {
     if (leaseId !== undefined) return this.granted.filter(({ id }) => id === leaseId);
     return this.granted.map((lease) => ({ ...lease, keys: [] }));
   }
 
-  readonly touch = unexpected;
-  readonly deleteRange = unexpected;
-  readonly txn = unexpected;
-  readonly revokeLease = unexpected;
   readonly sessions = unexpected;
-
-  async set(key: string, value: Uint8Array, options: Call = {}) {
-    await this.#answer('set', key, options);
-    this.put(key, Buffer.from(value).toString());
-    return { revision: 7, created: true, previous: undefined };
-  }
-
-  async delete(key: string, options: Call = {}) {
-    await this.#answer('delete', key, options);
-    return { revision: 8, deleted: this.keys.delete(key), previous: undefined };
-  }
 
   /** Without telling a watch. */
   put(key: string, text: string, modRevision = 1): Item {

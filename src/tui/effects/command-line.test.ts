@@ -1,0 +1,147 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import {
+  arrive,
+  exampleDashboard,
+  exampleNowMs,
+  keysUpdate,
+} from '../../../test/support/tui/example-dashboard.ts';
+import {
+  type ExampleScreen,
+  startExampleScreen,
+} from '../../../test/support/tui/example-screen.ts';
+import { withUi } from '../state/state.ts';
+
+const [up, down, esc] = ['\x1b[A', '\x1b[B', '\x1b'];
+
+let at: ExampleScreen;
+
+beforeEach(async () => {
+  const state = exampleDashboard({ size: { columns: 80, rows: 26 } });
+  at = await startExampleScreen(arrive(state, exampleNowMs, keysUpdate(state)));
+});
+
+afterEach(() => at.end());
+
+function typed(): string | undefined {
+  return at.store.getState().ui.prompt?.text;
+}
+
+it('keeps its prompt, and what was typed and answered', async () => {
+  await at.press(':get a\r', 'count\r', ':q');
+  expect(await at.shows('output of count')).toMatch(/> get a.*output of get a.*> count.*> q/s);
+  await at.press(esc);
+  await at.shows('q quit');
+  await at.press('j');
+  expect(await at.shows('▸users/')).toContain('output of get a');
+});
+
+it('says which node has answered, in the role that the node names, and which was tried before', async () => {
+  await at.press(':failover\r');
+  expect(await at.shows('tried n1')).toMatch(/> failover +tried n1 {2}n2 leader +[\d.]+m?s/);
+});
+
+it('shows the beginning of a long answer, scrolls, and grows', async () => {
+  await at.press(':many\r');
+  expect(await at.shows('47 more below')).toMatch(/cfg\/.*> many.*row +1 /s);
+  await at.press('\x1b[6~'.repeat(12));
+  await at.shows('row     50');
+  await at.press('\x0f');
+  expect(await at.shows('row     40')).not.toContain('cfg/');
+});
+
+it('stops a command on Ctrl-C, and runs the next one after it', async () => {
+  await at.press(':stream\r');
+  await at.shows('output of stream');
+  await at.press('get a\r');
+  await at.shows('it waits for the command before it');
+  expect(at.asked).toEqual(['run stream']);
+  await at.press('\x03');
+  expect(await at.shows('output of get a')).toMatch(/> stream +stopped/);
+});
+
+it.each([
+  ['y\r', 'you said "y"'],
+  ['\x03', 'you said ""'],
+])('answers the question of a command with %j', async (keys, said) => {
+  await at.press(':ask\r');
+  await at.shows('Delete 2 keys? [y/N]');
+  await at.press(keys);
+  expect(await at.shows(said)).toMatch(/^┃ > /m);
+});
+
+it.each(['get greeting', 'set a 1', 'delete scr', 'list'])(
+  'takes %j also when it is typed into a pane',
+  async (line) => {
+    await at.press('Wjj', `${line}\r`);
+    expect(await at.shows(`output of ${line}`)).toContain('▸greeting');
+    expect(at.store.getState().ui.dialog).toBeUndefined();
+  },
+);
+
+it.each([
+  'import file\r\r',
+  'ttl d\t\r',
+  'node info\rx\r\t\r',
+  'copy d\t\r',
+  'T5m\ry\r',
+  '1txn\t\r',
+  '1x\r\t\r',
+])('lets %j in a pane change nothing', async (text) => {
+  const dialogs = new Set<unknown>();
+  at.store.subscribe(() => dialogs.add(at.store.getState().ui.dialog?.type));
+  await at.press(`Wjj${text}:last\r`);
+  await at.shows('output of last');
+  expect(dialogs).toContain('confirm');
+  expect(at.asked.filter((one) => /^run(?!.*--dry-run)/.test(one))).toEqual(['run last']);
+});
+
+it.each([
+  ['off', false, '', 'run set a 1'],
+  ['off', true, '', 'run set a 1, read-only'],
+  ['off', true, 'W', 'run set a 1'],
+  ['forbidden', false, 'W', 'run set a 1, read-only'],
+] as const)(
+  'with writes %s and production %s, after %j: %s',
+  async (writes, isProduction, keys, asked) => {
+    const state = at.store.getState();
+    await at.end();
+    at = await startExampleScreen({
+      ...withUi(state, { writes }),
+      setup: { ...state.setup, isProduction },
+    });
+    await at.press(`${keys}:set a 1\r`);
+    await expect.poll(() => at.asked).toEqual([asked]);
+  },
+);
+
+it('goes through the earlier lines that begin with what is typed, or contain it', async () => {
+  await at.press(':', up, up);
+  expect(typed()).toBe('get cfg/a');
+  await at.press(down, down);
+  expect(typed()).toBe('');
+  await at.press('l', up);
+  expect(typed()).toBe('list');
+  await at.press('\x15', 'cfg', '\x12');
+  expect(typed()).toBe('get cfg/a');
+});
+
+it('completes as far as the candidates agree, shows them, and says what may follow', async () => {
+  await at.press(':get c\t');
+  await at.shows('2:  alpha  also');
+  expect(typed()).toBe('get cfg/al');
+  await at.press('p\t');
+  await expect.poll(typed).toBe('get cfg/alpha ');
+  await at.press('\x15', 'set ');
+  await at.shows('> set <key> [value]');
+});
+
+it.each([
+  ['watch cfg/', { view: 'keys', watch: { prefix: 'cfg/', isPinned: true } }],
+  ['changes 1m cfg/', { view: 'changes', watch: { prefix: 'cfg/', fromRevision: 47_614 } }],
+  ['LOCKS', { view: 'locks' }],
+  ['clear', { console: { rows: [] } }],
+])('takes %j for itself', async (line, ui) => {
+  await at.press(`:${line}\r`);
+  expect(at.store.getState().ui).toMatchObject(ui);
+  expect(at.asked).toEqual([]);
+});

@@ -1,0 +1,231 @@
+import type { LineTerminal } from '../../terminal/command-shell.ts';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { commonStart } from '../../terminal/terminal-text.ts';
+import type { KeyAction } from '../input/key-action.ts';
+import {
+  screenCommandActions,
+  screenCommandHint,
+  screenCommandNames,
+} from '../input/screen-commands.ts';
+import { noticed } from '../state/actions.ts';
+import type { Change } from '../state/changes.ts';
+import { commandLine, consoleColumns } from '../state/reduce-console.ts';
+import { refusalOfChanges, refusalOfCommands } from '../state/selectors.ts';
+import type { Prompt } from '../state/state.ts';
+import { Route } from './route.ts';
+import type { ScreenOptions, TerminalControl } from './screen-options.ts';
+
+const limits = {
+  /** A command may print thousands of lines, so the screen receives them ten times a second. */
+  flushMs: 100,
+} as const;
+
+/** What stands behind the console: it runs lines in the shell, one at a time, and helps to type them. */
+export class CommandLine {
+  readonly #options: ScreenOptions;
+  readonly #control: TerminalControl;
+  readonly #carryOut: (actions: readonly KeyAction[]) => void;
+  /** Settles when the last line that was entered has run. */
+  #queue: Promise<unknown> = Promise.resolve();
+  #running: AbortController | undefined;
+  /** Takes the next line while the running command asks. */
+  #answer: ((line: string) => void) | undefined;
+  /** `typed` is what the user had typed before going back to the entry at `index`. */
+  #recalled: { readonly typed: string; readonly index: number; readonly text: string } | undefined;
+
+  constructor(
+    options: ScreenOptions,
+    control: TerminalControl,
+    carryOut: (actions: readonly KeyAction[]) => void,
+  ) {
+    this.#options = options;
+    this.#control = control;
+    this.#carryOut = carryOut;
+  }
+
+  async run(line: string): Promise<void> {
+    const { store, shell } = this.#options;
+    if (this.#answer !== undefined) return this.#answer(line);
+    if (line.trim() === '') return;
+    const remembered = shell.history.add(line);
+    const actions = screenCommandActions(store.getState(), line);
+    if (actions !== undefined) {
+      this.#carryOut([{ type: 'consoleNoted', title: commandLine(line), lines: [] }, ...actions]);
+      return remembered;
+    }
+    if (this.#running !== undefined) {
+      store.dispatch(noticed('info', 'it waits for the command before it, which Ctrl-C stops'));
+    }
+    await Promise.all([this.#inTurn(() => this.#runInShell(line)), remembered]);
+  }
+
+  /** Asks whether to make a change, and finds out meanwhile what it would cost. */
+  async propose(change: Change): Promise<void> {
+    const { store, shell } = this.#options;
+    if (this.#refuses()) return;
+    store.dispatch({ type: 'changeProposed', change });
+    const { cost: line } = change;
+    if (line === undefined) return;
+    const cost: Line[] = [];
+    await this.#inTurn(() =>
+      shell.run(
+        line,
+        this.#terminal((one) => void cost.push(one)),
+      ),
+    );
+    store.dispatch({ type: 'costReceived', change, cost });
+  }
+
+  async make({ command, made }: Change): Promise<void> {
+    const { store, shell } = this.#options;
+    if (this.#refuses()) return;
+    // Up brings back a value that could not be set. The blank keeps it out of the file of the history.
+    await shell.history.add(` ${command}`);
+    const exitCode = await this.#inTurn(() => this.#runInShell(command));
+    if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: the console says why'));
+    else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
+  }
+
+  stop(): void {
+    this.#running?.abort('SIGINT');
+    this.#answer?.('');
+  }
+
+  /** Shows what may follow the typed text. */
+  async advise(): Promise<void> {
+    const { store, shell } = this.#options;
+    const { text, cursor } = this.#prompt() ?? {};
+    if (text === undefined || cursor !== [...text].length) return;
+    const hint = screenCommandHint(text) ?? (await shell.hint(text));
+    store.dispatch({ type: 'promptAdvised', text, hint });
+  }
+
+  /** Completes the word before the cursor as far as all candidates agree, and shows them. */
+  async complete(): Promise<void> {
+    const prompt = this.#prompt();
+    if (prompt === undefined) return;
+    const characters = [...prompt.text];
+    const before = characters.slice(0, prompt.cursor).join('');
+    const { candidates: found, typed } = await this.#options.shell.complete(before);
+    const own = screenCommandNames
+      .filter((name) => name.startsWith(before))
+      .map((name) => `${name} `);
+    const candidates = [...new Set([...found, ...own])].sort();
+    if (this.#prompt()?.text !== prompt.text) return;
+    const common = commonStart(candidates);
+    const head =
+      common.length > typed.length
+        ? before.slice(0, before.length - typed.length) + common
+        : before;
+    const text = head + characters.slice(prompt.cursor).join('');
+    this.#carryOut([
+      { type: 'promptEdited', text, cursor: [...head].length },
+      { type: 'promptAdvised', text, candidates: candidates.length > 1 ? candidates : [] },
+    ]);
+  }
+
+  /** Goes through the earlier lines that begin with what was typed or, for Ctrl-R, contain it. */
+  recall(which: 'older' | 'newer' | 'containing'): void {
+    const shown = this.#prompt()?.text;
+    if (shown === undefined) return;
+    const { typed, index: from } =
+      this.#recalled?.text === shown ? this.#recalled : { typed: shown, index: -1 };
+    const { entries } = this.#options.shell.history;
+    const fits = (entry: string): boolean =>
+      entry !== shown && (which === 'containing' ? entry.includes(typed) : entry.startsWith(typed));
+    const index =
+      which === 'newer'
+        ? entries.findLastIndex((entry, at) => at < from && fits(entry))
+        : entries.findIndex((entry, at) => at > from && fits(entry));
+    if (index < 0 && which !== 'newer') return;
+    const text = entries[index] ?? typed;
+    this.#recalled = { typed, index, text };
+    this.#carryOut([{ type: 'promptEdited', text, cursor: [...text].length }]);
+  }
+
+  #prompt(): Prompt | undefined {
+    const { prompt } = this.#options.store.getState().ui;
+    return prompt?.purpose.type === 'command' ? prompt : undefined;
+  }
+
+  #refuses(): boolean {
+    const { store, shell } = this.#options;
+    const refusal = shell.isInTransaction()
+      ? 'the console is in a transaction: exec or discard ends it'
+      : refusalOfChanges(store.getState());
+    if (refusal !== undefined) store.dispatch(noticed('warning', refusal));
+    return refusal !== undefined;
+  }
+
+  #inTurn(run: () => Promise<number>): Promise<number> {
+    const ran = this.#queue.then(run);
+    this.#queue = Promise.allSettled([ran]);
+    return ran;
+  }
+
+  #terminal(onLine: LineTerminal['onLine']): LineTerminal {
+    const { store, signal } = this.#options;
+    const state = store.getState();
+    return {
+      columns: consoleColumns(state),
+      readOnlyHint: refusalOfCommands(state),
+      signal,
+      onLine,
+    };
+  }
+
+  async #runInShell(line: string): Promise<number> {
+    const { store, shell, source } = this.#options;
+    const waiting: Line[] = [];
+    const flush = (): void => {
+      if (waiting.length === 0) return;
+      store.dispatch({
+        type: 'commandPrinted',
+        lines: waiting.splice(0),
+        isQuestion: this.#answer !== undefined,
+      });
+    };
+    const timer = setInterval(flush, limits.flushMs);
+    this.#running = new AbortController();
+    const { signal } = this.#running;
+    const route = new Route();
+    let hasAsked = false;
+    const ask = async (question: string): Promise<string> => {
+      const { promise, resolve } = Promise.withResolvers<string>();
+      this.#answer = resolve;
+      waiting.push(
+        ...question
+          .trimEnd()
+          .split('\n')
+          .map((text) => plain(text, 'warning')),
+      );
+      flush();
+      const answer = await promise;
+      this.#answer = undefined;
+      hasAsked = true;
+      waiting.push(plain(`answer: ${answer}`, 'dim'));
+      route.restart();
+      return answer;
+    };
+    store.dispatch({ type: 'commandStarted', line });
+
+    try {
+      // Ink draws the line first, which is no part of the time that the command takes.
+      await this.#control.drawn();
+      return await shell.run(line, {
+        ...this.#terminal((one) => void waiting.push(one)),
+        signal,
+        ask,
+        onAttempt: (attempt) => route.add(attempt),
+        lend: (work) => this.#control.lend(work).finally(() => route.restart()),
+      });
+    } finally {
+      const way = signal.aborted ? plain('stopped', 'dim') : await route.line(source);
+      clearInterval(timer);
+      flush();
+      this.#running = undefined;
+      store.dispatch({ type: 'commandEnded', route: way, staysAtEnd: signal.aborted || hasAsked });
+      source.refresh();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import { isUtf8 } from 'node:buffer';
+import { setTimeout as delay } from 'node:timers/promises';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import type { Effect, KeyAction } from '../input/key-action.ts';
+import type { TypeAhead } from '../input/type-ahead.ts';
+import { noticed } from '../state/actions.ts';
+import { showsValues } from '../state/selectors.ts';
+import { CommandLine } from './command-line.ts';
+import { copyToClipboard, copyValue, saveFrame } from './copy-and-save.ts';
+import type { ScreenOptions, TerminalControl } from './screen-options.ts';
+
+const limits = {
+  /** The kernel does not stop a process that nobody could continue; then no SIGCONT arrives. */
+  notStoppedMs: 300,
+  lineBytesMax: 4096,
+} as const;
+
+interface Parts {
+  readonly options: ScreenOptions;
+  readonly control: TerminalControl;
+  readonly commandLine: CommandLine;
+
+  readonly typeAhead: TypeAhead;
+}
+
+/** Runs the actions of a key. A failure becomes a notice. */
+export function createEffects(
+  options: ScreenOptions,
+  control: TerminalControl,
+  typeAhead: TypeAhead,
+): (actions: readonly KeyAction[]) => void {
+  const { store } = options;
+  const warn = (error: unknown): void => store.dispatch(noticed('warning', messageOf(error)));
+  const carryOut = (actions: readonly KeyAction[]): void => {
+    for (const action of actions) {
+      if (action.type === 'effect') runEffect(parts, action.effect).catch(warn);
+      else store.dispatch(action);
+      if (action.type === 'promptOpened' || action.type === 'promptEdited')
+        commandLine.advise().catch(warn);
+    }
+  };
+  const commandLine = new CommandLine(options, control, carryOut);
+  // A question that nobody will answer must not keep the process alive.
+  options.signal.addEventListener('abort', () => commandLine.stop(), { once: true });
+  const parts = { options, control, commandLine, typeAhead };
+  return carryOut;
+}
+
+async function runEffect(
+  { options, control, commandLine, typeAhead }: Parts,
+  wanted: Effect,
+): Promise<void> {
+  const notify = (text: string): void => options.store.dispatch(noticed('info', text));
+  switch (wanted.type) {
+    case 'quit':
+      return control.exit();
+    case 'suspend':
+      return control.lend(stopProcess);
+    case 'redraw':
+      return control.repaint();
+    case 'reconnect':
+      options.source.refresh();
+      return notify('connecting anew');
+    case 'saveFrame':
+      return notify(`saved as ${await saveFrame(options)}`);
+    case 'copy':
+      return notify(await copyToClipboard(options, wanted.text, wanted.what));
+    case 'copyValue':
+      return notify(await copyValue(options, wanted.key));
+    case 'editInLine':
+      return typeAhead.during(editInLine(options, wanted.key));
+    case 'propose':
+      return commandLine.propose(wanted.change);
+    case 'make':
+      return typeAhead.during(commandLine.make(wanted.change));
+    case 'runLine':
+      return commandLine.run(wanted.line);
+
+    case 'stopCommand':
+      return commandLine.stop();
+    case 'complete':
+      return commandLine.complete();
+    case 'recall':
+      return commandLine.recall(wanted.which);
+  }
+}
+
+async function editInLine({ store, source }: ScreenOptions, key: string): Promise<void> {
+  if (!showsValues(store.getState()))
+    throw new MokvError('USAGE', 'values are hidden: v shows them');
+  const { value, revision } = await source.readValue(key);
+  if (!isUtf8(value) || value.length > limits.lineBytesMax)
+    throw new MokvError('USAGE', 'the value is no short text: e opens it in the editor');
+  // After a slow answer the user may be typing something else.
+  if (store.getState().ui.prompt !== undefined) return;
+  const text = Buffer.from(value).toString();
+  store.dispatch({ type: 'promptOpened', purpose: { type: 'value', key, revision }, text });
+}
+
+/** Stops the job as Ctrl-Z does, and resolves when it continues. */
+async function stopProcess(): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  process.once('SIGCONT', resolve);
+  process.kill(0, 'SIGTSTP');
+  await Promise.race([promise, delay(limits.notStoppedMs)]);
+  process.off('SIGCONT', resolve);
+}

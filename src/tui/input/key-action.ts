@@ -1,0 +1,30 @@
+import type { UiAction } from '../state/actions.ts';
+import type { Change } from '../state/changes.ts';
+import type { DashboardState } from '../state/state.ts';
+
+/** What a key does: it changes the state, or has an effect outside of it. */
+export type KeyAction = UiAction | { readonly type: 'effect'; readonly effect: Effect };
+
+/** Effects are run by effects.ts, not by the reducer. */
+export type Effect =
+  | { readonly type: 'quit' | 'suspend' | 'redraw' | 'reconnect' | 'saveFrame' }
+  | { readonly type: 'copy'; readonly text: string; readonly what: string }
+  | { readonly type: 'copyValue'; readonly key: string }
+  | { readonly type: 'editInLine'; readonly key: string }
+  | { readonly type: 'propose' | 'make'; readonly change: Change }
+  | { readonly type: 'runLine'; readonly line: string }
+  | { readonly type: 'stopCommand' | 'complete' }
+  | { readonly type: 'recall'; readonly which: 'older' | 'newer' | 'containing' };
+
+export function effect(wanted: Effect): KeyAction {
+  return { type: 'effect', effect: wanted };
+}
+
+export function propose(change: Change): KeyAction {
+  return effect({ type: 'propose', change });
+}
+
+/** To save in an editor is answer enough, except in production. */
+export function openEditor({ setup }: DashboardState, change: Change): KeyAction {
+  return effect({ type: setup.isProduction ? 'propose' : 'make', change });
+}

@@ -1,0 +1,183 @@
+import { mayBeInexact } from '../../shared/byte-string.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
+import { plain } from '../../terminal/styled-text.ts';
+import { eventText } from '../lists/events.ts';
+import { nameOf } from '../lists/keys.ts';
+import { listPageOf } from '../screen/layout.ts';
+import { noticed } from '../state/actions.ts';
+import { nodeChanges } from '../state/changes.ts';
+import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
+import { keysQuery, shownStory } from '../state/selectors.ts';
+import { type DashboardState, views } from '../state/state.ts';
+import { effect, type KeyAction } from './key-action.ts';
+import { type KeyPress, keyName, movementOf } from './key-press.ts';
+import { selectedKey, selectedName, selectedNode, selectFirst } from './selection.ts';
+import { writeActions } from './write-keys.ts';
+
+/** The actions of a key in a view. Also used in a detail for keys that it does not handle itself. */
+export function listActions(state: DashboardState, press: KeyPress): readonly KeyAction[] {
+  const to = movementOf(press);
+  if (to !== undefined) return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
+  const key = keyName(press);
+  const view = views[Number(key) - 1];
+  if (view !== undefined) return [{ type: 'viewChosen', view }];
+  const fixed = fixedActions.get(key);
+  if (fixed !== undefined) return [fixed];
+  const actions = actionsByKey.get(key)?.(state) ?? writeActions(state, key);
+  if (!namingKeys.has(key) || actions.length === 0 || !mayBeInexact(selectedName(state) ?? ''))
+    return actions;
+  return [noticed('warning', "this name is not UTF-8, so only etcd's API reaches the key")];
+}
+
+/** These send the selected name to the cluster, where it must be exact. */
+const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTd']);
+
+const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
+  ['q', effect({ type: 'quit' })],
+  ['ctrl-r', effect({ type: 'reconnect' })],
+  ['tab', { type: 'viewStepped', by: 1 }],
+  ['shift-tab', { type: 'viewStepped', by: -1 }],
+  ['?', { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } }],
+  ['h', { type: 'dialogOpened', dialog: { type: 'help', scroll: 0 } }],
+  [':', { type: 'promptOpened', purpose: { type: 'command' }, text: '' }],
+  ['m', { type: 'promptOpened', purpose: { type: 'since' }, text: '' }],
+
+  ['r', { type: 'sortReversed' }],
+  ['z', { type: 'freezeToggled' }],
+  ['[', { type: 'stepped', by: -1 }],
+  [']', { type: 'stepped', by: 1 }],
+  ['+', { type: 'intervalChanged', by: 1 }],
+  ['=', { type: 'intervalChanged', by: 1 }],
+  ['-', { type: 'intervalChanged', by: -1 }],
+  ['ctrl-w', { type: 'wideToggled' }],
+  ['W', { type: 'writesToggled' }],
+  ['v', { type: 'valuesToggled' }],
+]);
+
+type ActionsOf = (state: DashboardState) => readonly KeyAction[] | undefined;
+
+const actionsByKey: ReadonlyMap<string, ActionsOf> = new Map<string, ActionsOf>([
+  ['enter', openActions],
+  ['right', openActions],
+  ['left', backActions],
+  ['backspace', backActions],
+  ['/', filterActions],
+  ['s', sortActions],
+  [
+    'S',
+    ({ ui: { view } }) => (view === 'load' ? [] : [{ type: 'sorted', view, column: undefined }]),
+  ],
+  ['n', ({ ui }) => (ui.view === 'load' ? [{ type: 'loadNodeStepped' }] : undefined)],
+  ['f', formatActions],
+  ['w', watchActions],
+  ['c', copyActions],
+  ['y', copyValueActions],
+  ['x', menuActions],
+]);
+
+/** Enter opens the selected row. */
+function openActions(state: DashboardState): readonly KeyAction[] {
+  const { view, detail } = state.ui;
+  if (detail !== undefined || view === 'load') return [];
+  const key = selectedKey(state);
+  if (key !== undefined)
+    return [{ type: 'detailOpened', detail: { type: 'key', key, format: 'auto', scroll: 0 } }];
+  const id = selectedIdOf(state, view);
+  if (id === undefined) return [];
+  switch (view) {
+    case 'nodes':
+    case 'raft':
+      return [{ type: 'detailOpened', detail: { type: 'node', id, scroll: 0 } }];
+    case 'keys': {
+      const entry = selectedEntry(state);
+      return entry === undefined ? [] : [{ type: 'prefixEntered', prefix: nameOf(entry) }];
+    }
+    case 'events':
+      return eventActions(state, id);
+    case 'leases':
+      return [effect({ type: 'runLine', line: `lease show ${id}` })];
+    default:
+      return [];
+  }
+}
+
+function backActions({ ui }: DashboardState): readonly KeyAction[] {
+  if (ui.detail !== undefined) return [{ type: 'dismissed' }];
+  return ui.view === 'keys' ? [{ type: 'prefixLeft' }] : [];
+}
+
+/** The console has room for what the nodes have reported. */
+function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
+  const happening = shownStory(state).find((one) => one.id === id);
+  if (happening === undefined) return [];
+  const reports = happening.events.map((event) => [
+    ...plain(`${formatTimeOfDay(event.timeMs)} ${event.seenBy.join(' ')}: `, 'dim'),
+    ...plain(eventText(event)),
+  ]);
+  return [
+    {
+      type: 'consoleNoted',
+      title: plain(formatTimeOfDay(happening.timeMs), 'strong'),
+      lines: [plain(happening.text, happening.tone), ...reports],
+    },
+  ];
+}
+
+/** The few nodes need no filter, so there `/` searches the keys below them. */
+function filterActions({ ui }: DashboardState): readonly KeyAction[] {
+  const view = ui.view === 'nodes' || ui.view === 'load' ? 'keys' : ui.view;
+  const before = ui.lists[view].filter;
+  return [
+    { type: 'viewChosen', view },
+    { type: 'promptOpened', purpose: { type: 'filter', before }, text: '' },
+    { type: 'promptEdited', text: '', cursor: 0 },
+  ];
+}
+
+function sortActions(state: DashboardState): readonly KeyAction[] {
+  const { view } = state.ui;
+  if (view === 'load') return [];
+  const choices = listOf(state, view).sortColumns;
+  return [{ type: 'dialogOpened', dialog: { type: 'sort', choices, chosen: 0 } }];
+}
+
+function formatActions({ ui }: DashboardState): readonly KeyAction[] {
+  if (ui.detail?.type === 'key') return [{ type: 'formatStepped' }];
+  return ui.view === 'keys' ? [{ type: 'keysLayoutToggled' }] : [];
+}
+
+/** Watches the selected group, or else the level of the tree that is shown. */
+function watchActions(state: DashboardState): readonly KeyAction[] {
+  const { view, watch } = state.ui;
+  if (watch?.isPinned) return [{ type: 'watchEnded' }];
+  const entry = view === 'keys' ? selectedEntry(state) : undefined;
+  const shown = view === 'changes' ? (watch?.prefix ?? '') : keysQuery(state).prefix;
+  return [{ type: 'watchPinned', prefix: entry?.type === 'group' ? entry.prefix : shown }];
+}
+
+function copyActions(state: DashboardState): readonly KeyAction[] {
+  const key = selectedName(state);
+  if (key !== undefined) return [effect({ type: 'copy', text: key, what: 'the key' })];
+  const id = selectedNode(state)?.id;
+  return [
+    id === undefined
+      ? selectFirst('a key or a node')
+      : effect({ type: 'copy', text: id, what: 'the name' }),
+  ];
+}
+
+function copyValueActions(state: DashboardState): readonly KeyAction[] {
+  const key = selectedKey(state);
+  return [key === undefined ? selectFirst('a key') : effect({ type: 'copyValue', key })];
+}
+
+function menuActions(state: DashboardState): readonly KeyAction[] {
+  const node = selectedNode(state);
+  if (node === undefined) return [selectFirst('a node')];
+  return [
+    {
+      type: 'dialogOpened',
+      dialog: { type: 'nodeActions', choices: nodeChanges(node), chosen: 0 },
+    },
+  ];
+}

@@ -1,0 +1,175 @@
+import { millisecondsOf } from '../../shared/quantity.ts';
+import { bandsOf, listPageOf } from '../screen/layout.ts';
+import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
+import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
+import { consoleTop } from '../state/reduce-console.ts';
+import type { DashboardState, Prompt } from '../state/state.ts';
+import { effect, type KeyAction, openEditor, propose } from './key-action.ts';
+import { type KeyPress, keyName, movementOf } from './key-press.ts';
+
+const limits = { charactersMax: 16_384 } as const;
+
+const accepted: KeyAction = { type: 'promptAccepted' };
+
+const commandKeys: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
+  ['ctrl-o', { type: 'consoleToggled' }],
+  ['tab', effect({ type: 'complete' })],
+  ['up', effect({ type: 'recall', which: 'older' })],
+  ['ctrl-p', effect({ type: 'recall', which: 'older' })],
+  ['down', effect({ type: 'recall', which: 'newer' })],
+  ['ctrl-n', effect({ type: 'recall', which: 'newer' })],
+  ['ctrl-r', effect({ type: 'recall', which: 'containing' })],
+]);
+
+/** The actions of a key while the user types into a prompt. */
+export function promptActions(
+  state: DashboardState,
+  prompt: Prompt,
+  press: KeyPress,
+): readonly KeyAction[] {
+  const key = keyName(press);
+  const { type } = prompt.purpose;
+  const own = type === 'command' ? consoleActions(state, prompt, key) : undefined;
+  if (own !== undefined) return own;
+  if (press.type === 'character') return insertActions(prompt, press.character);
+  if (key === 'enter') return acceptActions(state, prompt);
+  if (key === 'escape' || key === 'ctrl-c') return [{ type: 'dismissed' }];
+  const next = edited([...prompt.text], prompt.cursor, key);
+  if (next !== undefined) return [editAction(next.characters, next.cursor)];
+  const to = movementOf(press);
+  return type === 'filter' && to ? [{ type: 'selectionMoved', to, page: listPageOf(state) }] : [];
+}
+
+/** Undefined for a key that means the same in every prompt. */
+function consoleActions(
+  state: DashboardState,
+  { text }: Prompt,
+  key: string,
+): readonly KeyAction[] | undefined {
+  const { console } = state.ui;
+  if (key === 'pageUp' || key === 'pageDown') {
+    const page = bandsOf(state).console - 3;
+    const from = consoleTop(console, page);
+    return [{ type: 'scrolled', pane: 'console', to: key, page, from, lines: console.rows.length }];
+  }
+  if (key === 'ctrl-c') {
+    if (console.activity !== 'idle') return [effect({ type: 'stopCommand' })];
+    return [text === '' ? effect({ type: 'quit' }) : editAction([], 0)];
+  }
+  // So `:get` works wherever the focus is.
+  if (key === ':' && text === '') return [];
+  const action = commandKeys.get(key);
+  return action && [action];
+}
+
+/** Pasted text is never taken for keys. A value keeps its line ends, and so does a command, where they may be in quotes. */
+export function pasteActions(
+  { ui: { prompt } }: DashboardState,
+  text: string,
+): readonly KeyAction[] {
+  if (prompt === undefined) return [];
+  // Terminals paste a line end as CR.
+  const lines = text.replace(/\r\n?/g, '\n');
+  const { type } = prompt.purpose;
+  if (type === 'value') return insertActions(prompt, lines);
+  const inner = lines.replace(/\n+$/, '');
+  return insertActions(prompt, type === 'command' ? inner : inner.replace(/\p{Cc}+/gu, ' '));
+}
+
+function insertActions(prompt: Prompt, inserted: string): readonly KeyAction[] {
+  const characters = [...prompt.text];
+  const added = [...inserted];
+  if (characters.length + added.length > limits.charactersMax)
+    return refused(prompt, 'too long for a line');
+  return [
+    editAction(characters.toSpliced(prompt.cursor, 0, ...added), prompt.cursor + added.length),
+  ];
+}
+
+function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyAction[] {
+  const { purpose, text } = prompt;
+  switch (purpose.type) {
+    case 'filter':
+      return [accepted];
+    case 'command':
+      return [editAction([], 0), effect({ type: 'runLine', line: text })];
+    case 'since': {
+      const since = parseMoment(text.trim(), state.nowMs);
+      if (since === undefined) return refused(prompt, momentHint);
+      return [accepted, { type: 'changesShown', prefix: state.ui.watch?.prefix ?? '', since }];
+    }
+    case 'newKey':
+      if (text === '') return refused(prompt, 'a key needs a name');
+      return [
+        {
+          type: 'promptOpened',
+          purpose: { type: 'value', key: text, revision: undefined },
+          text: '',
+        },
+      ];
+    case 'value': {
+      const { key, revision } = purpose;
+      // An empty value must be meant: it is set in the editor, or with `set KEY ''`.
+      if (text === '') return [accepted, openEditor(state, { ...editKey(key), made: key })];
+      return [accepted, propose(setKey(key, text, revision))];
+    }
+    case 'copy':
+    case 'rename':
+      if (text === '' || text === purpose.key) return refused(prompt, 'it needs another name');
+      return [accepted, propose(moveKey(purpose.type, purpose.key, text))];
+    case 'ttl': {
+      const ttl = text.trim();
+      if (ttl !== 'never' && !(millisecondsOf(ttl) >= 1)) return refused(prompt, ttlHint);
+      return [accepted, propose(expireKey(purpose.key, ttl))];
+    }
+  }
+}
+
+function refused({ text }: Prompt, why: string): readonly KeyAction[] {
+  return [{ type: 'promptAdvised', text, hint: `  ! ${why}` }];
+}
+
+interface Edited {
+  readonly characters: readonly string[];
+  readonly cursor: number;
+}
+
+function edited(characters: readonly string[], cursor: number, key: string): Edited | undefined {
+  switch (key) {
+    case 'left':
+      return { characters, cursor: Math.max(cursor - 1, 0) };
+    case 'right':
+      return { characters, cursor: Math.min(cursor + 1, characters.length) };
+    case 'home':
+    case 'ctrl-a':
+      return { characters, cursor: 0 };
+    case 'end':
+    case 'ctrl-e':
+      return { characters, cursor: characters.length };
+    case 'delete':
+    case 'ctrl-d':
+      return { characters: characters.toSpliced(cursor, 1), cursor };
+    case 'backspace':
+      if (cursor === 0) return undefined;
+      return { characters: characters.toSpliced(cursor - 1, 1), cursor: cursor - 1 };
+    case 'ctrl-u':
+      return { characters: characters.slice(cursor), cursor: 0 };
+    case 'ctrl-k':
+      return { characters: characters.slice(0, cursor), cursor };
+    case 'ctrl-w': {
+      const kept = [
+        ...characters
+          .slice(0, cursor)
+          .join('')
+          .replace(/\S*\s*$/, ''),
+      ];
+      return { characters: [...kept, ...characters.slice(cursor)], cursor: kept.length };
+    }
+    default:
+      return undefined;
+  }
+}
+
+function editAction(characters: readonly string[], cursor: number): KeyAction {
+  return { type: 'promptEdited', text: characters.join(''), cursor };
+}

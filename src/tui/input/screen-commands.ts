@@ -1,0 +1,61 @@
+import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
+import { noticed } from '../state/actions.ts';
+import { momentHint, parseMoment } from '../state/moments.ts';
+import { type DashboardState, views } from '../state/state.ts';
+import { effect, type KeyAction } from './key-action.ts';
+
+/** The commands that mean something else in the dashboard than in the shell, or only exist here. */
+
+export const screenCommandNames: readonly string[] = [...views, 'clear', 'quit'];
+
+/** Undefined for a line that is the shell's. With a flag, `watch` prints as it does there. */
+export function screenCommandActions(
+  state: DashboardState,
+  line: string,
+): readonly KeyAction[] | undefined {
+  const { commands, open, pipe } = splitTyped(line);
+  const [[first = '', ...rest] = [], ...others] = wordsOf(commands);
+  const operands = rest.filter((word) => word !== '--prefix');
+  if (
+    (open ?? pipe) !== undefined ||
+    others.length > 0 ||
+    operands.some((word) => word.startsWith('-'))
+  )
+    return undefined;
+  const name = first.toLowerCase();
+  const [one, two] = operands;
+  if (name === 'watch' && two === undefined) return watchActions(one ?? '');
+  if (one === undefined) return wordActions(name);
+  if (name === 'changes' && operands.length <= 2) return changesActions(state, one, two ?? '');
+  return undefined;
+}
+
+/** What may follow; undefined for a line that the shell has the hint for. */
+export function screenCommandHint(line: string): string | undefined {
+  return line === 'changes ' ? `[since, ${momentHint}] [prefix]` : undefined;
+}
+
+function wordActions(name: string): readonly KeyAction[] | undefined {
+  if (['q', 'q!', 'quit', 'exit', '.quit', '.exit'].includes(name))
+    return [effect({ type: 'quit' })];
+  if (name === 'clear' || name === '.clear') return [{ type: 'consoleCleared' }];
+  const view = views.find((one) => one === name);
+  return view === undefined ? undefined : [{ type: 'viewChosen', view }];
+}
+
+function watchActions(prefix: string): readonly KeyAction[] {
+  if (prefix.includes('*'))
+    return [noticed('warning', `watch takes a prefix, no pattern: watch ${prefix.split('*')[0]}`)];
+  return [{ type: 'watchPinned', prefix }];
+}
+
+function changesActions(
+  state: DashboardState,
+  moment: string,
+  prefix: string,
+): readonly KeyAction[] {
+  const since = parseMoment(moment, state.nowMs);
+  if (since === undefined)
+    return [noticed('warning', `changes takes a moment first, ${momentHint}`)];
+  return [{ type: 'changesShown', prefix, since }];
+}

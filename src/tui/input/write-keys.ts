@@ -1,0 +1,85 @@
+import { noticed } from '../state/actions.ts';
+import {
+  type Change,
+  deleteFolder,
+  deleteKey,
+  editKey,
+  revokeLease,
+  transferLeadership,
+} from '../state/changes.ts';
+import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
+import { keysQuery, refusalOfChanges } from '../state/selectors.ts';
+import type { DashboardState } from '../state/state.ts';
+import { effect, type KeyAction, openEditor, propose } from './key-action.ts';
+import { selectedKey, selectedNode, selectFirst } from './selection.ts';
+
+type ActionOf = (state: DashboardState) => KeyAction;
+
+const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
+  [
+    'n',
+    (state) => ({
+      type: 'promptOpened',
+      purpose: { type: 'newKey' },
+      text: keysQuery(state).prefix,
+    }),
+  ],
+  ['e', onKey((key, state) => openEditor(state, editKey(key)))],
+  ['i', onKey((key) => effect({ type: 'editInLine', key }))],
+  ['C', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'copy', key }, text: key }))],
+  ['R', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'rename', key }, text: key }))],
+  ['T', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'ttl', key }, text: '' }))],
+  ['d', deleteAction],
+  ['ctrl-d', deleteAction],
+  ['delete', deleteAction],
+  ['t', transferAction],
+]);
+
+/** The keys that change something. They refuse before the user types anything, not afterwards. */
+export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
+  const actionOf = actionByKey.get(key);
+  if (actionOf === undefined) return [];
+  const refusal = refusalOfChanges(state);
+  return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
+}
+
+function onKey(actionOf: (key: string, state: DashboardState) => KeyAction): ActionOf {
+  return (state) => {
+    const key = selectedKey(state);
+    return key === undefined ? selectFirst('a key') : actionOf(key, state);
+  };
+}
+
+function deleteAction(state: DashboardState): KeyAction {
+  const change = deletionOf(state);
+  return change === undefined ? selectFirst('a key, a folder or a lease') : propose(change);
+}
+
+/** A lock is broken by revoking its lease: only that tells its holder. */
+function deletionOf(state: DashboardState): Change | undefined {
+  const { view, detail } = state.ui;
+  const key = selectedKey(state);
+  const lock = state.leases.latest?.value.locks.find((row) => row.key === key);
+  if (view === 'locks' && lock?.leaseId) return revokeLease(lock.leaseId);
+  if (key !== undefined) return deleteKey(key, knownRevision(state, key));
+  if (detail !== undefined) return undefined;
+  const leaseId = view === 'leases' ? selectedIdOf(state, view) : undefined;
+  if (leaseId !== undefined) return revokeLease(Number(leaseId));
+  const entry = view === 'keys' ? selectedEntry(state) : undefined;
+  return entry?.type === 'group' ? deleteFolder(entry.prefix) : undefined;
+}
+
+/** The revision of the key on the screen. */
+function knownRevision(state: DashboardState, key: string): number | undefined {
+  const detail = state.keyDetail.latest?.value;
+  if (detail?.key === key && state.ui.detail !== undefined) return detail.item?.revision;
+  if (state.ui.view !== 'keys') return undefined;
+  const entry = shownEntries(state).find((one) => one.type === 'key' && one.key === key);
+  return entry?.type === 'key' ? entry.revision : undefined;
+}
+
+function transferAction(state: DashboardState): KeyAction {
+  const node = selectedNode(state);
+  if (node !== undefined) return propose(transferLeadership(node));
+  return noticed('info', 't transfers leadership to the selected node; T sets a time to live');
+}

@@ -1,0 +1,116 @@
+import chalk from 'chalk';
+import { render, useApp, useStdout } from 'ink';
+import { type ReactNode, useEffect, useLayoutEffect, useMemo, useSyncExternalStore } from 'react';
+import { createEffects } from './effects/effects.ts';
+import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
+import { keyActions } from './input/key-actions.ts';
+import { keyName } from './input/key-press.ts';
+import { Keyboard } from './input/keyboard.ts';
+import { pasteActions } from './input/prompt-keys.ts';
+import { TypeAhead } from './input/type-ahead.ts';
+import { TypedWords } from './input/typed-words.ts';
+import { Dashboard } from './screen/dashboard.tsx';
+
+/**
+ * Shows the dashboard in the alternate screen until the user quits or `signal` is aborted. Both
+ * streams must be terminals. The terminal is restored in any case.
+ */
+export async function runScreen(options: ScreenOptions): Promise<void> {
+  const { store, stdin, stdout, signal } = options;
+  // Ink styles with this chalk, which would guess. The theme leaves colours out where they are not wanted.
+  chalk.level = 1;
+  const resize = (): void =>
+    store.dispatch({ type: 'resized', columns: stdout.columns, rows: stdout.rows });
+  resize();
+  stdout.on('resize', resize);
+  const screen = render(<Screen options={options} />, {
+    stdin,
+    stdout,
+    exitOnCtrlC: false,
+    alternateScreen: true,
+    incrementalRendering: true,
+    maxFps: 60,
+    // Nothing in mokv writes to the console.
+    patchConsole: false,
+    // Ink would otherwise not be interactive where the environment says CI.
+    interactive: true,
+  });
+  const end = (): void => screen.unmount();
+  signal.addEventListener('abort', end, { once: true });
+  try {
+    await screen.waitUntilExit();
+  } finally {
+    stdout.off('resize', resize);
+    signal.removeEventListener('abort', end);
+  }
+}
+
+function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
+  const { store, stdout, colors } = options;
+  const state = useSyncExternalStore(store.subscribe, store.getState);
+  const { repaint } = useKeyboard(options);
+  useEffect(() => {
+    // Terminals differ in what they keep of a frame when their size changes.
+    stdout.on('resize', repaint);
+    process.on('SIGCONT', repaint);
+    return () => {
+      stdout.off('resize', repaint);
+      process.off('SIGCONT', repaint);
+    };
+  }, [stdout, repaint]);
+  return <Dashboard state={state} colors={colors} />;
+}
+
+/** Connects the keys with what they do. */
+function useKeyboard(options: ScreenOptions): TerminalControl {
+  const { exit, suspendTerminal, waitUntilRenderFlush } = useApp();
+  const { write } = useStdout();
+  const { control, keyboard } = useMemo(() => {
+    const { store } = options;
+    const typeAhead = new TypeAhead(store);
+    const words = new TypedWords();
+    const keyboard = new Keyboard(options, {
+      press: (press) => {
+        const act = (): void => {
+          const word = words.take(store.getState(), keyName(press), performance.now());
+          carryOut(word ? [word] : keyActions(store.getState(), press));
+        };
+        if (keyName(press) !== 'ctrl-c') return typeAhead.take(act);
+        typeAhead.clear();
+        act();
+      },
+      paste: (text) => typeAhead.take(() => carryOut(pasteActions(store.getState(), text))),
+    });
+    const control: TerminalControl = {
+      exit: () => exit(),
+      drawn: waitUntilRenderFlush,
+      repaint: () => {
+        waitUntilRenderFlush().then(() => {
+          // Clears from the top left corner down. Erasing the whole screen would also erase the
+          // lines above it.
+          write('\x1b[H\x1b[J');
+        }, exit);
+      },
+      lend: async (use) => {
+        keyboard.stop();
+        typeAhead.clear();
+        try {
+          await using _suspended = await suspendTerminal();
+          return await use();
+        } finally {
+          if (!options.signal.aborted) keyboard.start();
+          // Ink draws where the other program has left the cursor.
+          control.repaint();
+        }
+      },
+    };
+    const carryOut = createEffects(options, control, typeAhead);
+    return { control, keyboard };
+  }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
+  // Before the first frame, so that no key is echoed, and at once when Ink ends.
+  useLayoutEffect(() => {
+    keyboard.start();
+    return () => keyboard.stop();
+  }, [keyboard]);
+  return control;
+}

@@ -1,0 +1,108 @@
+import { Box, Text } from 'ink';
+import type { ReactNode } from 'react';
+import { plain, type Tone, textOf } from '../../terminal/styled-text.ts';
+import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
+
+import type { Confirmation, DashboardState, Setup } from '../state/state.ts';
+import { InputLine } from './input-line.tsx';
+import { Row } from './row.tsx';
+import { useGlyphs, useStyle } from './theme.ts';
+
+const limits = { widthMax: 64, linesOfSentence: 2, costLines: 7 } as const;
+
+/** The open menu or question, in a box over the middle of the screen. */
+export function Dialog({ state }: { readonly state: DashboardState }): ReactNode {
+  const { focusBorder } = useGlyphs();
+  const { color } = useStyle()('leader');
+  const { dialog, size } = state.ui;
+  if (dialog === undefined || dialog.type === 'help') return undefined;
+  const width = Math.min(limits.widthMax, size.columns - 6);
+
+  // A box hides what is below it only with a background. Ink leaves a colour that it does not know to the terminal.
+  return (
+    <Box
+      position="absolute"
+      width="100%"
+      height={size.rows - 1}
+      justifyContent="center"
+      alignItems="center"
+    >
+      <Box
+        flexDirection="column"
+        maxWidth={width + 6}
+        paddingX={2}
+        borderStyle={focusBorder}
+        borderColor={color}
+        backgroundColor="default"
+      >
+        {dialog.type === 'confirm' ? (
+          <Question {...dialog} setup={state.setup} width={width} />
+        ) : (
+          <Menu {...dialog} width={width} rows={size.rows - 5} />
+        )}
+      </Box>
+    </Box>
+  );
+}
+
+type MenuProps = Extract<DashboardState['ui']['dialog'], { chosen: number }> &
+  Record<'width' | 'rows', number>;
+
+function Menu({ type, choices, chosen, width, rows }: MenuProps): ReactNode {
+  const { cursor } = useGlyphs();
+  const from = Math.max(chosen + 1 - rows, 0);
+  return (
+    <>
+      <Row line={plain(type === 'sort' ? 'Sort by' : 'Change a node', 'strong')} width={width} />
+      {choices.length === 0 && <Text>nothing can be done with it</Text>}
+      {choices.slice(from, from + rows).map((choice, at) => {
+        const isChosen = from + at === chosen;
+        const line = plain(
+          `${isChosen ? cursor : ' '}${typeof choice === 'string' ? choice : choice.title} `,
+        );
+        return <Row key={at} line={line} width={width} inverse={isChosen} />;
+      })}
+    </>
+  );
+}
+
+function Question(
+  props: Confirmation & { readonly setup: Setup; readonly width: number },
+): ReactNode {
+  const { change, cost, typed, choice, width } = props;
+  const { charset, isProduction, clusterName } = props.setup;
+  const styleOf = useStyle();
+  const sentence = (text: string, tone: Tone): ReactNode => (
+    <Text key={text} {...styleOf(tone)}>
+      {shortenMiddle(printable(text, charset), limits.linesOfSentence * width, charset)}
+    </Text>
+  );
+  const [verb] = change.title.split(' ');
+  return (
+    <>
+      {sentence(`${change.title}?`, 'strong')}
+      {sentence(`> ${change.command}`, 'name')}
+      {change.cost !== undefined &&
+        cost === undefined &&
+        sentence('asking what it would cost', 'dim')}
+      {cost
+        ?.slice(0, limits.costLines)
+        .map((line) => sentence(textOf(line), line[0]?.tone === 'bad' ? 'bad' : 'warning'))}
+      {isProduction && (
+        <Box flexDirection="column" marginTop={1}>
+          {sentence(`Production: type the name of the cluster, ${clusterName}`, 'bad')}
+          <InputLine
+            label="> "
+            prompt={{ text: typed, cursor: [...typed].length, hint: '' }}
+            width={width}
+          />
+        </Box>
+      )}
+      <Box marginTop={1} columnGap={2} flexWrap="wrap">
+        <Text inverse={choice === 'cancel'}>[ Cancel ]</Text>
+        <Text inverse={choice === 'confirm'}>[ {verb} ]</Text>
+        {sentence(isProduction ? '' : 'Right, then Enter does it', 'dim')}
+      </Box>
+    </>
+  );
+}

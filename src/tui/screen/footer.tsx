@@ -1,0 +1,131 @@
+import { Box, Spacer } from 'ink';
+import type { ReactNode } from 'react';
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { momentHint, ttlHint } from '../state/moments.ts';
+import { showsValues } from '../state/selectors.ts';
+import type { DashboardState, Purpose, View } from '../state/state.ts';
+import { InputLine } from './input-line.tsx';
+import { Row } from './row.tsx';
+
+/** The last line: what is typed for a pane, what Tab has found, a notice, or else the most useful keys. */
+export function Footer({ state }: { readonly state: DashboardState }): ReactNode {
+  const { prompt, notice, size } = state.ui;
+  const width = size.columns - 1;
+  if (prompt !== undefined && prompt.purpose.type !== 'command') {
+    const [label, placeholder = ''] = wordsOf(prompt.purpose, state.ui.view);
+    return (
+      <InputLine label={` ${label}`} prompt={prompt} placeholder={placeholder} width={width} />
+    );
+  }
+  if (prompt?.candidates.length) {
+    // All of them begin with the same levels of a key.
+    const names = prompt.candidates.map((word) => word.trim().replace(/^.*\/(?=.)/, ''));
+    return (
+      <Row
+        line={[...plain(` ${names.length}:  `, 'dim'), ...plain(names.join('  '), 'name')]}
+        width={width}
+      />
+    );
+  }
+  if (notice !== undefined)
+    return (
+      <Row
+        line={plain(` ${notice.text}`, notice.severity === 'warning' ? 'warning' : 'good')}
+        width={width}
+      />
+    );
+  const [hints, ways] = hintsOf(state);
+  const room = width - ways.join('  ').length - 4;
+  const fitting = hints.filter((_, at) => hints.slice(0, at + 1).join('  ').length <= room);
+  return (
+    <Box>
+      <Row line={fitting.flatMap(hintLine)} width={width} />
+      <Spacer />
+      <Row line={ways.flatMap(hintLine)} width={width} />
+    </Box>
+  );
+}
+
+function hintLine(hint: string): Line {
+  const blank = hint.indexOf(' ');
+  return [...plain(` ${hint.slice(0, blank)}`, 'strong'), ...plain(`${hint.slice(blank)} `, 'dim')];
+}
+
+function wordsOf(
+  purpose: Exclude<Purpose, { type: 'command' }>,
+  view: View,
+): readonly [label: string, placeholder?: string] {
+  switch (purpose.type) {
+    case 'filter':
+      return [
+        '/',
+        view === 'keys'
+          ? 'a part of a name, or = and a part of a value'
+          : 'text, !text or column:text',
+      ];
+    case 'since':
+      return ['changes since: ', momentHint];
+    case 'newKey':
+      return ['new key: '];
+    case 'value':
+      return [`${purpose.key} = `, 'Enter alone opens the editor'];
+    case 'copy':
+    case 'rename':
+      return [`${purpose.type} to: `];
+    case 'ttl':
+      return [`${purpose.key} expires in: `, ttlHint];
+  }
+}
+
+/** Each is a key and what it does, the most useful first. */
+type Hints = readonly string[];
+
+const keyWrites: Hints = ['e edit', 'd delete', 'C copy', 'R rename', 'T ttl', 'i edit here'];
+
+const viewHints: Readonly<Record<View, Hints>> = {
+  nodes: ['Enter detail', 'x actions', '4 keys'],
+  load: ['n node', 'z freeze'],
+  events: ['/ filter', 'Enter detail'],
+  keys: ['/ search', 'Enter open', 'Left back', 'w watch', 'f flat'],
+  raft: ['Enter detail', 'x actions', 's sort'],
+  changes: ['m since', '/ filter', 'Enter open', 'z freeze'],
+  leases: ['Enter keys', 'd revoke', '/ filter', 's sort'],
+  locks: ['Enter open', 'd break', '/ filter'],
+  sessions: ['/ filter', 's sort'],
+};
+
+/** The ways out always have room. */
+function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
+  const { dialog, prompt, console, watch, writes } = state.ui;
+  if (dialog !== undefined)
+    return [
+      dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],
+      ['Esc back'],
+    ];
+  const stop = console.activity === 'idle' ? undefined : 'Ctrl-C stop';
+  if (prompt !== undefined) {
+    const size = console.isLarge ? 'Ctrl-O smaller' : 'Ctrl-O larger';
+    return [
+      ['Esc panes', 'Tab complete', 'PgUp/PgDn scroll', size, 'Up history'],
+      [stop ?? (prompt.text === '' ? 'Ctrl-C quit' : 'Ctrl-C clear')],
+    ];
+  }
+  const hints = [
+    ': console',
+    stop ?? [],
+    watch?.isPinned ? 'w unwatch' : [],
+    showsValues(state) ? [] : 'v values',
+    writes === 'off' ? 'W write' : [],
+    paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),
+  ];
+  return [hints.flat(), ['? help', 'q quit']];
+}
+
+function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {
+  if (detail?.type === 'node') return ['Esc back', 'x actions'];
+  if (detail !== undefined)
+    return ['Esc back', 'f format', ...(writes === 'on' ? keyWrites : []), 'y yank'];
+  return view === 'keys' && writes === 'on'
+    ? ['n new', ...keyWrites, ...viewHints.keys]
+    : viewHints[view];
+}

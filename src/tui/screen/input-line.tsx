@@ -1,0 +1,52 @@
+import { Text } from 'ink';
+import { type ReactNode, use } from 'react';
+import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
+import type { Prompt } from '../state/state.ts';
+import { ThemeContext, useStyle } from './theme.ts';
+
+interface InputLineProps {
+  readonly label: string;
+  readonly prompt: Pick<Prompt, 'text' | 'cursor' | 'hint'>;
+  /** Stands in place of the hint while nothing is typed. */
+  readonly placeholder?: string;
+  readonly width: number;
+}
+
+/** A line that is being typed. Of a long one it shows the part with the cursor. */
+export function InputLine({
+  label,
+  prompt: { text, cursor, hint },
+  placeholder = '',
+  width,
+}: InputLineProps): ReactNode {
+  const { charset } = use(ThemeContext);
+  const styleOf = useStyle();
+  const shown = (some: string, cells: number): string =>
+    clip(printable(some, charset), cells, charset);
+  const name = shown(label, Math.floor(width / 2));
+  const characters = [...text];
+  const advice = [...(hint || (text === '' ? ` ${placeholder}` : ''))];
+  const under = printable(characters[cursor] ?? advice.shift() ?? ' ', charset);
+  const isRefused = hint.startsWith('  !');
+  const room = width - widthOf(name + under);
+  const kept = characters
+    .slice(Math.max(cursor - width, 0), cursor)
+    .map((one) => printable(one, charset));
+  while (kept.length > 0 && widthOf(kept.join('')) > (isRefused ? room / 2 : room)) kept.shift();
+  const before = kept.join('');
+  const after = shown(
+    characters.slice(cursor + 1, cursor + width).join(''),
+    room - widthOf(before),
+  );
+  return (
+    <Text wrap="truncate">
+      <Text {...styleOf('leader')}>{name}</Text>
+      {before}
+      <Text inverse>{under}</Text>
+      {after}
+      <Text {...styleOf(isRefused ? 'warning' : 'dim')}>
+        {shown(advice.join(''), room - widthOf(before + after))}
+      </Text>
+    </Text>
+  );
+}

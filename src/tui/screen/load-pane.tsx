@@ -1,0 +1,180 @@
+import { Box, Text } from 'ink';
+import { type ReactNode, use } from 'react';
+import { formatAge, formatCount, formatMicros, formatShare } from '../../shared/quantity.ts';
+import { plain, type Tone } from '../../terminal/styled-text.ts';
+import { failureText } from '../header.ts';
+import { type Column, numberColumn, textColumn } from '../lists/table.ts';
+import { plainList } from '../state/lists.ts';
+import { type KindSummary, type LoadSummary, loadSummary } from '../state/load-summary.ts';
+import { hasViewFocus } from '../state/selectors.ts';
+import { type DashboardState, viewTitle } from '../state/state.ts';
+import { averaged, barChart, type Series, sparkline } from './charts.ts';
+import { type Area, inside } from './layout.ts';
+import { Pane, type PaneProps } from './pane.tsx';
+import { Row } from './row.tsx';
+import { Table } from './table.tsx';
+import { ThemeContext, useStyle } from './theme.ts';
+
+const limits = { seconds: 900, labelCells: 7, numbersCells: 48 } as const;
+
+/** The rates of `set` and `get`, with a cell for each second. */
+export function LoadStrip({ state, area }: PaneProps): ReactNode {
+  const { width, height } = inside(area);
+  const seconds = width - 2 * limits.labelCells;
+  const summary = loadSummary(state, state.ui.loadNodeId, seconds);
+  return (
+    <LoadFrame state={state} area={area} summary={summary}>
+      {summary && <Charts charts={chartsOf(summary).slice(0, 2)} width={width} height={height} />}
+    </LoadFrame>
+  );
+}
+
+/** Rates and latencies of each kind of operation and, in the room that is left, large charts. */
+export function LoadPane({ state, area }: PaneProps): ReactNode {
+  const { width, height } = inside(area);
+  const series = [...(state.load.latest?.value.values() ?? [])];
+  const known = Math.max(1, ...series.map(({ buckets }) => buckets.length));
+  const cells = width - 2 * limits.labelCells;
+  // Each cell of a large chart stands for a whole number of seconds.
+  const summary = loadSummary(
+    state,
+    state.ui.loadNodeId,
+    Math.min(cells * Math.ceil(known / cells), limits.seconds),
+  );
+  if (summary === undefined) return <LoadFrame state={state} area={area} summary={summary} />;
+  const list = plainList(state, summary.kinds, kindColumns(state, width));
+  const rest = Math.max(height - summary.kinds.length - 1, 0);
+  return (
+    <LoadFrame state={state} area={area} summary={summary}>
+      <Table list={list} width={width} height={height} cursor="none" hasHeader />
+      <Charts
+        charts={chartsOf(summary).slice(0, Math.floor(rest / 2))}
+        width={width}
+        height={rest}
+      />
+    </LoadFrame>
+  );
+}
+
+function LoadFrame({
+  state,
+  area,
+  summary,
+  children,
+}: PaneProps & {
+  readonly summary: LoadSummary | undefined;
+  readonly children?: ReactNode;
+}): ReactNode {
+  const { view, loadNodeId = 'all nodes' } = state.ui;
+  const { width } = inside(area);
+  const frame = {
+    area,
+    title: viewTitle('load'),
+    hasFocus: view === 'load' && hasViewFocus(state),
+  };
+  if (summary === undefined) {
+    const failure = failureText(state.load, state) ?? failureText(state.cluster, state);
+    return (
+      <Pane {...frame}>
+        <Row
+          line={plain(failure ?? 'waiting for an answer', failure ? 'bad' : 'dim')}
+          width={width}
+        />
+      </Pane>
+    );
+  }
+  const { p50Us, p99Us, errorShare } = summary.all;
+  const seconds = summary.counts.length;
+  const foot = [
+    ...plain(` p50 ${latency(p50Us)}  p99 ${latency(p99Us)} `, 'dim'),
+    ...plain(` errors ${formatShare(errorShare)} `, errorShare > 0 ? 'bad' : 'dim'),
+    ...plain(
+      view === 'load' ? ` longest event loop delay ${latency(summary.loopDelayUs)} ` : '',
+      'dim',
+    ),
+  ];
+  const remarks = [loadNodeId, seconds < 180 ? `${seconds}s` : formatAge(seconds * 1000)];
+  return (
+    <Pane {...frame} remarks={remarks} foot={<Row line={foot} width={width} />}>
+      {children}
+    </Pane>
+  );
+}
+
+function kindColumns({ setup }: DashboardState, width: number): readonly Column<KindSummary>[] {
+  const cells = Math.max(width - limits.numbersCells, 1);
+  return [
+    textColumn('KIND', 0, ({ kind }) => kind),
+    numberColumn('OPS/s', 0, ({ perSecond }) => perSecond, formatCount),
+    numberColumn('P50', 3, ({ p50Us }) => p50Us, latency),
+    numberColumn('P99', 5, ({ p99Us }) => p99Us, latency),
+    numberColumn('MAX', 2, ({ maxUs }) => maxUs, latency),
+    {
+      ...numberColumn('ERRORS', 4, ({ errorShare }) => errorShare, formatShare),
+      tone: ({ errorShare }) => (errorShare > 0 ? 'bad' : 'normal'),
+    },
+    textColumn('', 1, ({ counts }) => sparkline(averaged(counts, cells), setup.charset), {
+      tone: () => 'name',
+    }),
+  ];
+}
+
+interface Chart {
+  readonly name: string;
+  readonly values: Series;
+  readonly now: number;
+  readonly format: (value: number) => string;
+}
+
+const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
+
+/** Those of set, get and the p99 of all. */
+function chartsOf({ kinds, p99sUs, all }: LoadSummary): readonly Chart[] {
+  return [
+    ...kinds.slice(0, 2).map(({ kind, counts, perSecond }) => ({
+      name: `${kind}/s`,
+      values: counts,
+      now: perSecond,
+      format: formatCount,
+    })),
+    { name: 'p99', values: p99sUs, now: all.p99Us, format: latency },
+  ];
+}
+
+/** The top of each scale stands at the left above the name, the present value at the right. */
+function Charts({
+  charts,
+  width,
+  height,
+}: Area & { readonly charts: readonly Chart[] }): ReactNode {
+  const { charset } = use(ThemeContext);
+  const styleOf = useStyle();
+  const bars = { width: width - 2 * limits.labelCells, height: Math.floor(height / charts.length) };
+  return charts.map(({ name, values, now, format }, at) => {
+    const { lines, largest } = barChart(averaged(values, bars.width), bars, charset);
+    return (
+      <Box
+        key={name}
+        marginTop={at >= charts.length - (height % charts.length) ? 1 : 0}
+        alignItems="flex-end"
+      >
+        <Box
+          width={limits.labelCells}
+          height={bars.height}
+          flexDirection="column-reverse"
+          justifyContent="space-between"
+        >
+          <Text>{name}</Text>
+          {bars.height > 1 && <Text {...styleOf('dim')}>{format(largest)}</Text>}
+        </Box>
+        <Text {...styleOf(chartTones[at] ?? 'normal')}>{lines.join('\n')}</Text>
+        <Text {...styleOf('strong')}>{format(now).padStart(limits.labelCells)}</Text>
+      </Box>
+    );
+  });
+}
+
+/** 0 means that nothing was measured. */
+function latency(us: number): string {
+  return us === 0 ? '-' : formatMicros(us);
+}

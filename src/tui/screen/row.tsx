@@ -1,0 +1,50 @@
+import { isDeepStrictEqual } from 'node:util';
+import { Text } from 'ink';
+import { memo, type ReactNode, use } from 'react';
+import type { Line } from '../../terminal/styled-text.ts';
+import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
+import { ThemeContext, useStyle } from './theme.ts';
+
+interface RowProps {
+  readonly line: Line;
+  /** Where the line is cut off. Ink's own ellipsis is not ASCII. */
+  readonly width: number;
+  readonly inverse?: boolean;
+}
+
+/** One line of text, which it escapes. To Ink's layout it is a single node, however many tones it has. */
+export const Row = memo(
+  function Row({ line, width, inverse = false }: RowProps): ReactNode {
+    const { charset } = use(ThemeContext);
+    const styleOf = useStyle();
+    let left = width;
+    const spans = line.map(({ text, tone }, at) => {
+      const shown = clip(printable(text, charset), left, charset);
+      left -= widthOf(shown);
+      return tone === 'normal' ? (
+        shown
+      ) : (
+        <Text key={at} {...styleOf(tone)}>
+          {shown}
+        </Text>
+      );
+    });
+    // An empty text would have no height.
+    return (
+      <Text wrap="truncate" inverse={inverse}>
+        {left === width ? ' ' : spans}
+      </Text>
+    );
+  },
+  (before, after) => isDeepStrictEqual(before, after),
+);
+
+export function Rows({
+  lines,
+  width,
+}: {
+  readonly lines: readonly Line[];
+  readonly width: number;
+}): ReactNode {
+  return lines.map((line, at) => <Row key={at} line={line} width={width} />);
+}

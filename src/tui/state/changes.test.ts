@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { type Change, deleteFolder, deleteKey, expireKey, moveKey, setKey } from './changes.ts';
+
+const cluster = commandsForEachTest();
+
+async function run(line = '') {
+  const { exit, stdout, stderr } = await cluster.run(['repl', '-c', line]);
+  return exit === 0 ? stdout : `failed: ${stderr}`;
+}
+
+async function stored() {
+  const lines = (await run('list --values -o ndjson')).split('\n').filter(Boolean);
+  return Object.fromEntries(
+    lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]),
+  );
+}
+
+it.each([
+  'plain',
+  '--all',
+  '-h',
+  '-',
+  '--',
+  '@/etc/passwd',
+  '*',
+  '|',
+  'NX',
+  '#a; delete other',
+  `"'\\ \n`,
+])('takes %j for a name and a value, and for nothing else', async (text) => {
+  cluster.setKeys({ other: 'stays', [`${text}/x`]: '' });
+  const make = async ({ command, cost }: Change) => {
+    const before = await stored();
+    if (cost !== undefined) expect(await run(cost)).toBe('would delete 1 key\n');
+    expect(await stored()).toEqual(before);
+    expect(await run(command)).not.toMatch(/^failed/);
+  };
+  await make(deleteFolder(`${text}/`));
+  await make(setKey(text, text, undefined));
+  await make(expireKey(text, '1h'));
+  await make(moveKey('rename', text, 'moved'));
+  await make(moveKey('copy', 'moved', text));
+  expect(await stored()).toEqual({ other: 'stays', moved: text, [text]: text });
+  await make(deleteKey(text, undefined));
+  expect(await stored()).toEqual({ other: 'stays', moved: text });
+});
+
+it('replaces and deletes nothing that the user has not seen', async () => {
+  cluster.setKeys({ a: '1', b: '2' });
+  for (const { command } of [
+    setKey('b', 'x', undefined),
+    setKey('b', 'x', 1),
+    deleteKey('b', 1),
+    moveKey('rename', 'a', 'b'),
+    moveKey('copy', 'a', 'b'),
+  ]) {
+    expect(await run(command)).toMatch(/^failed/);
+  }
+  expect(await stored()).toEqual({ a: '1', b: '2' });
+});

@@ -1,0 +1,88 @@
+import { type Line, plain } from '../../terminal/styled-text.ts';
+import { wrapSpans } from '../../terminal/value-lines.ts';
+import type { Reducers } from './actions.ts';
+import { type ConsoleRow, type ConsoleState, type DashboardState, withUi } from './state.ts';
+
+const limits = {
+  rowsMax: 5000,
+  /** The borders of a pane and a blank on each side. */
+  marginCells: 4,
+} as const;
+
+/** The commands and their answers. */
+export const consoleReducers = {
+  commandStarted: (state, { line }) =>
+    withConsole(withUi(state, { notice: undefined }), {
+      rows: bounded([...state.ui.console.rows, { line: commandLine(line), route: [] }]),
+      activity: 'running',
+      scroll: undefined,
+    }),
+  commandPrinted: (state, { lines, isQuestion }) =>
+    withConsole(state, {
+      rows: bounded([...state.ui.console.rows, ...rowsOf(state, lines)]),
+      activity: isQuestion ? 'asking' : 'running',
+    }),
+  commandEnded: (state, { route, staysAtEnd }) => {
+    const { rows, scroll = staysAtEnd ? rows.length : undefined } = state.ui.console;
+    const command = lastCommand(rows);
+    const routed = rows.map((row, at) => (at === command ? { ...row, route } : row));
+    return withConsole(state, { rows: routed, activity: 'idle', scroll });
+  },
+  consoleNoted: (state, { title, lines }) => {
+    const { rows, activity } = state.ui.console;
+    // What a running command prints must stay below its line.
+    const at = activity === 'idle' ? rows.length : lastCommand(rows);
+    const noted = rows.toSpliced(at, 0, { line: title, route: [] }, ...rowsOf(state, lines));
+    return withConsole(state, {
+      rows: bounded(noted),
+      scroll: activity === 'idle' || lines.length === 0 ? undefined : at,
+    });
+  },
+  consoleCleared: (state) => {
+    const { rows, activity } = state.ui.console;
+    return withConsole(state, {
+      rows: activity === 'idle' ? [] : rows.slice(lastCommand(rows)),
+      scroll: undefined,
+    });
+  },
+  consoleToggled: (state) => withConsole(state, { isLarge: !state.ui.console.isLarge }),
+} satisfies Partial<Reducers>;
+
+export function commandLine(text: string): Line {
+  return [...plain('> ', 'leader'), ...plain(text.trim(), 'strong')];
+}
+
+/** The width at which the answers are wrapped. */
+export function consoleColumns({ ui }: DashboardState): number {
+  return Math.max(ui.size.columns - limits.marginCells, 2);
+}
+
+/** How many rows are above a console of this height. A running command shows its end, a long answer its beginning. */
+export function consoleTop({ rows, scroll, activity }: ConsoleState, height: number): number {
+  const from = scroll ?? (activity === 'idle' ? lastCommand(rows) : rows.length);
+  return Math.max(Math.min(from, rows.length - height), 0);
+}
+
+function withConsole(state: DashboardState, change: Partial<ConsoleState>): DashboardState {
+  return withUi(state, { console: { ...state.ui.console, ...change } });
+}
+
+function rowsOf(state: DashboardState, lines: readonly Line[]): readonly ConsoleRow[] {
+  const room = { width: consoleColumns(state), charset: state.setup.charset };
+  return lines
+    .slice(-limits.rowsMax)
+    .flatMap((one) => wrapSpans(one, room).map((line) => ({ line })));
+}
+
+function lastCommand(rows: readonly ConsoleRow[]): number {
+  return rows.findLastIndex(({ route }) => route !== undefined);
+}
+
+/** Drops the oldest rows. An answer that is longer than all keeps its command, and says that it is not whole. */
+function bounded(rows: readonly ConsoleRow[]): readonly ConsoleRow[] {
+  const at = lastCommand(rows);
+  const kept = rows.slice(-limits.rowsMax);
+  if (rows.length - at <= limits.rowsMax) return kept;
+  const gap = { line: plain(`(only the last ${limits.rowsMax} lines are kept)`, 'warning') };
+  return [...rows.slice(at, at + 1), gap, ...kept];
+}
