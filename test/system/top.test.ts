@@ -108,7 +108,8 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
       await at.keys('Tab');
       return (await at.screen()).includes('> get work/a2') || undefined;
     });
-    await at.keys('Enter');
+    // A further Tab may have begun another word.
+    await at.type('\x15get work/a2\r');
     expect(await at.shows('┃ edited')).toContain('> get work/a2');
     await at.type(':set work/b 1; delete --prefix work/\r');
     await at.shows('Delete 2 keys');
