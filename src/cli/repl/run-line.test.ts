@@ -75,9 +75,11 @@ describe('a line of the shell', () => {
   it('gives the exact bytes to a program, with the cluster of the shell', async () => {
     server.items.set('p', Buffer.of(0xff, 0x1b));
     server.items.set('|', Buffer.from('bar'));
-    expect(await run(`get '|'; get p | base64; echo "$MOKV_ENDPOINTS"; exit 9`, true)).toEqual({
+    expect(
+      await run(`get '|'; get p | LC_ALL=C sed -n l; echo "$MOKV_ENDPOINTS"; exit 9`, true),
+    ).toEqual({
       exit: 9,
-      lines: ['bar', '/xs=', server.endpoint],
+      lines: ['bar', '\\377\\033$', server.endpoint],
     });
     expect((await run('get p | cat')).lines).toEqual([
       expect.stringContaining('read-only'),
