@@ -46,18 +46,15 @@ export async function runScreen(options: ScreenOptions): Promise<void> {
 }
 
 function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
-  const { store, stdout, colors } = options;
+  const { store, colors } = options;
   const state = useSyncExternalStore(store.subscribe, store.getState);
   const { repaint } = useKeyboard(options);
   useEffect(() => {
-    // Terminals differ in what they keep of a frame when their size changes.
-    stdout.on('resize', repaint);
-    process.on('SIGCONT', repaint);
-    return () => {
-      stdout.off('resize', repaint);
-      process.off('SIGCONT', repaint);
-    };
-  }, [stdout, repaint]);
+    // Terminals differ in what they keep of a frame when their size changes. The stream has no `resize` for a
+    // window that is back at its old size by the time that Node looks.
+    process.on('SIGWINCH', repaint).on('SIGCONT', repaint);
+    return () => void process.off('SIGWINCH', repaint).off('SIGCONT', repaint);
+  }, [repaint]);
   return <Dashboard state={state} colors={colors} />;
 }
 

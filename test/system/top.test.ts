@@ -163,6 +163,17 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(screen.filter((line) => line.startsWith('╭─ [1] Nodes'))).toHaveLength(1);
   });
 
+  it('draws anew when the window is back at its size before it has noticed the change', async () => {
+    const at = await top();
+    await at.overwrite('\x1b[H\x1b[J\x1b[24Hleft over');
+    await until(
+      'a spoilt frame',
+      async () => !(await at.screen()).includes('Console') || undefined,
+    );
+    process.kill(await at.pid(), 'SIGWINCH');
+    expect(await at.shows('Console')).not.toContain('left over');
+  });
+
   it('writes little while nothing happens, and never erases what is above it', async () => {
     const at = await top();
     const path = join(home, 'written');

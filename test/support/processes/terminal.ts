@@ -1,3 +1,4 @@
+import { constants, writeFile } from 'node:fs/promises';
 import { execFile, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -51,6 +52,12 @@ export class Terminal {
 
   async resize(columns: number, rows: number): Promise<void> {
     await this.#tmux('resize-window', '-x', `${columns}`, '-y', `${rows}`);
+  }
+
+  /** Writes to the screen behind the back of the program. */
+  async overwrite(text: string): Promise<void> {
+    const { stdout } = await this.#tmux('display', '-p', '#{pane_tty}');
+    await writeFile(stdout.trim(), text, { flag: constants.O_WRONLY | constants.O_NOCTTY });
   }
 
   /** The lines on the screen, without the blanks at their ends and the empty lines behind them. */

@@ -144,6 +144,7 @@ export class FakeTerminal {
     this.stdout.columns = columns;
     this.stdout.rows = rows;
     this.stdout.emit('resize');
+    process.emit('SIGWINCH');
   }
 
   /** Whether the alternate screen is on. */
