@@ -12,7 +12,7 @@ import { reduce } from './state/store.ts';
 
 const state = exampleDashboard({ size: { columns: 100, rows: 30 } });
 const calm = arrive(state, exampleNowMs, [
-  { type: 'cluster', cluster: { ...exampleCluster, alarms: [] } },
+  { type: 'cluster', value: { ...exampleCluster, alarms: [] } },
 ]);
 
 describe('the segments of the header', () => {
@@ -75,7 +75,7 @@ it('failureText tells a right that is missing from an answer that did not come',
     {
       type: 'failure',
       part: 'keys',
-      failure: { type: 'failed', message: 'no leader', sinceMs: exampleNowMs },
+      failure: { type: 'failed', message: 'no leader' },
     },
   ]);
   expect(failureText(failed.keys, failed)).toBe('no answer, 5s old: no leader');

@@ -4,7 +4,6 @@ import { type ReactNode, useEffect, useLayoutEffect, useMemo, useSyncExternalSto
 import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
 import { keyActions } from './input/key-actions.ts';
-import { keyName } from './input/key-press.ts';
 import { Keyboard } from './input/keyboard.ts';
 import { pasteActions } from './input/prompt-keys.ts';
 import { TypeAhead } from './input/type-ahead.ts';
@@ -67,12 +66,12 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
     const typeAhead = new TypeAhead(store);
     const words = new TypedWords();
     const keyboard = new Keyboard(options, {
-      press: (press) => {
+      press: (key) => {
         const act = (): void => {
-          const word = words.take(store.getState(), keyName(press), performance.now());
-          carryOut(word ? [word] : keyActions(store.getState(), press));
+          const word = words.take(store.getState(), key, performance.now());
+          carryOut(word ? [word] : keyActions(store.getState(), key));
         };
-        if (keyName(press) !== 'ctrl-c') return typeAhead.take(act);
+        if (key !== 'ctrl-c') return typeAhead.take(act);
         typeAhead.clear();
         act();
       },

@@ -4,7 +4,7 @@ import { bandsOf, isTiny } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
-import { type KeyPress, keyName, movementOf } from './key-press.ts';
+import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 import { listActions } from './list-keys.ts';
 import { promptActions } from './prompt-keys.ts';
 
@@ -16,33 +16,28 @@ const screenKeys: ReadonlyMap<string, KeyAction> = new Map([
 ]);
 
 /** Returns the actions of a key. The topmost of dialog, prompt, detail and list decides. */
-export function keyActions(state: DashboardState, press: KeyPress): readonly KeyAction[] {
+export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
   const { prompt, dialog, console } = state.ui;
-  const key = keyName(press);
   const always = screenKeys.get(key);
   if (always !== undefined) return [always];
   if (isTiny(state)) return key === 'q' || key === 'ctrl-c' ? [effect({ type: 'quit' })] : [];
-  if (dialog === undefined && prompt !== undefined) return promptActions(state, prompt, press);
+  if (dialog === undefined && prompt !== undefined) return promptActions(state, prompt, key);
   if (key === 'ctrl-c')
     return [effect({ type: console.activity === 'idle' ? 'quit' : 'stopCommand' })];
   if (key === 'escape') return [{ type: 'dismissed' }];
-  if (dialog !== undefined) return dialogActions(state, dialog, press);
-  const scrolled = scrollAction(state, press);
-  return scrolled === undefined ? listActions(state, press) : [scrolled];
+  if (dialog !== undefined) return dialogActions(state, dialog, key);
+  const scrolled = scrollAction(state, key);
+  return scrolled === undefined ? listActions(state, key) : [scrolled];
 }
 
-function dialogActions(
-  state: DashboardState,
-  dialog: Dialog,
-  press: KeyPress,
-): readonly KeyAction[] {
-  if (dialog.type === 'help') return [scrollAction(state, press) ?? { type: 'dismissed' }];
-  if (dialog.type === 'confirm') return confirmActions(state, dialog, press);
-  const to = movementOf(press);
+function dialogActions(state: DashboardState, dialog: Dialog, key: KeyPress): readonly KeyAction[] {
+  if (dialog.type === 'help') return [scrollAction(state, key) ?? { type: 'dismissed' }];
+  if (dialog.type === 'confirm') return confirmActions(state, dialog, key);
+  const to = movementOf(key);
   if (to === 'up' || to === 'down') return [{ type: 'choiceMoved', by: to === 'up' ? -1 : 1 }];
   const choice = dialog.choices[dialog.chosen];
   const { view } = state.ui;
-  if (keyName(press) !== 'enter' || choice === undefined || view === 'load') return [];
+  if (key !== 'enter' || choice === undefined || view === 'load') return [];
   return typeof choice === 'string'
     ? [{ type: 'sorted', view, column: choice }]
     : [{ type: 'dismissed' }, propose(choice)];
@@ -52,16 +47,15 @@ function dialogActions(
 function confirmActions(
   { setup }: DashboardState,
   { change, choice, typed }: Confirmation,
-  press: KeyPress,
+  key: KeyPress,
 ): readonly KeyAction[] {
-  const key = keyName(press);
   if (key === 'enter') {
     if (choice === 'cancel')
       return [{ type: 'dismissed' }, noticed('warning', 'cancelled: nothing was changed')];
     const isConfirmed = !setup.isProduction || typed === setup.clusterName;
     return isConfirmed ? [{ type: 'dismissed' }, effect({ type: 'make', change })] : [];
   }
-  if (!setup.isProduction || (press.type !== 'character' && key !== 'backspace'))
+  if (!setup.isProduction || (!isCharacter(key) && key !== 'backspace'))
     return [{ type: 'answerChosen', choice: key === 'right' ? 'confirm' : 'cancel' }];
   return [
     { type: 'answerTyped', text: key === 'backspace' ? typed.replace(/.$/u, '') : typed + key },
@@ -69,9 +63,9 @@ function confirmActions(
 }
 
 /** Undefined when the key moves the selection instead. */
-function scrollAction(state: DashboardState, press: KeyPress): KeyAction | undefined {
+function scrollAction(state: DashboardState, key: KeyPress): KeyAction | undefined {
   const { dialog, detail } = state.ui;
-  const to = movementOf(press);
+  const to = movementOf(key);
   if (to === undefined) return undefined;
   const scrolled = { type: 'scrolled', to, page: bandsOf(state).view - 2 } as const;
   if (dialog?.type === 'help')

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { keyName, parseKeys } from './key-press.ts';
+import { parseKeys } from './key-press.ts';
 
 const answers = [
   '\x1b[?1;2c',
@@ -20,7 +20,7 @@ function namesOf(...chunks: readonly string[]): readonly string[] {
   return chunks.flatMap((chunk) => {
     const parsed = parseKeys(rest + chunk);
     rest = parsed.rest;
-    return parsed.presses.map(keyName);
+    return parsed.presses;
   });
 }
 

@@ -27,22 +27,15 @@ const characters = {
   '\x1b': 'escape',
 } as const;
 
-type NamedKey =
-  | (typeof sequences)[keyof typeof sequences]
-  | (typeof characters)[keyof typeof characters];
-
-const names: ReadonlyMap<string, NamedKey> = new Map([
+const names: ReadonlyMap<string, KeyPress> = new Map([
   ...Object.entries(characters),
   ...Object.entries(sequences).flatMap(([end, name]) =>
     [`\x1b[${end}`, `\x1bO${end}`].map((text) => [text, name] as const),
   ),
 ]);
 
-/** One key: a named key, a letter with Ctrl, or a character. */
-export type KeyPress =
-  | { readonly type: 'named'; readonly name: NamedKey }
-  | { readonly type: 'ctrl'; readonly letter: string }
-  | { readonly type: 'character'; readonly character: string };
+/** A character, or a name such as `enter` or `ctrl-d`. */
+export type KeyPress = string;
 
 /**
  * The forms of ECMA-48: a control sequence, SS3 with one character, and a control string, which is
@@ -67,23 +60,19 @@ export function parseKeys(text: string): {
 }
 
 function keyPressOf(text: string): KeyPress | undefined {
-  const name = names.get(text);
-  if (name !== undefined) return { type: 'named', name };
-  if (text.startsWith('\x1b')) return undefined;
+  if (names.has(text) || text.startsWith('\x1b')) return names.get(text);
   const code = text.charCodeAt(0);
-  if (code >= 1 && code <= 26) return { type: 'ctrl', letter: String.fromCharCode(code + 96) };
-  return /\p{Cc}/u.test(text) ? undefined : { type: 'character', character: text };
+  if (code >= 1 && code <= 26) return `ctrl-${String.fromCharCode(code + 96)}`;
+  return /\p{Cc}/u.test(text) ? undefined : text;
 }
 
-/** A key as one word: `a`, `enter` or `ctrl-d`. */
-export function keyName(press: KeyPress): string {
-  if (press.type === 'character') return press.character;
-  return press.type === 'ctrl' ? `ctrl-${press.letter}` : press.name;
+export function isCharacter(key: KeyPress): boolean {
+  return [...key].length === 1;
 }
 
 /** The movement of a key such as an arrow; undefined for other keys. */
-export function movementOf(press: KeyPress): Movement | undefined {
-  return movementKeys.get(keyName(press));
+export function movementOf(key: KeyPress): Movement | undefined {
+  return movementKeys.get(key);
 }
 
 const movementKeys: ReadonlyMap<string, Movement> = new Map([

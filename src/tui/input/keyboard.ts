@@ -64,7 +64,7 @@ export class Keyboard {
     this.#waiting = setTimeout(
       () => {
         this.#rest = '';
-        if (isEscape) this.#events.press({ type: 'named', name: 'escape' });
+        if (isEscape) this.#events.press('escape');
       },
       isEscape ? limits.escapeMs : limits.sequenceMs,
     );

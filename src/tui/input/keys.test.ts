@@ -317,7 +317,7 @@ describe('keys', () => {
     const at = await onGreeting();
     const page = at.store.getState().keys.latest?.value;
     const entries = [{ type: 'group', prefix: 'a\ufffd/', keys: 1 }] as const;
-    const updates = page ? [{ type: 'keys', page: { ...page, entries } } as const] : [];
+    const updates = page ? [{ type: 'keys', value: { ...page, entries } } as const] : [];
     at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
     await at.press('d');
     await at.shows('this name is not UTF-8');

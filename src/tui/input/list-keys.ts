@@ -10,15 +10,14 @@ import { listOf, selectedEntry, selectedIdOf } from '../state/lists.ts';
 import { keysQuery, shownStory } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { effect, type KeyAction } from './key-action.ts';
-import { type KeyPress, keyName, movementOf } from './key-press.ts';
+import { type KeyPress, movementOf } from './key-press.ts';
 import { selectedKey, selectedName, selectedNode, selectFirst } from './selection.ts';
 import { writeActions } from './write-keys.ts';
 
 /** The actions of a key in a view. Also used in a detail for keys that it does not handle itself. */
-export function listActions(state: DashboardState, press: KeyPress): readonly KeyAction[] {
-  const to = movementOf(press);
+export function listActions(state: DashboardState, key: KeyPress): readonly KeyAction[] {
+  const to = movementOf(key);
   if (to !== undefined) return [{ type: 'selectionMoved', to, page: listPageOf(state) }];
-  const key = keyName(press);
   const view = views[Number(key) - 1];
   if (view !== undefined) return [{ type: 'viewChosen', view }];
   const fixed = fixedActions.get(key);

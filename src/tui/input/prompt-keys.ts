@@ -5,7 +5,7 @@ import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
 import { consoleTop } from '../state/reduce-console.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
 import { effect, type KeyAction, openEditor, propose } from './key-action.ts';
-import { type KeyPress, keyName, movementOf } from './key-press.ts';
+import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 
 const limits = { charactersMax: 16_384 } as const;
 
@@ -25,18 +25,17 @@ const commandKeys: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
 export function promptActions(
   state: DashboardState,
   prompt: Prompt,
-  press: KeyPress,
+  key: KeyPress,
 ): readonly KeyAction[] {
-  const key = keyName(press);
   const { type } = prompt.purpose;
   const own = type === 'command' ? consoleActions(state, prompt, key) : undefined;
   if (own !== undefined) return own;
-  if (press.type === 'character') return insertActions(prompt, press.character);
+  if (isCharacter(key)) return insertActions(prompt, key);
   if (key === 'enter') return acceptActions(state, prompt);
   if (key === 'escape' || key === 'ctrl-c') return [{ type: 'dismissed' }];
   const next = edited([...prompt.text], prompt.cursor, key);
   if (next !== undefined) return [editAction(next.characters, next.cursor)];
-  const to = movementOf(press);
+  const to = movementOf(key);
   return type === 'filter' && to ? [{ type: 'selectionMoved', to, page: listPageOf(state) }] : [];
 }
 

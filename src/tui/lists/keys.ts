@@ -46,7 +46,6 @@ export interface KeysPage {
   /** Whether there are keys after the last entry, and before the first. */
   readonly more: boolean;
   readonly earlier: boolean;
-  readonly revision: number;
   /** Number of keys with the prefix, or of hits; undefined until they are counted. */
   readonly total: number | undefined;
 }
@@ -64,7 +63,7 @@ export type KeyEntry =
       readonly type: 'key';
       readonly key: string;
       readonly revision: number;
-      readonly version: number;
+
       /** By the clock of this machine. */
       readonly expiresAtMs: number | undefined;
       readonly leaseId: number;

@@ -17,20 +17,6 @@ export interface PeerRow {
   readonly progress: number | undefined;
 }
 
-/** The end of the leader's log, newest entry last. */
-export interface RaftTail {
-  readonly nodeId: string;
-  readonly firstIndex: number;
-  readonly entries: readonly {
-    readonly index: number;
-    readonly term: number;
-    readonly type: string;
-    readonly bytes: number;
-    readonly commands: number;
-    readonly committed: boolean;
-  }[];
-}
-
 export const peerColumns: readonly Column<PeerRow>[] = [
   textColumn('FOLLOWER', 0, ({ id, voter }) => (voter ? id : `${id} (non-voter)`), {
     sortKey: ({ id }) => id,
@@ -76,10 +62,10 @@ function stateOf(state: string | null | undefined): PeerRow['state'] {
   return state === 'probe' || state === 'pipeline' || state === 'snapshot' ? state : undefined;
 }
 
-export const logColumns: readonly Column<RaftTail['entries'][number]>[] = [
+export const logColumns: readonly Column<mokv.v1.RaftLogResponse['entries'][number]>[] = [
   numberColumn('INDEX', 0, ({ index }) => index),
   numberColumn('TERM', 3, ({ term }) => term),
-  textColumn('TYPE', 0, ({ type }) => type),
+  textColumn('TYPE', 0, ({ type }) => type ?? ''),
   numberColumn('COMMANDS', 2, ({ commands }) => commands),
   numberColumn('BYTES', 1, ({ bytes }) => bytes, formatSize),
   textColumn('STATE', 4, ({ committed }) => (committed ? 'committed' : 'not committed'), {

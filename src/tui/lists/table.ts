@@ -45,18 +45,19 @@ export function textColumn<Row>(
 export function numberColumn<Row>(
   name: string,
   hideOrder: number,
-  numberOf: (row: Row) => number | undefined,
+  numberOf: (row: Row) => number | null | undefined,
   format: (number: number) => string = String,
 ): Column<Row> {
+  const sortKey = (row: Row): number | undefined => numberOf(row) ?? undefined;
   return {
     name,
     align: 'right',
     hideOrder,
     text: (row) => {
-      const number = numberOf(row);
+      const number = sortKey(row);
       return number === undefined ? '-' : format(number);
     },
-    sortKey: numberOf,
+    sortKey,
   };
 }
 

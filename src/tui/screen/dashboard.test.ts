@@ -179,10 +179,10 @@ const anySituation: fc.Arbitrary<DashboardState> = fc
       })),
     };
     const told = arrive(inView(state, view), exampleNowMs, [
-      { type: 'cluster', cluster },
+      { type: 'cluster', value: cluster },
       {
         type: 'events',
-        events: [
+        value: [
           { id: name, timeMs: exampleNowMs, seenBy: [name], type: name, text: name, cause: name },
         ],
       },

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import type { mokv } from '../../api/gen/messages.js';
 import {
   formatBytes,
   formatDays,
@@ -6,12 +7,13 @@ import {
   formatSize,
   formatTimeOfDay,
 } from '../../shared/quantity.ts';
+import { buildText } from '../../shared/version.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { valueLines, wrapSpans } from '../../terminal/value-lines.ts';
 import { previewText, type ValueFormat, type ValuePreview } from '../../terminal/value-preview.ts';
 import { failureText } from '../header.ts';
 import type { NodeRow } from '../lists/nodes.ts';
-import type { KeyVersion, NodeDetail } from '../state/model.ts';
+import type { KeyVersion } from '../state/model.ts';
 import { timeOfRevisions } from '../state/moments.ts';
 import { hasViewFocus, shownCluster, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
@@ -51,7 +53,7 @@ function nodeLines(state: DashboardState, id: string): readonly Line[] {
   const detail = state.nodeDetail.latest?.value;
   return [
     ...(row ? rowFields(row) : []),
-    ...(detail?.id === id ? processFields(detail, state.nowMs) : []),
+    ...(detail?.id === id ? processFields(detail.info, state.nowMs) : []),
   ];
 }
 
@@ -68,17 +70,19 @@ function rowFields(row: NodeRow): readonly Line[] {
   ];
 }
 
-function processFields(detail: NodeDetail, nowMs: number): readonly Line[] {
+function processFields(detail: mokv.v1.NodeInfoResponse, nowMs: number): readonly Line[] {
   return [
-    field('version', `${detail.version}, Node ${detail.nodeVersion}, pid ${detail.pid}`),
+    field('version', `${buildText(detail)}, Node ${detail.nodeVersion}, pid ${detail.pid}`),
     field('memory', `${formatSize(detail.rssBytes)}, heap ${formatSize(detail.heapBytes)}`),
     field('event loop p99', formatMicros(detail.loopDelayP99Us)),
     field('log level', detail.logLevel),
     ...detail.certificates.map(({ use, subject, expiryMs }) =>
-      field(`certificate ${use}`, `${subject}, ${formatDays(expiryMs - nowMs)} left`),
+      field(`certificate ${use}`, `${subject}, ${formatDays((expiryMs ?? 0) - nowMs)} left`),
     ),
     plain('Configuration', 'strong'),
-    ...detail.configuration.map(([name, value]) => field(name, value)),
+    ...Object.keys(detail.configuration)
+      .sort()
+      .map((name) => field(name, detail.configuration[name])),
     plain('Log', 'strong'),
     ...detail.log.map((line) => plain(line)),
   ];

@@ -33,7 +33,7 @@ export function LoadStrip({ state, area }: PaneProps): ReactNode {
 export function LoadPane({ state, area }: PaneProps): ReactNode {
   const { width, height } = inside(area);
   const series = [...(state.load.latest?.value.values() ?? [])];
-  const known = Math.max(1, ...series.map(({ buckets }) => buckets.length));
+  const known = Math.max(1, ...series.map((buckets) => buckets.length));
   const cells = width - 2 * limits.labelCells;
   // Each cell of a large chart stands for a whole number of seconds.
   const summary = loadSummary(

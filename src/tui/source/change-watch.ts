@@ -111,6 +111,6 @@ export class ChangeWatch {
     if (!this.#isInTouch) return;
     const rows = this.#rows.slice(-limits.rowsMax).reverse();
     const changes = { rows, total: this.#total, forgottenUntil: this.#forgottenUntil };
-    this.#context.updates.add({ type: 'changes', changes }, 'soon');
+    this.#context.updates.add({ type: 'changes', value: changes }, 'soon');
   }
 }

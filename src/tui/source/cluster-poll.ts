@@ -83,7 +83,7 @@ export class ClusterPoll {
       this.#publish();
     } catch (error) {
       // Without an answer, the gossip columns stay empty or old.
-      if (!signal.aborted && failureOf(error, Date.now()).type === 'denied') {
+      if (!signal.aborted && failureOf(error).type === 'denied') {
         return untilRulesChange(this.#context, signal);
       }
     }
@@ -110,7 +110,7 @@ export class ClusterPoll {
       return isConnected ? intervalMs() : limits.secondPollMs;
     } catch (error) {
       if (signal.aborted) return 0;
-      const { type } = failureOf(error, Date.now());
+      const { type } = failureOf(error);
       const attempt = { type: type === 'denied' ? 'none' : 'failed' } as const;
       this.#nodes.set(id, { last: before?.last, attempt });
       if (type === 'denied') return untilRulesChange(this.#context, signal);
@@ -130,7 +130,7 @@ export class ClusterPoll {
   }
 
   async #failed(error: unknown, signal: AbortSignal): Promise<number> {
-    const failure = failureOf(error, Date.now());
+    const failure = failureOf(error);
     const waitMs = retryMs(this.#failures);
     this.#showContact(failure, waitMs);
     if (failure.type !== 'denied') return waitMs;
@@ -177,7 +177,7 @@ export class ClusterPoll {
       ]),
     ]);
     this.#context.updates.add(
-      { type: 'cluster', cluster },
+      { type: 'cluster', value: cluster },
       urgent === this.#urgent ? 'later' : 'soon',
     );
     this.#urgent = urgent;

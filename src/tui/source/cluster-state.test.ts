@@ -190,7 +190,7 @@ describe('the pane of nodes', () => {
       n2: answered({ ...follower, ...own }, rttMs),
     };
     const bucket = { ...mokv.v1.StatsBucket.create({ loopDelayUs }), operations: [] };
-    const load = new Map([['n2', { nodeId: 'n2', buckets: [bucket, bucket, bucket] }]]);
+    const load = new Map([['n2', [bucket, bucket, bucket]]]);
     const results = { ...heardOf({ nodes, members: [{ ...member('n2'), rttMs }] }), load };
     expect(rowOf('n2', results)).toBe(`! follower alive 98 10 ${cause}`);
   });

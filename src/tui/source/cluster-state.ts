@@ -17,7 +17,7 @@ import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/quantity.t
 import type { EventRow } from '../lists/events.ts';
 import { type Answer, type Condition, type NodeAnswers, nodeRowOf } from '../lists/nodes.ts';
 import { isPeer, peerRowOf } from '../lists/peers.ts';
-import type { ClusterState, LoadSeries, Quorum } from '../state/model.ts';
+import type { ClusterState, Parts, Quorum } from '../state/model.ts';
 
 const limits = {
   /** An event loop is busy if it was so late in most of the last seconds. */
@@ -40,7 +40,7 @@ export interface PollResults {
   /** No node has answered the last poll, so `first` and `leader` are of the past. */
   readonly isStale?: boolean;
   readonly events?: readonly EventRow[] | undefined;
-  readonly load?: ReadonlyMap<string, LoadSeries> | undefined;
+  readonly load?: Parts['load'] | undefined;
 }
 
 /** Combines the answers, which arrived at different moments. */
@@ -150,7 +150,7 @@ function troubleOf(
   if (raft !== null && own?.leaderId === '') return 'knows no leader';
   if (view.status.peers.some((peer) => peer.id === id && peer.state === 'snapshot'))
     return 'receives a snapshot';
-  const delaysMs = (results.load?.get(id)?.buckets.slice(-limits.busySeconds) ?? [])
+  const delaysMs = (results.load?.get(id)?.slice(-limits.busySeconds) ?? [])
     .map(({ loopDelayUs }) => loopDelayUs / 1000)
     .filter((ms) => ms >= limits.busyMs);
   if (delaysMs.length > limits.busySeconds / 2)

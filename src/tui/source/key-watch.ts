@@ -139,7 +139,7 @@ export class KeyWatch {
     if (!this.#isInTouch) return;
     this.#wasPublished = true;
     const detail: KeyDetail = { key: this.#key, item: this.#item, history: this.#history };
-    this.#context.updates.add({ type: 'keyDetail', detail }, when);
+    this.#context.updates.add({ type: 'keyDetail', value: detail }, when);
   }
 }
 

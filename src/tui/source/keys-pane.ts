@@ -149,7 +149,7 @@ export class KeysPane {
       this.#closedAt = await this.#takeChanges(client.watch(range, options), present?.revision);
       if (this.#closedAt !== undefined) return limits.flood.ms;
     } catch (error) {
-      if (!signal.aborted && failureOf(error, Date.now()).type === 'denied')
+      if (!signal.aborted && failureOf(error).type === 'denied')
         await untilRulesChange(this.#context, signal, () => this.#outdate('count'));
     }
     this.#outdate('count');
@@ -258,7 +258,7 @@ export class KeysPane {
       changedAtMs: this.#changed.get(nameOf(entry)),
     }));
     const shown = { ...page, entries, query: this.#query, total: this.#total };
-    this.#context.updates.add({ type: 'keys', page: shown }, when);
+    this.#context.updates.add({ type: 'keys', value: shown }, when);
   }
 
   /** A watch that is out of touch has named a cause already. */

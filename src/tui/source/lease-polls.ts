@@ -37,7 +37,7 @@ export function pollLeases(context: SourceContext, signal: AbortSignal): Promise
     const hasMoreLeases = all.length === limits.leasesMax;
     const hasMoreLocks = hasMoreLeases || small.length > lookedAt.length;
     const leases = { leases: [...byId.values()], locks, hasMoreLeases, hasMoreLocks };
-    updates.add({ type: 'leases', leases }, 'now');
+    updates.add({ type: 'leases', value: leases }, 'now');
   });
 }
 
@@ -45,7 +45,7 @@ export function pollLeases(context: SourceContext, signal: AbortSignal): Promise
 export function pollSessions(context: SourceContext, signal: AbortSignal): Promise<number> {
   return poll(context, 'sessions', signal, async () => {
     const sessions = await context.client.sessions({ signal });
-    context.updates.add({ type: 'sessions', sessions }, 'now');
+    context.updates.add({ type: 'sessions', value: sessions }, 'now');
   });
 }
 

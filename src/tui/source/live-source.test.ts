@@ -160,7 +160,7 @@ describe('load and events', () => {
     const load = await shows('the load', ({ load: { latest } }) =>
       latest?.value.size === 2 ? latest.value : undefined,
     );
-    expect(load.get('n1')?.buckets.map(({ second }) => second)).toEqual([1, 2]);
+    expect(load.get('n1')?.map(({ second }) => second)).toEqual([1, 2]);
     const told = await shows('the event', ({ events }) =>
       events.latest?.value[0]?.seenBy.length === 2 ? events.latest.value : undefined,
     );
@@ -410,10 +410,10 @@ describe('details', () => {
       state.raft.latest && state.nodeDetail.latest ? state : undefined,
     );
     expect(raft.latest?.value).toMatchObject({ nodeId: 'n1', entries: [{ index: 9 }] });
-    expect(nodeDetail.latest?.value.configuration).toEqual([
-      ['data-dir', '/d'],
-      ['rpc-port', '8400'],
-    ]);
+    expect(nodeDetail.latest?.value.info.configuration).toEqual({
+      'data-dir': '/d',
+      'rpc-port': '8400',
+    });
   });
 });
 

@@ -1,9 +1,5 @@
-import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
-import { buildText } from '../../shared/version.ts';
-import type { RaftTail } from '../lists/peers.ts';
-import type { NodeDetail } from '../state/model.ts';
 import { poll, type SourceContext } from './source-context.ts';
 
 const limits = {
@@ -18,10 +14,10 @@ const limits = {
  */
 export function pollRaftLog(context: SourceContext, signal: AbortSignal): Promise<number> {
   return poll(context, 'raft', signal, async () => {
-    const nodeId = context.stateOf().cluster.latest?.value.leaderId;
+    const nodeId = context.stateOf().cluster.latest?.value.leaderId ?? '';
     const call = { at: addressOf(context, nodeId), ...limitsOf(signal) };
-    const response = await context.client.cluster.raftLog(limits.logEntries, call);
-    context.updates.add({ type: 'raft', tail: tailOf(nodeId ?? '', response) }, 'soon');
+    const { firstIndex, entries } = await context.client.cluster.raftLog(limits.logEntries, call);
+    context.updates.add({ type: 'raft', value: { nodeId, firstIndex, entries } }, 'soon');
   });
 }
 
@@ -35,8 +31,8 @@ export function pollNodeInfo(
 ): Promise<number> {
   return poll(context, 'nodeDetail', signal, async () => {
     const call = { at: addressOf(context, id), ...limitsOf(signal) };
-    const response = await context.client.cluster.nodeInfo(limits.logLines, call);
-    context.updates.add({ type: 'nodeDetail', detail: detailOf(id, response) }, 'soon');
+    const info = await context.client.cluster.nodeInfo(limits.logLines, call);
+    context.updates.add({ type: 'nodeDetail', value: { id, info } }, 'soon');
   });
 }
 
@@ -44,41 +40,10 @@ function limitsOf(signal: AbortSignal) {
   return { deadline: Date.now() + limits.callMs, signal };
 }
 
-function addressOf({ stateOf }: SourceContext, id: string | undefined) {
+function addressOf({ stateOf }: SourceContext, id: string) {
   const row = stateOf().cluster.latest?.value.nodes.find((node) => node.id === id);
   if (row?.addr !== undefined) return parseEndpoint(row.addr);
-  throw id === undefined
+  throw id === ''
     ? new MokvError('NO_LEADER', 'there is no leader')
     : new MokvError('UNAVAILABLE', `the address of ${id} is not known`);
-}
-
-function tailOf(nodeId: string, { firstIndex, entries }: mokv.v1.RaftLogResponse): RaftTail {
-  return {
-    nodeId,
-    firstIndex,
-    entries: entries.map(({ index, term, type, bytes, commands, committed }) => ({
-      index: index ?? 0,
-      term: term ?? 0,
-      type: type ?? '',
-      bytes: bytes ?? 0,
-      commands: commands ?? 0,
-      committed: committed ?? false,
-    })),
-  };
-}
-
-function detailOf(id: string, info: mokv.v1.NodeInfoResponse): NodeDetail {
-  const version = buildText(info);
-  const { nodeVersion, pid, logLevel, loopDelayP99Us, heapBytes, rssBytes, log } = info;
-  return {
-    ...{ id, version, nodeVersion, pid, logLevel, loopDelayP99Us, heapBytes, rssBytes, log },
-    configuration: Object.entries(info.configuration).toSorted(([left], [right]) =>
-      left < right ? -1 : 1,
-    ),
-    certificates: info.certificates.map(({ use, subject, expiryMs }) => ({
-      use: use ?? '',
-      subject: subject ?? '',
-      expiryMs: expiryMs ?? 0,
-    })),
-  };
 }

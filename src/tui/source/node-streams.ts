@@ -83,7 +83,7 @@ export class NodeStreams {
    */
   async #failed(part: 'load' | 'events', error: unknown, signal: AbortSignal): Promise<number> {
     if (signal.aborted) return 0;
-    const failure = failureOf(error, Date.now());
+    const failure = failureOf(error);
     if (failure.type === 'denied') {
       this.#context.updates.add({ type: 'failure', part, failure }, 'soon');
       return untilRulesChange(this.#context, signal);
@@ -93,22 +93,12 @@ export class NodeStreams {
   }
 }
 
-function bucketOf(bucket: mokv.v1.StatsBucket): LoadBucket {
-  const { second, revision, loopDelayUs, rssBytes, heapBytes, keys, watchEvents, cpuPermille } =
-    bucket;
-  const operations = bucket.operations.map(loadOf).filter((load) => load !== undefined);
+function bucketOf({ second, revision, loopDelayUs, operations }: mokv.v1.StatsBucket): LoadBucket {
   return {
-    ...{
-      second,
-      revision,
-      operations,
-      loopDelayUs,
-      rssBytes,
-      heapBytes,
-      keys,
-      watchEvents,
-      cpuPermille,
-    },
+    second,
+    revision,
+    loopDelayUs,
+    operations: operations.flatMap((one) => loadOf(one) ?? []),
   };
 }
 

@@ -23,7 +23,7 @@ const limits = {
   timeoutMs: 60_000,
 } as const;
 
-export type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier' | 'revision'>;
+export type Page = Pick<KeysPage, 'entries' | 'more' | 'earlier'>;
 
 type Read = (bounds: KeyRange, options: RangeOptions) => Promise<Omit<Page, 'earlier'>>;
 
@@ -35,19 +35,19 @@ export async function readKeys(
   foldersFirstMax: number = limits.foldersFirstMax,
 ): Promise<Page> {
   const read: Read = async (bounds, { keysOnly = query.values === 'hidden', ...options }) => {
-    const { entries, more, revision } = await client.range(
+    const { entries, more } = await client.range(
       { prefix: query.prefix, ...bounds },
       {
         ...{ ...options, ...searchOptions(query), ...(query.layout === 'tree' && delimiters) },
         ...{ keysOnly, valueBytesMax: limits.previewBytes, signal },
       },
     );
-    return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more, revision };
+    return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more };
   };
   if (query.layout === 'flat') return byName(read, query);
   const level = await read({}, { keysOnly: true, limit: foldersFirstMax });
   if (level.more) return byName(read, query);
-  const page = { ...foldersFirst(level.entries, query), revision: level.revision };
+  const page = foldersFirst(level.entries, query);
   return query.values === 'hidden' ? page : withValues(read, page);
 }
 
@@ -66,7 +66,7 @@ export function followFolder(
       const { entries } = await readKeys(context.client, query, signal, 2 * rows);
       if (signal.aborted) return;
       context.updates.add(
-        { type: 'folder', folder: { prefix, entries } },
+        { type: 'folder', value: { prefix, entries } },
         shownRow ? 'later' : 'now',
       );
       shownRow = row;
@@ -99,14 +99,10 @@ async function byName(read: Read, { anchor, rows }: KeysQuery): Promise<Page> {
     entries,
     earlier: before?.more ?? type === 'from',
     more: after?.more ?? type === 'before',
-    revision: (after ?? before)?.revision ?? 0,
   };
 }
 
-function foldersFirst(
-  level: readonly KeyEntry[],
-  { anchor, rows }: KeysQuery,
-): Omit<Page, 'revision'> {
+function foldersFirst(level: readonly KeyEntry[], { anchor, rows }: KeysQuery): Page {
   const all = level.toSorted(
     (one, other) => Number(one.type === 'key') - Number(other.type === 'key'),
   );
@@ -154,7 +150,7 @@ function entryOf(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
     // Keys that are not UTF-8 differ only in their bytes.
     key: rawKey ? `${key} (${Buffer.from(rawKey).toString('hex')})` : key,
     revision: entry.modRevision,
-    version: entry.version,
+
     expiresAtMs: expiryOf(entry),
     leaseId: entry.leaseId,
     value: keysOnly ? undefined : { ...previewOf(value, limits.previewBytes), sizeBytes },

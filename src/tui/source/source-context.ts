@@ -3,8 +3,7 @@ import type { ClusterClient } from '../../client/administration/cluster-client.t
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { ResourceName } from '../state/actions.ts';
-import type { Failure } from '../state/model.ts';
+import type { Failure, Part } from '../state/model.ts';
 import type { DashboardState } from '../state/state.ts';
 import type { Polling } from './polling.ts';
 import type { UpdateBuffer } from './update-buffer.ts';
@@ -41,20 +40,15 @@ export const retryLimits = {
   sameRulesMs: 15 * 60_000,
 } as const;
 
-/** Throws an unexpected error. `nowMs` is in Unix milliseconds. */
-export function failureOf(error: unknown, nowMs: number): Failure {
+/** Throws an unexpected error. */
+export function failureOf(error: unknown): Failure {
   if (!(error instanceof MokvError)) throw error;
-  if (error.code === 'PERMISSION_DENIED') return { type: 'denied', message: error.message };
-  return { type: 'failed', message: error.message, sinceMs: nowMs };
+  return { type: error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed', message: error.message };
 }
 
 /** Shows the error in a pane, until its next data come. */
-export function showFailure(
-  { updates }: SourceContext,
-  part: ResourceName,
-  error: unknown,
-): Failure {
-  const failure = failureOf(error, Date.now());
+export function showFailure({ updates }: SourceContext, part: Part, error: unknown): Failure {
+  const failure = failureOf(error);
   updates.add({ type: 'failure', part, failure }, 'soon');
   return failure;
 }
@@ -66,7 +60,7 @@ export function retryMs(failures: number): number {
 /** Shows why a pane gets no data. @returns how many milliseconds to wait before the next attempt. */
 export async function afterFailure(
   context: SourceContext,
-  part: ResourceName,
+  part: Part,
   { error, failures }: { readonly error: unknown; readonly failures: number },
   signal: AbortSignal,
 ): Promise<number> {
@@ -96,7 +90,7 @@ export async function untilRulesChange(
       rulesByNode.set(nodeId, text);
       onContact?.(undefined, waitMs);
     } catch (error) {
-      if (!signal.aborted) onContact?.(failureOf(error, Date.now()), waitMs);
+      if (!signal.aborted) onContact?.(failureOf(error), waitMs);
     }
     await polling.pause(waitMs, signal);
   }
@@ -115,7 +109,7 @@ export function restMs(startedMs: number, leastMs: number): number {
 /** Makes the request of a pane, and shows its failure there. @returns how many milliseconds to wait. */
 export async function poll(
   context: SourceContext,
-  part: ResourceName,
+  part: Part,
   signal: AbortSignal,
   request: () => Promise<void>,
 ): Promise<number> {

@@ -1,6 +1,6 @@
 import type { EventRow } from '../lists/events.ts';
-import type { ResourceName, Update } from '../state/actions.ts';
-import type { LoadBucket } from '../state/model.ts';
+import type { Update } from '../state/actions.ts';
+import type { LoadBucket, Part } from '../state/model.ts';
 import type { DashboardStore } from '../state/store.ts';
 
 const limits = {
@@ -67,7 +67,7 @@ export class UpdateBuffer {
   }
 
   /** Forgets what waits for a pane that is about something else now. */
-  drop(part: ResourceName): void {
+  drop(part: Part): void {
     this.#latest.delete(part);
   }
 
@@ -102,7 +102,7 @@ export class UpdateBuffer {
   #flush(): void {
     const updates: Update[] = [...this.#latest.values()];
     for (const [nodeId, buckets] of this.#load) updates.push({ type: 'load', nodeId, buckets });
-    if (this.#events.length > 0) updates.push({ type: 'events', events: this.#recentEvents() });
+    if (this.#events.length > 0) updates.push({ type: 'events', value: this.#recentEvents() });
     this.#latest.clear();
     this.#load.clear();
     this.#events = [];

@@ -1,12 +1,6 @@
-import type { SessionsResult } from '../../client/kv-api.ts';
 import type { Line } from '../../terminal/styled-text.ts';
-import type { EventRow } from '../lists/events.ts';
-import type { KeysPage } from '../lists/keys.ts';
-import type { Leases } from '../lists/leases.ts';
-import type { RaftTail } from '../lists/peers.ts';
-import type { WatchedChanges } from '../lists/watched.ts';
 import type { Change } from './changes.ts';
-import type { ClusterState, Failure, Folder, KeyDetail, LoadBucket, NodeDetail } from './model.ts';
+import type { Failure, LoadBucket, Part, Parts } from './model.ts';
 import type { Moment } from './moments.ts';
 import type { DashboardState, Detail, Dialog, ListView, Notice, Purpose, View } from './state.ts';
 
@@ -27,37 +21,16 @@ export type Reducers = {
   ) => DashboardState;
 };
 
-/** The kinds of data that can fail on their own. */
-export type ResourceName =
-  | 'cluster'
-  | 'load'
-  | 'events'
-  | 'keys'
-  | 'folder'
-  | 'raft'
-  | 'changes'
-  | 'leases'
-  | 'sessions'
-  | 'nodeDetail'
-  | 'keyDetail';
+/** New data of a part. Load and events add to what is known, and all others replace it. */
+type Data = { [Type in Part]: { readonly type: Type; readonly value: Parts[Type] } }[Exclude<
+  Part,
+  'load'
+>];
 
 export type Update =
-  | { readonly type: 'cluster'; readonly cluster: ClusterState }
-  | {
-      readonly type: 'load';
-      readonly nodeId: string;
-      readonly buckets: readonly LoadBucket[];
-    }
-  | { readonly type: 'events'; readonly events: readonly EventRow[] }
-  | { readonly type: 'keys'; readonly page: KeysPage }
-  | { readonly type: 'folder'; readonly folder: Folder }
-  | { readonly type: 'raft'; readonly tail: RaftTail }
-  | { readonly type: 'changes'; readonly changes: WatchedChanges }
-  | { readonly type: 'leases'; readonly leases: Leases }
-  | { readonly type: 'sessions'; readonly sessions: SessionsResult }
-  | { readonly type: 'nodeDetail'; readonly detail: NodeDetail }
-  | { readonly type: 'keyDetail'; readonly detail: KeyDetail }
-  | { readonly type: 'failure'; readonly part: ResourceName; readonly failure: Failure }
+  | Data
+  | { readonly type: 'load'; readonly nodeId: string; readonly buckets: readonly LoadBucket[] }
+  | { readonly type: 'failure'; readonly part: Part; readonly failure: Failure }
   | { readonly type: 'connected' }
   | { readonly type: 'disconnected'; readonly reason: string; readonly retryAtMs: number };
 

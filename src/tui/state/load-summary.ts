@@ -64,9 +64,9 @@ export function loadSummary(
   nodeId: string | undefined,
   seconds: number,
 ): LoadSummary | undefined {
-  const series = [...(state.load.latest?.value.values() ?? [])]
-    .filter((one) => nodeId === undefined || one.nodeId === nodeId)
-    .map(({ buckets }) => buckets);
+  const series = [...(state.load.latest?.value ?? [])]
+    .filter(([id]) => nodeId === undefined || id === nodeId)
+    .map(([, buckets]) => buckets);
   const endSecond = endOf(series, Math.floor(shownAtMs(state) / 1000));
   if (endSecond === undefined) return undefined;
   const bySecond = windowOf(series, endSecond, seconds);

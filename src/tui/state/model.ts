@@ -1,12 +1,42 @@
+import type { mokv } from '../../api/gen/messages.js';
+import type { SessionsResult } from '../../client/kv-api.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
-import type { KeyEntry } from '../lists/keys.ts';
+import type { EventRow } from '../lists/events.ts';
+import type { KeyEntry, KeysPage } from '../lists/keys.ts';
+import type { Leases } from '../lists/leases.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
+import type { WatchedChanges } from '../lists/watched.ts';
 
 /**
  * The data of the dashboard. Times ending in `AtMs` are Unix milliseconds of this machine. Texts
  * are not escaped yet: only `printable` makes them safe to draw.
  */
+
+/** The kinds of data, each of which can fail on its own. */
+export interface Parts {
+  readonly cluster: ClusterState;
+  /** By the name of the node: its last 900 seconds, oldest first. Seconds without data are missing. */
+  readonly load: ReadonlyMap<string, readonly LoadBucket[]>;
+  readonly events: readonly EventRow[];
+  readonly keys: KeysPage;
+  /** The first entries of the selected folder. */
+  readonly folder: { readonly prefix: string; readonly entries: readonly KeyEntry[] };
+  /** The end of the leader's log, newest entry last. */
+  readonly raft: { readonly nodeId: string } & Pick<
+    mokv.v1.RaftLogResponse,
+    'firstIndex' | 'entries'
+  >;
+  readonly changes: WatchedChanges;
+  readonly leases: Leases;
+  readonly sessions: SessionsResult;
+  /** The details of what `ui.detail` names. */
+  readonly nodeDetail: { readonly id: string; readonly info: mokv.v1.NodeInfoResponse };
+  readonly keyDetail: KeyDetail;
+}
+
+export type Part = keyof Parts;
+export type Resources = { readonly [Name in Part]: Resource<Parts[Name]> };
 
 /** Data of one kind: the last that arrived, its age, and why no more arrives. */
 export interface Resource<Value> {
@@ -14,11 +44,11 @@ export interface Resource<Value> {
   readonly failure: Failure | undefined;
 }
 
-export type Failure =
-  /** The access rules refuse the request; `message` names subject, action and object. */
-  | { readonly type: 'denied'; readonly message: string }
-  /** `sinceMs` is the time of the first failure in a row, in Unix milliseconds. */
-  | { readonly type: 'failed'; readonly message: string; readonly sinceMs: number };
+export interface Failure {
+  /** `denied` is by the access rules. */
+  readonly type: 'denied' | 'failed';
+  readonly message: string;
+}
 
 /**
  * The cluster at one moment. The states are recorded, so that the user can step back. Ctrl-S saves
@@ -60,14 +90,6 @@ export interface Quorum {
   readonly canLose: number;
 }
 
-/**
- * The load of one node in each second, oldest first, at most 900. Seconds without data are missing.
- */
-export interface LoadSeries {
-  readonly nodeId: string;
-  readonly buckets: readonly LoadBucket[];
-}
-
 export interface LoadBucket {
   /** Unix seconds. */
   readonly second: number;
@@ -76,11 +98,6 @@ export interface LoadBucket {
   /** Only the kinds that occurred. */
   readonly operations: readonly OperationLoad[];
   readonly loopDelayUs: number;
-  readonly rssBytes: number;
-  readonly heapBytes: number;
-  readonly keys: number;
-  readonly watchEvents: number;
-  readonly cpuPermille: number;
 }
 
 export const operationKinds = ['set', 'get', 'delete', 'range', 'txn', 'watch', 'other'] as const;
@@ -93,11 +110,6 @@ export interface OperationLoad {
   readonly p50Us: number;
   readonly p99Us: number;
   readonly maxUs: number;
-}
-
-export interface Folder {
-  readonly prefix: string;
-  readonly entries: readonly KeyEntry[];
 }
 
 /** The details of one key. */
@@ -123,25 +135,4 @@ export interface KeyVersion {
   readonly change:
     | { readonly type: 'set'; readonly value: ValuePreview }
     | { readonly type: 'deleted' | 'expired' };
-}
-
-export interface NodeDetail {
-  readonly id: string;
-  /** With the commit. */
-  readonly version: string;
-  readonly nodeVersion: string;
-  readonly pid: number;
-  readonly logLevel: string;
-  readonly loopDelayP99Us: number;
-  readonly heapBytes: number;
-  readonly rssBytes: number;
-  /** Sorted by name. */
-  readonly configuration: readonly (readonly [name: string, value: string])[];
-  readonly certificates: readonly {
-    readonly use: string;
-    readonly subject: string;
-    readonly expiryMs: number;
-  }[];
-  /** Oldest line first. */
-  readonly log: readonly string[];
 }

@@ -61,7 +61,7 @@ export function timeOfRevisions(state: DashboardState): (revision: number) => nu
 
 /** Oldest first. Where the nodes do not say their revisions, the dashboard's own recordings do. */
 function timelineOf({ load, recordings }: DashboardState): readonly Point[] {
-  const series = [...(load.latest?.value.values() ?? [])].map(({ buckets }) =>
+  const series = [...(load.latest?.value.values() ?? [])].map((buckets) =>
     buckets.filter((bucket, at) => bucket.revision > 0 || (buckets[at + 1]?.revision ?? 0) > 0),
   );
   const [longest = []] = series.toSorted((left, right) => right.length - left.length);

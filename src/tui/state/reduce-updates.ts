@@ -1,8 +1,8 @@
 import type { EventRow } from '../lists/events.ts';
 import { delimiters, foldersOf, type KeyEntry, type KeysPage, standsFor } from '../lists/keys.ts';
-import type { ResourceName, Update } from './actions.ts';
+import type { Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
-import type { ClusterState, Failure, LoadBucket, LoadSeries, Resource } from './model.ts';
+import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
 import { type DashboardState, withList, withUi } from './state.ts';
 
 const limits = {
@@ -22,42 +22,27 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
     case 'cluster':
       return {
         ...state,
-        cluster: loaded(update.cluster, nowMs),
-        recordings: recorded(state.recordings, update.cluster),
+        cluster: loaded(update.value, nowMs),
+        recordings: recorded(state.recordings, update.value),
       };
     case 'load':
       return { ...state, load: loaded(withBuckets(state, update.nodeId, update.buckets), nowMs) };
     case 'events': {
       const before = state.events.latest?.value ?? [];
-      return { ...state, events: loaded(mergeEvents(before, update.events), nowMs) };
+      return { ...state, events: loaded(mergeEvents(before, update.value), nowMs) };
     }
     case 'keys':
-      return acceptsPage(state, update.page) ? withPage(state, update.page) : state;
-    case 'folder':
-      return { ...state, folder: loaded(update.folder, nowMs) };
-    case 'raft':
-      return unlessFrozen(state, 'raft', update.tail);
-    case 'changes':
-      return unlessFrozen(state, 'changes', update.changes);
-    case 'leases':
-      return unlessFrozen(state, 'leases', update.leases);
-    case 'sessions':
-      return unlessFrozen(state, 'sessions', update.sessions);
-    case 'nodeDetail':
-      return { ...state, nodeDetail: loaded(update.detail, nowMs) };
-    case 'keyDetail':
-      return { ...state, keyDetail: loaded(update.detail, nowMs) };
-    case 'failure': {
-      const part = {
-        ...state[update.part],
-        failure: failureSince(state[update.part], update.failure),
-      };
-      return { ...state, [update.part]: part };
-    }
+      return acceptsPage(state, update.value) ? withPage(state, update.value) : state;
+    case 'failure':
+      return { ...state, [update.part]: { ...state[update.part], failure: update.failure } };
     case 'connected':
       return state.connection.type === 'live' ? state : { ...state, connection: { type: 'live' } };
     case 'disconnected':
       return { ...state, connection: stale(state, update) };
+    default:
+      return isHeld(state, update.type)
+        ? state
+        : { ...state, [update.type]: loaded(update.value, nowMs) };
   }
 }
 
@@ -65,14 +50,10 @@ function loaded<Value>(value: Value, atMs: number): Resource<Value> {
   return { latest: { value, atMs }, failure: undefined };
 }
 
-/** A frozen screen takes only the first answer for a pane. */
-function unlessFrozen<Part extends ResourceName>(
-  state: DashboardState,
-  part: Part,
-  value: NonNullable<DashboardState[Part]['latest']>['value'],
-): DashboardState {
-  if (state.ui.position.type === 'frozen' && state[part].latest !== undefined) return state;
-  return { ...state, [part]: loaded(value, state.nowMs) };
+/** A frozen screen takes only the first answer for a list. */
+function isHeld(state: DashboardState, part: Part): boolean {
+  const isList = ['raft', 'changes', 'leases', 'sessions'].includes(part);
+  return isList && state.ui.position.type === 'frozen' && state[part].latest !== undefined;
 }
 
 /** When the selected key is gone, the one that takes its place is selected. */
@@ -119,20 +100,14 @@ function withBuckets(
   { load }: DashboardState,
   nodeId: string,
   buckets: readonly LoadBucket[],
-): ReadonlyMap<string, LoadSeries> {
-  const before = load.latest?.value ?? new Map<string, LoadSeries>();
-  const own = before.get(nodeId)?.buckets ?? [];
-  const all = [...own];
-  for (const bucket of buckets) {
-    if (bucket.second > (all.at(-1)?.second ?? 0)) all.push(bucket);
-  }
-  const newest = all.at(-1)?.second ?? 0;
-  const kept = all.filter(({ second }) => second > newest - limits.bucketsMax);
-  const others = [...before].filter(
-    ([id, series]) =>
-      id !== nodeId && (series.buckets.at(-1)?.second ?? 0) > newest - limits.bucketsMax,
-  );
-  return new Map([...others, [nodeId, { nodeId, buckets: kept }]]);
+): Parts['load'] {
+  const all = new Map(load.latest?.value);
+  const own = [...(all.get(nodeId) ?? [])];
+  for (const bucket of buckets) if (bucket.second > (own.at(-1)?.second ?? 0)) own.push(bucket);
+  const newest = own.at(-1)?.second ?? 0;
+  const isKept = ({ second }: LoadBucket): boolean => second > newest - limits.bucketsMax;
+  all.set(nodeId, own.filter(isKept));
+  return new Map([...all].filter(([, series]) => series.some(isKept)));
 }
 
 /** While the screen is frozen, the keys pane is only filled after a new request. */
@@ -140,11 +115,6 @@ function acceptsPage({ ui, keys }: DashboardState, { query }: KeysPage): boolean
   if (ui.position.type === 'live') return true;
   const shown = keys.latest?.value.query;
   return JSON.stringify(shown) !== JSON.stringify(query);
-}
-
-function failureSince({ failure }: Resource<unknown>, next: Failure): Failure {
-  if (next.type !== 'failed' || failure?.type !== 'failed') return next;
-  return { ...next, sinceMs: failure.sinceMs };
 }
 
 function stale(

@@ -1,39 +1,22 @@
-import type { SessionsResult } from '../../client/kv-api.ts';
 import type { Line } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
-import type { EventRow } from '../lists/events.ts';
-import type { KeysAnchor, KeysPage } from '../lists/keys.ts';
-import type { Leases } from '../lists/leases.ts';
-import type { RaftTail } from '../lists/peers.ts';
-import type { WatchedChanges, WatchQuery } from '../lists/watched.ts';
+import type { KeysAnchor } from '../lists/keys.ts';
+import type { WatchQuery } from '../lists/watched.ts';
 import type { Change } from './changes.ts';
-import type { ClusterState, Folder, KeyDetail, LoadSeries, NodeDetail, Resource } from './model.ts';
+import type { ClusterState, Resource, Resources } from './model.ts';
 
 const limits = { noticeMs: 5000 } as const;
 
 /** The whole state of the dashboard. Only the reducer in store.ts changes it. */
-export interface DashboardState {
+export interface DashboardState extends Resources {
   /** The time of the last update in Unix milliseconds. Ages are relative to it. */
   readonly nowMs: number;
   readonly setup: Setup;
   readonly connection: ConnectionState;
-  readonly cluster: Resource<ClusterState>;
+
   /** States of the last 15 minutes, oldest first, at most one for each second. */
   readonly recordings: readonly ClusterState[];
-  /** By the name of the node. */
-  readonly load: Resource<ReadonlyMap<string, LoadSeries>>;
-  readonly events: Resource<readonly EventRow[]>;
-  readonly keys: Resource<KeysPage>;
-  /** The first entries of the selected folder. */
-  readonly folder: Resource<Folder>;
-  readonly raft: Resource<RaftTail>;
-  readonly changes: Resource<WatchedChanges>;
-  readonly leases: Resource<Leases>;
-  readonly sessions: Resource<SessionsResult>;
-  /** The details of what `ui.detail` names. */
-  readonly nodeDetail: Resource<NodeDetail>;
-  readonly keyDetail: Resource<KeyDetail>;
   readonly ui: UiState;
 }
 

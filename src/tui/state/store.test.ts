@@ -34,7 +34,7 @@ describe('what arrives', () => {
     let later = state;
     for (let ms = 500; ms <= 1_000_000; ms += 500) {
       const nowMs = exampleNowMs + ms;
-      later = arrive(later, nowMs, [{ type: 'cluster', cluster: clusterAt(nowMs) }]);
+      later = arrive(later, nowMs, [{ type: 'cluster', value: clusterAt(nowMs) }]);
     }
     const times = later.recordings.map(({ atMs }) => atMs);
     expect(times.length).toBe(901);
@@ -43,15 +43,13 @@ describe('what arrives', () => {
   });
 
   it('keeps what a pane shows when no more comes, until something comes', () => {
-    const failure = { type: 'failed', message: 'no leader', sinceMs: exampleNowMs } as const;
+    const failure = { type: 'failed', message: 'no leader' } as const;
     const failed = arrive(state, exampleNowMs, [{ type: 'failure', part: 'keys', failure }]);
     expect(failed.keys).toEqual({ ...state.keys, failure });
-    const again = arrive(failed, exampleNowMs + 9000, [
-      { type: 'failure', part: 'keys', failure: { ...failure, sinceMs: exampleNowMs + 9000 } },
-    ]);
-    expect(again.keys.failure).toEqual(failure);
     const page = state.keys.latest?.value as KeysPage;
-    expect(arrive(again, exampleNowMs, [{ type: 'keys', page }]).keys.failure).toBeUndefined();
+    expect(
+      arrive(failed, exampleNowMs, [{ type: 'keys', value: page }]).keys.failure,
+    ).toBeUndefined();
   });
 
   it('tells since when the connection is gone from the last cluster on', () => {
@@ -71,14 +69,14 @@ describe('what arrives', () => {
 
   it('adds seconds of load once, and drops those older than 15 minutes and nodes that are gone', () => {
     const load = state.load.latest?.value;
-    const [first] = load?.get('n1')?.buckets ?? [];
+    const [first] = load?.get('n1') ?? [];
     const second = Math.floor(exampleNowMs / 1000) + 890;
     if (first === undefined) throw new Error('the example has load');
     const bucket = { ...first, second };
     const later = arrive(state, exampleNowMs, [
       { type: 'load', nodeId: 'n1', buckets: [first, bucket, bucket] },
     ]);
-    const series = later.load.latest?.value.get('n1')?.buckets ?? [];
+    const series = later.load.latest?.value.get('n1') ?? [];
     expect(series.length).toBe(11);
     const muchLater = arrive(later, exampleNowMs, [
       { type: 'load', nodeId: 'n3', buckets: [{ ...bucket, second: second + 900 }] },
@@ -100,7 +98,7 @@ describe('freezing', () => {
   it('shows the moment while the present is recorded, and steps between recordings', () => {
     const frozen = played(state, { type: 'freezeToggled' });
     const later = arrive(frozen, exampleNowMs + 5000, [
-      { type: 'cluster', cluster: clusterAt(exampleNowMs + 5000, { term: 9 }) },
+      { type: 'cluster', value: clusterAt(exampleNowMs + 5000, { term: 9 }) },
     ]);
     expect(shownCluster(later)?.term).toBe(7);
     const back = played(later, { type: 'stepped', by: -1 });
@@ -116,7 +114,7 @@ describe('freezing', () => {
     const back = played(state, { type: 'stepped', by: -1 });
     expect(listOf(back, 'events').ids.length).toBeLessThan(listOf(state, 'events').ids.length);
     const page = { ...(state.keys.latest?.value as KeysPage), revision: 99 };
-    expect(arrive(back, exampleNowMs, [{ type: 'keys', page }]).keys).toBe(back.keys);
+    expect(arrive(back, exampleNowMs, [{ type: 'keys', value: page }]).keys).toBe(back.keys);
   });
 
   it('sorts and selects as ever', () => {
@@ -178,7 +176,7 @@ describe('keys', () => {
       ...{ value: undefined, changedAtMs: undefined },
     }));
     const page = { query, entries, more: true, earlier: false, revision: 1, total: 9, ...change };
-    return arrive(from, exampleNowMs, [{ type: 'keys', page }]);
+    return arrive(from, exampleNowMs, [{ type: 'keys', value: page }]);
   }
 
   it('of a prefix replace those above it; leaving selects the prefix that was left', () => {
@@ -187,7 +185,7 @@ describe('keys', () => {
     expect(selectedEntry(inside)).toBeUndefined();
     const outside = played(withPage(inside, ['cfg/a']), { type: 'dismissed' });
     const page = state.keys.latest?.value as KeysPage;
-    const back = arrive(outside, exampleNowMs, [{ type: 'keys', page }]);
+    const back = arrive(outside, exampleNowMs, [{ type: 'keys', value: page }]);
     expect(selectedEntry(back)).toMatchObject({ type: 'group', prefix: 'cfg/' });
   });
 
@@ -307,7 +305,7 @@ describe('panes', () => {
     const detail = { type: 'key', key: 'a', format: 'auto', scroll: 0 } as const;
     const known = { key: 'a', item: undefined, history: [] };
     const opened = played(state, { type: 'detailOpened', detail });
-    const heard = arrive(opened, exampleNowMs, [{ type: 'keyDetail', detail: known }]);
+    const heard = arrive(opened, exampleNowMs, [{ type: 'keyDetail', value: known }]);
     expect(heard.keyDetail.latest?.value).toEqual(known);
     const other = played(heard, { type: 'detailOpened', detail: { ...detail, key: 'b' } });
     expect(other.keyDetail.latest).toBeUndefined();

@@ -47,7 +47,7 @@ describe('snapshotText', () => {
         if (node === undefined) return;
         const nodes = [{ ...node, id: text, problem: text, version: text }];
         const cluster = { ...exampleCluster, nodes, alarms: [text] };
-        const hostile = arrive(state, exampleNowMs, [{ type: 'cluster', cluster }]);
+        const hostile = arrive(state, exampleNowMs, [{ type: 'cluster', value: cluster }]);
         for (const line of snapshotText(hostile, width)) {
           expect(widthOf(line)).toBeLessThanOrEqual(width);
           expect(line).not.toMatch(/\p{Cc}/u);
@@ -146,10 +146,10 @@ describe('changeLines', () => {
     const nowMs = exampleNowMs + 4000;
     const later = arrive(state, nowMs, [
       { type: 'disconnected', reason: 'refused', retryAtMs: nowMs },
-      { type: 'cluster', cluster },
+      { type: 'cluster', value: cluster },
       {
         type: 'events',
-        events: [
+        value: [
           {
             id: 'x',
             timeMs: nowMs,

@@ -1,3 +1,4 @@
+import { mokv } from '../../../src/api/gen/messages.js';
 import type { ValuePreview } from '../../../src/terminal/value-preview.ts';
 import type { EventRow } from '../../../src/tui/lists/events.ts';
 import type { KeyEntry } from '../../../src/tui/lists/keys.ts';
@@ -35,14 +36,14 @@ export function exampleDashboard({
     { type: 'connected' },
     {
       type: 'cluster',
-      cluster: { ...exampleCluster, atMs: exampleNowMs - 30_000, commitIndex: 47_100 },
+      value: { ...exampleCluster, atMs: exampleNowMs - 30_000, commitIndex: 47_100 },
     },
   ]);
   return arrive(earlier, exampleNowMs, [
-    { type: 'cluster', cluster: exampleCluster },
+    { type: 'cluster', value: exampleCluster },
     { type: 'load', nodeId: 'n1', buckets: exampleBuckets(412) },
     { type: 'load', nodeId: 'n2', buckets: exampleBuckets(3) },
-    { type: 'events', events: exampleEvents },
+    { type: 'events', value: exampleEvents },
     ...keysUpdate(earlier),
   ]);
 }
@@ -62,8 +63,8 @@ export function keysUpdate(state: DashboardState): readonly Update[] {
   const entries = exampleEntries.map((entry) =>
     entry.type === 'key' && query.values === 'hidden' ? { ...entry, value: undefined } : entry,
   );
-  const page = { query, entries, more: false, earlier: false, revision: 48_213, total: 20_114 };
-  return [{ type: 'keys', page }];
+  const page = { query, entries, more: false, earlier: false, total: 20_114 };
+  return [{ type: 'keys', value: page }];
 }
 
 const aliveNode: NodeRow = {
@@ -228,7 +229,7 @@ const exampleLease = {
 export const exampleDetails: readonly Update[] = [
   {
     type: 'raft',
-    tail: {
+    value: {
       nodeId: 'n1',
       firstIndex: 40_001,
       entries: Array.from({ length: 20 }, (_, at) => ({
@@ -243,7 +244,7 @@ export const exampleDetails: readonly Update[] = [
   },
   {
     type: 'changes',
-    changes: {
+    value: {
       rows: [
         {
           revision: 48_213,
@@ -273,7 +274,7 @@ export const exampleDetails: readonly Update[] = [
   },
   {
     type: 'leases',
-    leases: {
+    value: {
       leases: [exampleLease],
       locks: [
         {
@@ -301,35 +302,34 @@ export const exampleDetails: readonly Update[] = [
   },
   {
     type: 'sessions',
-    sessions: {
+    value: {
       sessions: [{ user: 'batch', client: 'c-1', lastSequence: 412, answers: 2, idleMs: 3000 }],
       total: 1,
     },
   },
   {
     type: 'nodeDetail',
-    detail: {
+    value: {
       id: 'n1',
-      version: '1.2.0',
-      nodeVersion: 'v24.21.0',
-      pid: 4242,
-      logLevel: 'info',
-      loopDelayP99Us: 4200,
-      heapBytes: 40 * 1024 * 1024,
-      rssBytes: 84 * 1024 * 1024,
-      configuration: [
-        ['node-name', 'n1'],
-        ['rpc-port', '8400'],
-      ],
-      certificates: [
-        { use: 'server', subject: 'CN=n1', expiryMs: exampleNowMs + 21.5 * 86_400_000 },
-      ],
-      log: ['12:01:02 became the leader of term 7', '12:03:39 n3 does not answer \x1b[31m'],
+      info: new mokv.v1.NodeInfoResponse({
+        version: '1.2.0',
+        nodeVersion: 'v24.21.0',
+        pid: 4242,
+        logLevel: 'info',
+        loopDelayP99Us: 4200,
+        heapBytes: 40 * 1024 * 1024,
+        rssBytes: 84 * 1024 * 1024,
+        configuration: { 'rpc-port': '8400', 'node-name': 'n1' },
+        certificates: [
+          { use: 'server', subject: 'CN=n1', expiryMs: exampleNowMs + 21.5 * 86_400_000 },
+        ],
+        log: ['12:01:02 became the leader of term 7', '12:03:39 n3 does not answer \x1b[31m'],
+      }),
     },
   },
   {
     type: 'keyDetail',
-    detail: {
+    value: {
       key: 'lock\n',
       item: {
         value: previewOf('{"owner":"n1","of":[1,2]}'),
@@ -372,11 +372,6 @@ function exampleBuckets(perSecond: number): readonly LoadBucket[] {
           : []),
       ],
       loopDelayUs: 4200,
-      rssBytes: 84 * 1024 * 1024,
-      heapBytes: 40 * 1024 * 1024,
-      keys: 20_114,
-      watchEvents: 0,
-      cpuPermille: 120,
     };
   });
 }
@@ -399,7 +394,6 @@ function exampleKey(
     type: 'key',
     key,
     revision,
-    version: 2,
     expiresAtMs,
     leaseId: 0,
     value: previewOf(text),
