@@ -96,7 +96,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.shows('▸a ');
     await at.type(`T1h\r${confirm}`);
     await at.shows('59m');
-    await at.type('e');
+    await at.type('e\r');
     expect(await at.shows(' edited ')).not.toContain('FROZEN');
     await at.type('\r');
     expect(await at.shows('Last versions')).toMatch(/rev \d+ +edited.*rev \d+ +first/s);

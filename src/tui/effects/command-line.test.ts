@@ -7,6 +7,7 @@ import {
 } from '../../../test/support/tui/example-dashboard.ts';
 import {
   type ExampleScreen,
+  exampleShell,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
 import { withUi } from '../state/state.ts';
@@ -59,6 +60,22 @@ it('stops a command on Ctrl-C, and runs the next one after it', async () => {
   expect(await at.shows('output of get a')).toMatch(/> stream +stopped/);
 });
 
+it('lets no command wait for the cost of a change that was cancelled', async () => {
+  const state = at.store.getState();
+  await at.end();
+  const shell = exampleShell([]);
+  at = await startExampleScreen(state, {
+    shell: {
+      ...shell,
+      run: (line, terminal) => shell.run(line.includes('--dry-run') ? 'stream' : line, terminal),
+    },
+  });
+  await at.press('Wd');
+  await at.shows('asking what it would cost');
+  await at.press('\r:get a\r');
+  expect(await at.shows('output of get a')).not.toContain('output of stream');
+});
+
 it.each([
   ['y\r', 'you said "y"'],
   ['\x03', 'you said ""'],
@@ -69,7 +86,7 @@ it.each([
   expect(await at.shows(said)).toMatch(/^┃ > /m);
 });
 
-it.each(['get greeting', 'set a 1', 'delete scr', 'list'])(
+it.each(['get greeting', 'set a 1', 'delete scr', 'list', 'edit other'])(
   'takes %j also when it is typed into a pane',
   async (line) => {
     await at.press('Wjj', `${line}\r`);
@@ -84,6 +101,7 @@ it.each([
   'node info\rx\r\t\r',
   'copy d\t\r',
   'T5m\ry\r',
+  'events\r',
   '1txn\t\r',
   '1x\r\t\r',
 ])('lets %j in a pane change nothing', async (text) => {

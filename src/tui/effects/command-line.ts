@@ -28,6 +28,8 @@ export class CommandLine {
   /** Settles when the last line that was entered has run. */
   #queue: Promise<unknown> = Promise.resolve();
   #running: AbortController | undefined;
+  /** Of the last question for the cost of a change. */
+  #costing: AbortController | undefined;
   /** Takes the next line while the running command asks. */
   #answer: ((line: string) => void) | undefined;
   /** `typed` is what the user had typed before going back to the entry at `index`. */
@@ -67,12 +69,10 @@ export class CommandLine {
     const { cost: line } = change;
     if (line === undefined) return;
     const cost: Line[] = [];
-    await this.#inTurn(() =>
-      shell.run(
-        line,
-        this.#terminal((one) => void cost.push(one)),
-      ),
-    );
+    const costing = new AbortController();
+    const asked = this.#inTurn(() => shell.run(line, this.#terminal(cost, costing.signal)));
+    this.#costing = costing;
+    await asked;
     store.dispatch({ type: 'costReceived', change, cost });
   }
 
@@ -87,6 +87,7 @@ export class CommandLine {
   }
 
   stop(): void {
+    this.#costing?.abort('SIGINT');
     this.#running?.abort('SIGINT');
     this.#answer?.('');
   }
@@ -158,19 +159,20 @@ export class CommandLine {
   }
 
   #inTurn(run: () => Promise<number>): Promise<number> {
+    // Its dialog is closed, and without a leader it would hold up this line.
+    this.#costing?.abort('SIGINT');
     const ran = this.#queue.then(run);
     this.#queue = Promise.allSettled([ran]);
     return ran;
   }
 
-  #terminal(onLine: LineTerminal['onLine']): LineTerminal {
-    const { store, signal } = this.#options;
-    const state = store.getState();
+  #terminal(lines: Line[], signal: AbortSignal): LineTerminal {
+    const state = this.#options.store.getState();
     return {
       columns: consoleColumns(state),
       readOnlyHint: refusalOfCommands(state),
       signal,
-      onLine,
+      onLine: (line) => void lines.push(line),
     };
   }
 
@@ -213,8 +215,7 @@ export class CommandLine {
       // Ink draws the line first, which is no part of the time that the command takes.
       await this.#control.drawn();
       return await shell.run(line, {
-        ...this.#terminal((one) => void waiting.push(one)),
-        signal,
+        ...this.#terminal(waiting, signal),
         ask,
         onAttempt: (attempt) => route.add(attempt),
         lend: (work) => this.#control.lend(work).finally(() => route.restart()),

@@ -1,6 +1,5 @@
 import type { UiAction } from '../state/actions.ts';
 import type { Change } from '../state/changes.ts';
-import type { DashboardState } from '../state/state.ts';
 
 /** What a key does: it changes the state, or has an effect outside of it. */
 export type KeyAction = UiAction | { readonly type: 'effect'; readonly effect: Effect };
@@ -22,9 +21,4 @@ export function effect(wanted: Effect): KeyAction {
 
 export function propose(change: Change): KeyAction {
   return effect({ type: 'propose', change });
-}
-
-/** To save in an editor is answer enough, except in production. */
-export function openEditor({ setup }: DashboardState, change: Change): KeyAction {
-  return effect({ type: setup.isProduction ? 'propose' : 'make', change });
 }

@@ -306,7 +306,7 @@ describe('keys', () => {
 
   it('lend the terminal to one editor, however often they ask for it', async () => {
     const at = await onGreeting();
-    await at.press('ee');
+    await at.press('e\re\r');
     await at.shows('output of edit greeting');
     expect(at.asked).toEqual(['run edit greeting']);
     expect(at.terminal.stdout.written).toContain('\x1b[?1049l');

@@ -4,7 +4,7 @@ import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
 import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
 import { consoleTop } from '../state/reduce-console.ts';
 import type { DashboardState, Prompt } from '../state/state.ts';
-import { effect, type KeyAction, openEditor, propose } from './key-action.ts';
+import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
 
 const limits = { charactersMax: 16_384 } as const;
@@ -109,7 +109,7 @@ function acceptActions(state: DashboardState, prompt: Prompt): readonly KeyActio
     case 'value': {
       const { key, revision } = purpose;
       // An empty value must be meant: it is set in the editor, or with `set KEY ''`.
-      if (text === '') return [accepted, openEditor(state, { ...editKey(key), made: key })];
+      if (text === '') return [accepted, propose({ ...editKey(key), made: key })];
       return [accepted, propose(setKey(key, text, revision))];
     }
     case 'copy':

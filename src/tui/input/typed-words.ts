@@ -4,7 +4,8 @@ import type { DashboardState } from '../state/state.ts';
 const limits = { betweenLettersMs: 1000 } as const;
 
 /** What their first letters do in a pane can be taken back. */
-const commands = 'get set delete list ls put rm watch status help history lease member'.split(' ');
+const commands =
+  'get set delete list edit exists ls put rm watch status help history lease member'.split(' ');
 
 /** Notices a command that is typed while a pane has the focus, as a new user will do, by its first two letters. */
 export class TypedWords {

@@ -10,7 +10,7 @@ import {
 import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
 import { keysQuery, refusalOfChanges } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
-import { effect, type KeyAction, openEditor, propose } from './key-action.ts';
+import { effect, type KeyAction, propose } from './key-action.ts';
 import { selectedKey, selectedNode, selectFirst } from './selection.ts';
 
 type ActionOf = (state: DashboardState) => KeyAction;
@@ -24,7 +24,7 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
       text: keysQuery(state).prefix,
     }),
   ],
-  ['e', onKey((key, state) => openEditor(state, editKey(key)))],
+  ['e', onKey((key) => propose(editKey(key)))],
   ['i', onKey((key) => effect({ type: 'editInLine', key }))],
   ['C', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'copy', key }, text: key }))],
   ['R', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'rename', key }, text: key }))],
@@ -43,10 +43,10 @@ export function writeActions(state: DashboardState, key: string): readonly KeyAc
   return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
 }
 
-function onKey(actionOf: (key: string, state: DashboardState) => KeyAction): ActionOf {
+function onKey(actionOf: (key: string) => KeyAction): ActionOf {
   return (state) => {
     const key = selectedKey(state);
-    return key === undefined ? selectFirst('a key') : actionOf(key, state);
+    return key === undefined ? selectFirst('a key') : actionOf(key);
   };
 }
 

@@ -101,7 +101,10 @@ function Question(
       <Box marginTop={1} columnGap={2} flexWrap="wrap">
         <Text inverse={choice === 'cancel'}>[ Cancel ]</Text>
         <Text inverse={choice === 'confirm'}>[ {verb} ]</Text>
-        {sentence(isProduction ? '' : 'Right, then Enter does it', 'dim')}
+        {sentence(
+          isProduction ? '' : `${choice === 'cancel' ? 'Right, then ' : ''}Enter does it`,
+          'dim',
+        )}
       </Box>
     </>
   );

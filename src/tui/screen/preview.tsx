@@ -4,6 +4,7 @@ import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { formatOf, valueLines } from '../../terminal/value-lines.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
+import { failureText } from '../header.ts';
 import { type KeyEntry, nameOf } from '../lists/keys.ts';
 import { folderList, selectedEntry } from '../state/lists.ts';
 import { showsValues } from '../state/selectors.ts';
@@ -39,8 +40,13 @@ export function Preview({ state, area }: PaneProps): ReactNode {
         lines={showsValues(state) ? lines : hiddenValue}
       />
     );
+  const failure = failureText(state.folder, state);
   return (
-    <Pane area={area} title={title} foot={foot}>
+    <Pane
+      area={area}
+      title={title}
+      foot={failure ? <Row line={plain(` ${failure} `, 'bad')} width={width} /> : foot}
+    >
       <Table
         list={folderList(state, entry.prefix)}
         width={width}

@@ -62,7 +62,7 @@ export function followFolder(
   return (signal) =>
     poll(context, 'folder', signal, async () => {
       const row = JSON.stringify(selectedEntry(context.stateOf()));
-      if (row === shownRow) return;
+      if (row === shownRow && context.stateOf().folder.failure === undefined) return;
       const { entries } = await readKeys(context.client, query, signal, 2 * rows);
       if (signal.aborted) return;
       context.updates.add(

@@ -10,6 +10,8 @@ export interface Change {
   readonly cost?: string | undefined;
   /** The key that is selected afterwards. */
   readonly made?: string | undefined;
+  /** Nothing changes until the user saves there, so Enter alone confirms. */
+  readonly opensEditor?: boolean;
 }
 
 /** With a revision the key must still have it, and keeps its time to live. Without one it must be new. */
@@ -24,7 +26,7 @@ export function setKey(key: string, value: string, revision: number | undefined)
 }
 
 export function editKey(key: string): Change {
-  return { title: `Edit ${key}`, command: line('edit', key) };
+  return { title: `Edit ${key}`, command: line('edit', key), opensEditor: true };
 }
 
 export function moveKey(verb: 'copy' | 'rename', key: string, to: string): Change {

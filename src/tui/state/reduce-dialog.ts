@@ -11,7 +11,7 @@ export const dialogReducers = {
   },
   changeProposed: (state, { change }) => {
     // In production, the typed name of the cluster is the answer.
-    const choice = state.setup.isProduction ? 'confirm' : 'cancel';
+    const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : 'cancel';
     return withUi(state, {
       dialog: { type: 'confirm', change, cost: undefined, typed: '', choice },
       notice: undefined,

@@ -78,7 +78,7 @@ function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
 }
 
 /** `failover` finds n1 gone, `many` prints 50 lines, `stream` runs until it is stopped, and `ask` asks. */
-function exampleShell(asked: string[]): ScreenOptions['shell'] {
+export function exampleShell(asked: string[]): ScreenOptions['shell'] {
   const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
     history: { entries, add: async (line) => void entries.unshift(line) },
