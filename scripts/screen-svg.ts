@@ -72,7 +72,7 @@ function runsOf(screen: Terminal, row: number): readonly Run[] {
     const next = screen.buffer.active.getLine(row)?.getCell(column);
     const last = runs.at(-1);
     if (next === undefined) break;
-    if (last !== undefined && styleOf(last.first) === styleOf(next))
+    if (last !== undefined && styleOf(last.first) === styleOf(next) && arms[last.text] !== 'ud')
       last.text += next.getChars() || ' ';
     else runs.push({ column, first: next, text: next.getChars() || ' ' });
   }

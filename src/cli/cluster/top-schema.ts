@@ -73,7 +73,7 @@ export function dashboardSchema({ z, unixMs }: SchemaParts) {
       })
       .nullable()
       .describe('of all nodes together'),
-    events: z.array(event).describe('newest first, at most 10'),
+    events: z.array(event).describe('newest first, at most 15'),
     denied: z
       .array(z.enum(['cluster', 'load', 'events']))
       .describe('what the access control list keeps from you'),

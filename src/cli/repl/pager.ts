@@ -1,7 +1,16 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
+import { formatsOf } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { runChild, takingCtrlC } from '../keys/run-child.ts';
+
+const pagedCommands = 'get list history ttl diff export events schema help'.split(' ');
+
+/** Whether the output of a command is text that may be long, and that ends by itself. */
+export function isPaged(name: string, { argv, environment }: CommandContext): boolean {
+  const follows = name === 'events' && argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
+  return pagedCommands.includes(name) && !follows && !formatsOf(argv, environment).includes('raw');
+}
 
 /** Whether the text leaves a row of the window for the prompt. */
 export function fitsWindow(text: Buffer, { rows, columns }: OutputStream): boolean {

@@ -1,4 +1,4 @@
-import { Readable, Writable } from 'node:stream';
+import { Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import {
   type ResolvedConnection,
@@ -17,6 +17,7 @@ import { exitCodeOfSignal } from '../exit-codes.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import { History, historyPath } from './history.ts';
+import { noInput } from './no-input.ts';
 import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
 
@@ -73,7 +74,8 @@ class ConsoleShell implements CommandShell {
         ...outer,
         ...{ environment, stdout: this.#stdout, stderr: this.#stderr },
         get stdin() {
-          return noInput();
+          // As a terminal, it lets commands ask.
+          return Object.assign(noInput('there is no input in here'), { isTTY: true });
         },
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
       },
@@ -167,18 +169,6 @@ function connectAhead(context: CommandContext): () => Promise<unknown> {
     stop.abort();
     return ended;
   };
-}
-
-/** A command would take an empty input for an empty value. As a terminal, it also lets commands ask. */
-function noInput(): CommandContext['stdin'] {
-  const stdin = new Readable({
-    read() {
-      this.destroy(
-        new MokvError('USAGE', 'there is no input in here', { hint: 'give a value or a file' }),
-      );
-    },
-  });
-  return Object.assign(stdin, { isTTY: true });
 }
 
 /** A history that cannot be read is no reason to show no dashboard; `mokv repl` says what is wrong with it. */

@@ -1,10 +1,10 @@
-import { Readable } from 'node:stream';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { reportError } from '../report-error.ts';
+import { noInput } from './no-input.ts';
 import type { ScriptText } from './run-script.ts';
 import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
@@ -30,7 +30,12 @@ export async function runShell(
     return runInteractive(context, home);
   }
   const lines = untilAborted(stdin, context.signal);
-  return runScriptIn({ ...context, stdin: scriptStdin() }, lines, { continues, home });
+  // A command that read stdin would consume the commands after it.
+  const taken = noInput(
+    'there is no value, and stdin holds the commands',
+    'give it as in: set KEY VALUE or set KEY @file',
+  );
+  return runScriptIn({ ...context, stdin: taken }, lines, { continues, home });
 }
 
 /** Ends at the signal, even if the other end of stdin neither writes nor closes it. */
@@ -82,21 +87,5 @@ async function openSession(context: CommandContext, home: HostPort | undefined):
     isInteractive: false,
     saveSettings: async () => undefined,
     clearScreen: () => undefined,
-  });
-}
-
-/**
- * The stdin of commands that came through stdin. A command that read it would consume the commands
- * after it.
- */
-function scriptStdin(): Readable {
-  return new Readable({
-    read() {
-      this.destroy(
-        new MokvError('USAGE', 'there is no value, and stdin holds the commands', {
-          hint: 'give it as in: set KEY VALUE or set KEY @file',
-        }),
-      );
-    },
   });
 }

@@ -1,6 +1,5 @@
 import { createReadStream } from 'node:fs';
 import { resolve } from 'node:path';
-import { Readable } from 'node:stream';
 import {
   type ResolvedConnection,
   resolveConnection,
@@ -36,6 +35,8 @@ import { reportError } from '../report-error.ts';
 import { run } from '../run.ts';
 import { HeldOutput, type OutputFile, openOutputFile, SeparatedOutput } from './command-output.ts';
 import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
+import { noInput } from './no-input.ts';
+import { isPaged } from './pager.ts';
 import { type Pipe, pipeAtTerminal, runPipe } from './pipe.ts';
 import { runScript, type ScriptText } from './run-script.ts';
 import type { Settings } from './settings.ts';
@@ -50,19 +51,6 @@ const limits = {
 } as const;
 
 const existsAnswers: Readonly<Record<number, string>> = { 0: 'yes\n', 3: 'no\n' };
-
-/** Commands whose output may be long, and that end by themselves unless they are told to follow. */
-const pagedCommands = [
-  'get',
-  'list',
-  'history',
-  'ttl',
-  'diff',
-  'export',
-  'events',
-  'schema',
-  'help',
-];
 
 /** What a shell can do with its terminal. Both return the exit code of `work`. */
 interface OwnTerminal {
@@ -155,7 +143,7 @@ export class Session implements Shell {
       commands: context.commands.filter((entry) => this.#offers(entry)),
       environment,
       // The keyboard belongs to the program behind a pipe, so nobody could answer a question.
-      ...(this.#pipe && { stdin: noKeyboard() }),
+      ...(this.#pipe && { stdin: noInput('a command before | has no input') }),
       ...((this.#pipe ?? this.#file)?.output ?? this.#screen).forCommand(this.#signal, isRaw),
       clients: this.clients,
     };
@@ -361,12 +349,8 @@ export class Session implements Shell {
 
   async #runNamed(name: string, context: CommandContext): Promise<number> {
     const terminal = this.#terminal;
-    const follows =
-      name === 'events' && context.argv.some((word) => /^(-[a-z]*f|--follow)/.test(word));
-    const isRaw = formatsOf(context.argv, context.environment).includes('raw');
-    const isPaged =
-      this.settings.pager === 'on' && pagedCommands.includes(name) && !follows && !isRaw;
-    const page = isPaged ? terminal?.page : undefined;
+    const page =
+      this.settings.pager === 'on' && isPaged(name, context) ? terminal?.page : undefined;
     if (terminal === undefined || !(page || name === 'edit')) return run(context);
     let awayAt = performance.now();
     const exit = page
@@ -449,18 +433,6 @@ export class Session implements Shell {
     await this.redirect(undefined);
     await this.clients.close();
   }
-}
-
-function noKeyboard(): Readable {
-  return new Readable({
-    read() {
-      this.destroy(
-        new MokvError('USAGE', 'a command before | has no input', {
-          hint: 'give a value or a file',
-        }),
-      );
-    },
-  });
 }
 
 function elapsedText(ms: number): string {

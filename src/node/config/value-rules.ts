@@ -10,6 +10,7 @@ import {
   parsePort,
 } from '../../shared/host-port.ts';
 import { isNodeName, nodeNameRule } from '../../shared/names.ts';
+import { millisecondsOf } from '../../shared/quantity.ts';
 
 /**
  * Checks the text of a key and converts it to its value. The same rule applies to flags, environment variables and the
@@ -291,18 +292,9 @@ const limits = {
   backupIntervalMsMax: 24 * 86_400_000,
 } as const;
 
-const unitMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
 /** The milliseconds of a time such as `10m`; 0 for any other text. */
 export function durationMsOf(text: string): number {
-  const [, digits = '', unit = ''] = /^(\d{1,7})(ms|[smhd])$/.exec(text) ?? [];
-  return Number(digits) * (unitMs[unit] ?? 0);
+  return /^\d{1,7}[a-z]/.test(text) ? millisecondsOf(text) || 0 : 0;
 }
 
 function parsePatience(text: string): { readonly patienceMs: number | undefined } | undefined {
