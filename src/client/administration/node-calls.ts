@@ -40,13 +40,18 @@ export class NodeCalls {
     given: NodeCallOptions,
   ): Promise<Response> {
     const { at, ...options } = checkedOptions('node', given);
+    const begun = performance.now();
+    let failure: MokvError | undefined;
     try {
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
       const call = this.#calls.limitsOf(options);
       const connection = await this.#open(at, call);
       return await connection.unary(method, request, call);
     } catch (error) {
-      throw errorForCaller(errorOfCall(error, kind.errorOf), options.signal);
+      failure = errorOfCall(error, kind.errorOf);
+      throw errorForCaller(failure, options.signal);
+    } finally {
+      if (at) this.#calls.trace(method.path, formatHostPort(this.addresses.of(at)), begun, failure);
     }
   }
 

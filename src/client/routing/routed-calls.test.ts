@@ -74,6 +74,15 @@ describe('a client that was given one address', () => {
     ]);
   });
 
+  it('traces a call for one particular node', async () => {
+    const attempts: AttemptTrace[] = [];
+    const client = context.client([0], { trace: (attempt) => attempts.push(attempt) });
+    const { endpoint } = context.server(1);
+    const failure = { code: 'UNIMPLEMENTED' };
+    await expect(client.cluster.statusAt(endpoint, {})).rejects.toMatchObject(failure);
+    expect(attempts).toMatchObject([{ server: endpoint, failure }]);
+  });
+
   it('waits for servers that start later than the program', async () => {
     for (const server of context.cluster.servers) server.stop();
     const set = context.client([0]).set('k', 'v');

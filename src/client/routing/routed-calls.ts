@@ -189,6 +189,22 @@ export class RoutedCalls {
     return this.#connections.open(endpoint, call);
   }
 
+  /** Reports an attempt that has ended. `begun` is of `performance.now`. */
+  trace(method: string, server: string, begun: number, failure?: MokvError): void {
+    try {
+      this.#options.trace?.({
+        method,
+        server,
+        nodeId: this.#table.idOf(server),
+        ms: performance.now() - begun,
+        failure,
+      });
+    } catch (error) {
+      // The listener failed, and not the call.
+      throwUncaught(error);
+    }
+  }
+
   /** Rejects with CANCELLED at the signal and at the end of the client. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
     return pause(ms, signal, this.#closing.signal);
@@ -288,7 +304,7 @@ export class RoutedCalls {
       this.#table.wasReached = true;
       const result = await attempt(connection, this.#partOf(call, kind, connection));
       this.#answered(address, kind);
-      this.#trace(path, address, begun);
+      this.trace(path, address, begun);
       return result;
     } catch (error) {
       const failure = errorOfCall(error, kind.errorOf);
@@ -296,7 +312,7 @@ export class RoutedCalls {
       if (session !== undefined && failure.code === 'NOT_LEADER') session.forwards = true;
       if (isAnswerOfLeader(failure)) this.#answered(address, kind);
       else this.#noteFailure(address, kind, failure);
-      this.#trace(path, address, begun, failure);
+      this.trace(path, address, begun, failure);
       throw failure;
     }
   }
@@ -323,21 +339,6 @@ export class RoutedCalls {
   #isOver(call: CallLimits, kind: CallKind, failure: MokvError): boolean {
     const isLate = this.#closing.signal.aborted || Date.now() >= call.deadline;
     return isLate || isFinalLimit(failure, kind, call);
-  }
-
-  #trace(method: string, server: string, begun: number, failure?: MokvError): void {
-    try {
-      this.#options.trace?.({
-        method,
-        server,
-        nodeId: this.#table.idOf(server),
-        ms: performance.now() - begun,
-        failure,
-      });
-    } catch (error) {
-      // The listener failed, and not the call.
-      throwUncaught(error);
-    }
   }
 
   /** The limits of one attempt: a call that another server could answer as well keeps half of its time for that one. */
