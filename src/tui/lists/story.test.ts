@@ -34,8 +34,8 @@ it('tells of starts, failures, transfers, a lost quorum and changes of members',
       "n2 is drained, as anonymous asked",
       "n2 is no longer drained, as anonymous asked",
       "n1 lost its quorum",
-      "n2 stopped answering n1",
-      "n3 stopped answering n1",
+      "n1 no longer hears n2",
+      "n1 no longer hears n3",
       "n2 started again",
       "n1 leads since 14:02:13, after 16 s without a leader",
       "n3 started again",
@@ -84,7 +84,24 @@ it('does not count the time for which one follower was cut off as an outage', ()
     'n1 leads',
     'n3 lost touch with the leader n1 for 5 s',
     'n3 lost touch with the leader n1',
-    'n2 leads since 14:01:30, after 0.3 s without a leader',
+    'n2 leads since 14:01:30',
+  ]);
+});
+
+it('believes no paused follower that it has just heard a leader that is long gone', () => {
+  expect(
+    told([
+      '0|n1,n2|leader|n1 leads term 2||term=2&leader=n1',
+      '5000|n1|step-down|n1 leads no more|no quorum answered within the lease|term=2',
+      '5000|n1|leader|no leader||term=2&silent_ms=500',
+      '25900|n2|leader|no leader||term=2&silent_ms=50',
+      '25900|n2|election|n2 stands|nothing was heard of a leader|term=2',
+      '26000|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+    ]),
+  ).toEqual([
+    'n1 leads',
+    'n1 lost its quorum',
+    'n2 leads since 14:00:26, after 21 s without a leader',
   ]);
 });
 

@@ -63,6 +63,8 @@ interface Story {
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** Some node has lost that leader, and has not found one since. */
   search?: Line | undefined;
+  /** A search that began while another went on. Its node may have been paused, and heard only old heartbeats. */
+  doubtful?: Line;
 }
 
 function lineFor(story: Story, event: EventRow): Line {
@@ -101,23 +103,31 @@ function lineFor(story: Story, event: EventRow): Line {
 }
 
 function leaderLost(story: Story, event: EventRow): Line {
-  const { leader, search } = story;
+  const { leader } = story;
   const [node = ''] = event.seenBy;
   const removal = removalOf(story, node);
   if (removal !== undefined && event.seenBy.length === 1) return removal;
   // A former leader wakes up, and learns of its successor.
   const isLate = Number(event.fields?.term) === leader?.term && node !== leader.id;
   if (event.type === 'step-down' && isLate) return appeared(story, event, node);
-  // If this node still heard the leader long after others had lost it, theirs was another happening.
-  const isNew =
-    event.type !== 'election' && heardAtMs(event) - (search?.timeMs ?? 0) > limits.stepMs;
-  const line = search === undefined || isNew ? begin(story, event, { tone: 'warning' }) : search;
+  const line = searchFor(story, event);
   story.search = line;
   if (event.type === 'step-down')
     return rewrite(line, `${stepDownText(event)}; no leader is known`, 'bad');
   if (line.tone === 'bad' || (event.type === 'election' && line.text !== '')) return line;
   const what = leader === undefined ? 'found no leader' : `lost touch with the leader ${leader.id}`;
   return rewrite(line, `${reporters([...line.events, event])} ${what}`, 'warning');
+}
+
+/** If a node still heard the leader long after others had lost it, theirs was another happening. */
+function searchFor(story: Story, event: EventRow): Line {
+  const { search } = story;
+  const isSame =
+    event.type === 'election' || search?.events.some(({ type }) => type === 'step-down');
+  if (search && (isSame || heardAtMs(event) - search.timeMs <= limits.stepMs)) return search;
+  const line = begin(story, event, { tone: 'warning' });
+  if (search && event.type !== 'step-down') story.doubtful = line;
+  return line;
 }
 
 function leaderFound(story: Story, event: EventRow, id: string, term: number): Line {
@@ -155,16 +165,23 @@ function handedOver(story: Story, event: EventRow, search: Line, id: string): Li
 
 function elected(story: Story, event: EventRow, search: Line, leads: string): Line {
   const before = story.leader?.id;
-  const losses = search.events.filter(({ type }) => type === 'leader');
+  const stepDown = search.events.find(({ type }) => type === 'step-down');
+  // What a node hears of a leader that has stepped down is old.
+  const losses = search.events.filter(
+    (one) => one.type === 'leader' && heardAtMs(one) <= (stepDown ?? one).timeMs,
+  );
   const ms = event.timeMs - Math.max(...losses.map(heardAtMs));
   // Older nodes say only when they noticed the loss, which may be an election timeout later.
   const isExact = losses.every(({ fields }) => fields?.silent_ms !== undefined);
   const isKnown =
-    event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.blinkMs);
+    event.cause !== undefined &&
+    search !== story.doubtful &&
+    losses.length > 0 &&
+    ms > (isExact ? 0 : limits.blinkMs);
   const text = isKnown
     ? `${leads}, after ${isExact ? '' : 'over '}${spanText(ms)} without a leader`
     : leads;
-  const stepDown = search.events.find(({ type }) => type === 'step-down');
+
   if (event.timeMs - search.timeMs > limits.stepMs) {
     // The end of a long outage is news of its own, above what happened meanwhile.
     if (stepDown !== undefined) search.text = stepDownText(stepDown);
@@ -228,7 +245,11 @@ function gone(story: Story, event: EventRow, node: string): Line {
   if ((line.events[0] ?? event).type !== 'member-failed') return line;
   // A single witness may itself be the one that is cut off.
   const who = reporters([...line.events, event]);
-  return rewrite(line, `${node} stopped answering${who.includes(',') ? '' : ` ${who}`}`, 'bad');
+  return rewrite(
+    line,
+    who.includes(',') ? `${node} stopped answering` : `${who} no longer hears ${node}`,
+    'bad',
+  );
 }
 
 /** It is no news that a removed node hears no leader, or goes away. */
