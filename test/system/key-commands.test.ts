@@ -152,6 +152,16 @@ describe('set and get', () => {
     expect((await run(`set ${long}k 1`)).code).toBe(2);
   });
 
+  it('edit a file with the name of the key, and say when that has spoilt its JSON', async () => {
+    await run('set e/app.json [1]');
+    const EDITOR = join(home, 'naming-editor');
+    await writeFile(EDITOR, '#!/bin/sh\nbasename "$1" > "$1"\n', { mode: 0o700 });
+    expect((await run('edit e/app.json', { env: { EDITOR } })).stderr).toContain(
+      'was JSON, and is not any more',
+    );
+    await expectRun('get e/app.json', [0, 'app.json\n']);
+  });
+
   it('edit a value, unless somebody else did', async () => {
     await run('set e/a hello');
     const edit = (editor: string) => run('edit e/a', { env: { EDITOR: editor, TMPDIR: home } });

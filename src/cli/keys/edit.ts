@@ -7,6 +7,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
+import { formatOf } from '../../terminal/value-lines.ts';
 import {
   addConnectionOptions,
   type ClientCommandOptions,
@@ -53,7 +54,7 @@ async function editKey(
 ): Promise<void> {
   const before = await readBefore(context, key, options);
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
-  const path = join(directory, 'value');
+  const path = join(directory, fileNameOf(key));
   let isKept = false;
   try {
     await writeFile(path, before.value, { mode: 0o600 });
@@ -76,6 +77,8 @@ async function editKey(
     const record = { key, rev: revision, created };
     await printResult(context, options, { text: doneText(revision), record });
     if (created) await printNote(context, options, `${quoted(key)} is new`);
+    if (looksLikeJson(before.value) && !looksLikeJson(value))
+      await printNote(context, options, `${quoted(key)} was JSON, and is not any more`);
   } catch (error) {
     if (context.signal.aborted && (await isChanged(path, before.value))) {
       isKept = true;
@@ -85,6 +88,15 @@ async function editKey(
   } finally {
     if (!isKept) await rm(directory, { recursive: true });
   }
+}
+
+/** An editor shows the name, and colours the text by its ending. */
+function fileNameOf(key: string): string {
+  return /\w[\w.-]{0,63}$/.exec(key)?.[0] ?? 'value';
+}
+
+function looksLikeJson(value: Uint8Array): boolean {
+  return formatOf({ head: value, sizeBytes: value.length }, 'auto') === 'json';
 }
 
 function isChanged(path: string, before: Uint8Array): Promise<boolean> {
