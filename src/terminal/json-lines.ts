@@ -83,7 +83,8 @@ function closerWithin(tokens: readonly string[], start: number, cells: number): 
     left -= text.length > left ? text.length : widthOf(text);
     left -= Number(at > start && hasBlankBefore(tokens, at));
     depth += Number(opens(text)) - Number(closes(text));
-    if (closes(text) && depth === 0) return left >= Number(tokens[at + 1] === ',') ? at : undefined;
+    // The last of a list leaves room for a comma, too, so that it looks like the others.
+    if (closes(text) && depth === 0) return left >= Number(start > 0) ? at : undefined;
   }
   return undefined;
 }

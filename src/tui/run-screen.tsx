@@ -64,7 +64,7 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
   const { control, keyboard } = useMemo(() => {
     const { store } = options;
     const typeAhead = new TypeAhead(store);
-    const words = new TypedWords();
+    const words = new TypedWords(options.shell.commands);
     const keyboard = new Keyboard(options, {
       press: (key) => {
         const act = (): void => {

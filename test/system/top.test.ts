@@ -274,6 +274,23 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await stranger.stop();
   });
 
+  it('drains, demotes and promotes a node from its menu, and makes it the leader', async () => {
+    const at = await top();
+    const row = (nodes.indexOf(await leader()) + 1) % nodes.length;
+    const id = `n${row + 1}`;
+    await at.type(`W1${'j'.repeat(row)}`);
+    for (const [down, command, outcome] of [
+      ['jjj', 'node drain', 'follower .* drained'],
+      ['jjj', 'node undrain', 'follower (?!.*drained)'],
+      ['j', 'member demote', 'non-voter'],
+      ['', 'member promote', 'follower'],
+      ['', 'leader transfer', 'leader'],
+    ]) {
+      await at.type(`x${down}\r${confirm}`);
+      await at.shows(new RegExp(`▸.* ${id} +${outcome}[^]*> ${command} ${id} .*\\dm?s`));
+    }
+  });
+
   it('shows the new leader when the old one is killed, and that the next set goes there', async () => {
     const at = await top();
     const old = await leader();

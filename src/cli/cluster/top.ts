@@ -26,7 +26,7 @@ import { addHelp } from '../help/command-help.ts';
 import { colorLevel } from '../output/color.ts';
 import { isJson, write } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
-import { environmentFor } from '../repl/shell-environment.ts';
+import { environmentFor, shownContext } from '../repl/shell-environment.ts';
 import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
@@ -136,14 +136,12 @@ async function createStore(
   { environment }: CommandContext,
   options: TopOptions,
 ): Promise<DashboardStore> {
-  const { context, endpoints, production } = await resolveConnection(environment, options);
-  // Endpoints from a flag or the environment may be those of any cluster.
-  const isOfContext = production || endpoints.source === `context ${context.value}`;
+  const connection = await resolveConnection(environment, options);
   return createDashboardStore(
     initialState({
       setup: {
-        clusterName: (isOfContext ? context.value : undefined) ?? endpoints.value[0] ?? '',
-        isProduction: production,
+        clusterName: shownContext(connection) ?? connection.endpoints.value[0] ?? '',
+        isProduction: connection.production,
         charset: options.ascii ? 'ascii' : charsetOf(environment),
       },
       nowMs: Date.now(),

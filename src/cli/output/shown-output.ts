@@ -83,7 +83,7 @@ export class AlignedRows {
       return { text: text + ' '.repeat(blanks), tone };
     });
     const clipped = last.flatMap(({ text, tone }) => {
-      const shown = clip(text, left > 1 ? left : limits.valueCells, 'unicode');
+      const shown = clip(text, left >= limits.valueCells / 2 ? left : limits.valueCells, 'unicode');
       return /^(?:\[ ?)*(?:\{ ?"|\[ ?["\d])/.test(shown) ? jsonSpans(shown) : plain(shown, tone);
     });
     return [...padded, ...clipped];

@@ -10,6 +10,7 @@ import { LineEditor } from './line-editor.ts';
 import { fitsWindow, runPager } from './pager.ts';
 import { promptText, type ServerLink, ServerLinkMonitor } from './prompt.ts';
 import type { Session } from './session.ts';
+import { shownContext } from './shell-environment.ts';
 import { type Keyboard, TerminalInput } from './terminal-input.ts';
 import type { TerminalOutput } from './terminal-output.ts';
 
@@ -210,15 +211,15 @@ export class InteractiveShell {
   #promptText(): string {
     const { session, paint } = this.#options;
     if (this.#unfinished !== '') return continuationPrompt;
-    const { production, context } = session.connection;
+    const { production } = session.connection;
     const text = promptText({
-      context: context.value,
+      context: shownContext(session.connection),
       production,
       readOnly: session.settings.readonly === 'on',
       isInTransaction: session.isInTransaction,
       link: this.#watch.link,
     });
-    return production ? paint.red(text) : text;
+    return production ? paint.red(text) : paint.cyan(text);
   }
 
   get #showsHints(): boolean {

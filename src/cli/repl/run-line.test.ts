@@ -57,6 +57,13 @@ describe('a line of the shell', () => {
     );
   });
 
+  it('stores no JSON that has lost its quotes', async () => {
+    expect((await run('set bare {"a":1}', true)).lines[0]).toContain('lose its double quotes');
+    expect(server.items.has('bare')).toBe(false);
+    await run(`set bare '{"a":1}'`, true);
+    expect(Buffer.from(server.items.get('bare') ?? []).toString()).toBe('{"a":1}');
+  });
+
   it('has one aligned row for each key', async () => {
     server.items.set('r/a', Buffer.from(`one\n\x1b${'x'.repeat(99)}`));
     server.items.set('r/値値', Buffer.of(0xff));

@@ -50,6 +50,7 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
 }
 
 class ConsoleShell implements CommandShell {
+  readonly commands: readonly string[];
   readonly history: History;
   readonly #outer: CommandContext;
   readonly #session: Session;
@@ -64,6 +65,7 @@ class ConsoleShell implements CommandShell {
   #editing: Promise<number> | undefined;
 
   constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
+    this.commands = ['mokv', ...outer.commands.map(({ name }) => name)];
     this.history = history;
     this.#outer = outer;
     // Without colours, and without progress bars, which move the cursor.

@@ -10,6 +10,7 @@ import type { HostPort } from '../../shared/host-port.ts';
 import { formatContact, formatRtt } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
+import { isJson } from '../../terminal/json-lines.ts';
 import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
 import {
   commandIndex,
@@ -160,8 +161,13 @@ export class Session implements Shell {
 
   /** Runs what a person has typed, whose last command may feed a program. */
   async runTyped(text: string, signal: AbortSignal): Promise<number> {
+    this.#signal = signal;
     const { commands, pipe } = splitTyped(text);
     const words = wordsOf(commands);
+    if (commands.flat().some(({ start, end }) => isBareJson(text.slice(start, end)))) {
+      const hint = `put it into single quotes, as in '{"a":1}'`;
+      return this.#fail(new MokvError('USAGE', 'the JSON would lose its double quotes', { hint }));
+    }
     if (pipe === undefined) return this.run(words, signal);
     return this.#attempt(async () => {
       // Several lines are mostly a pasted script, in which the bar is a word, and which the prompt does not show.
@@ -297,9 +303,13 @@ export class Session implements Shell {
       const isCutOff = this.#screen.failure !== undefined && exit === exitCodeOfSignal('SIGINT');
       return isCutOff ? 0 : exit;
     } catch (error) {
-      this.#transactions.noteFailure();
-      return this.#report(error);
+      return this.#fail(error);
     }
+  }
+
+  #fail(error: unknown): Promise<number> {
+    this.#transactions.noteFailure();
+    return this.#report(error);
   }
 
   /** Runs a command of mokv or of another tool. `isRepeated`: its translation has been shown. */
@@ -433,6 +443,10 @@ export class Session implements Shell {
     await this.redirect(undefined);
     await this.clients.close();
   }
+}
+
+function isBareJson(typed: string): boolean {
+  return /^[[{].*"/.test(typed) && isJson(typed);
 }
 
 function elapsedText(ms: number): string {

@@ -1,4 +1,7 @@
-import type { AddressOptions } from '../../client/contexts/resolve-connection.ts';
+import type {
+  AddressOptions,
+  ResolvedConnection,
+} from '../../client/contexts/resolve-connection.ts';
 import type { Environment } from '../environment.ts';
 
 /**
@@ -17,6 +20,15 @@ export function environmentFor(environment: Environment, options: AddressOptions
     // The certificates of flags replace an insecure setting of a variable, and the other way round.
     ...chosen({ insecure }, context !== undefined || isIdentityGiven),
   };
+}
+
+/** The context to show as the name of the cluster. Endpoints from a flag or a variable may be those of any other. */
+export function shownContext({
+  context,
+  endpoints,
+  production,
+}: ResolvedConnection): string | undefined {
+  return production || !/^(flag|env)/.test(endpoints.source) ? context.value : undefined;
 }
 
 /** The flags that are given; with `replacesAll` also the undefined ones. */

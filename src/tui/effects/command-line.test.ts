@@ -43,7 +43,7 @@ it('says which node has answered, in the role that the node names, and which was
 
 it('shows the beginning of a long answer, scrolls, and grows', async () => {
   await at.press(':many\r');
-  expect(await at.shows('47 more below')).toMatch(/cfg\/.*> many.*row +1 /s);
+  expect(await at.shows('43 more below')).toMatch(/cfg\/.*> many.*row +1 /s);
   await at.press('\x1b[6~'.repeat(12));
   await at.shows('row     50');
   await at.press('\x0f');
@@ -86,14 +86,21 @@ it.each([
   expect(await at.shows(said)).toMatch(/^┃ > /m);
 });
 
-it.each(['get greeting', 'set a 1', 'delete scr', 'list', 'edit other'])(
-  'takes %j also when it is typed into a pane',
-  async (line) => {
-    await at.press('Wjj', `${line}\r`);
-    expect(await at.shows(`output of ${line}`)).toContain('▸greeting');
-    expect(at.store.getState().ui.dialog).toBeUndefined();
-  },
-);
+it.each([
+  'get greeting',
+  'set a 1',
+  'delete scr',
+  'list',
+  'edit other',
+  'WATCH a b',
+  'GET Welcome',
+  'rename Web v2',
+  'count a',
+])('takes %j also when it is typed into a pane', async (line) => {
+  await at.press('Wjj', `${line}\r`);
+  expect(await at.shows(`output of ${line}`)).toContain('▸greeting');
+  expect(at.store.getState().ui).toMatchObject({ dialog: undefined, writes: 'on' });
+});
 
 it.each([
   'import file\r\r',
@@ -156,7 +163,7 @@ it('completes as far as the candidates agree, shows them, and says what may foll
 it.each([
   ['watch cfg/', { view: 'keys', watch: { prefix: 'cfg/', isPinned: true } }],
   ['changes 1m cfg/', { view: 'changes', watch: { prefix: 'cfg/', fromRevision: 47_614 } }],
-  ['LOCKS', { view: 'locks' }],
+  ['LOCKS', { view: 'locks', prompt: undefined }],
   ['clear', { console: { rows: [] } }],
 ])('takes %j for itself', async (line, ui) => {
   await at.press(`:${line}\r`);

@@ -80,7 +80,7 @@ export class CommandLine {
     const { store, shell } = this.#options;
     if (this.#refuses()) return;
     // Up brings back a value that could not be set. The blank keeps it out of the file of the history.
-    await shell.history.add(` ${command}`);
+    if (command.startsWith('set ')) await shell.history.add(` ${command}`);
     const exitCode = await this.#inTurn(() => this.#runInShell(command));
     if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: the console says why'));
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });

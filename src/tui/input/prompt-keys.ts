@@ -1,5 +1,6 @@
 import { millisecondsOf } from '../../shared/quantity.ts';
 import { bandsOf, listPageOf } from '../screen/layout.ts';
+import { noticed } from '../state/actions.ts';
 import { editKey, expireKey, moveKey, setKey } from '../state/changes.ts';
 import { momentHint, parseMoment, ttlHint } from '../state/moments.ts';
 import { consoleTop } from '../state/reduce-console.ts';
@@ -66,7 +67,7 @@ export function pasteActions(
   { ui: { prompt } }: DashboardState,
   text: string,
 ): readonly KeyAction[] {
-  if (prompt === undefined) return [];
+  if (prompt === undefined) return [noticed('info', 'nothing was pasted: press : or / first')];
   // Terminals paste a line end as CR.
   const lines = text.replace(/\r\n?/g, '\n');
   const { type } = prompt.purpose;

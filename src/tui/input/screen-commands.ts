@@ -40,7 +40,9 @@ function wordActions(name: string): readonly KeyAction[] | undefined {
     return [effect({ type: 'quit' })];
   if (name === 'clear' || name === '.clear') return [{ type: 'consoleCleared' }];
   const view = views.find((one) => one === name);
-  return view === undefined ? undefined : [{ type: 'viewChosen', view }];
+  return view === undefined
+    ? undefined
+    : [{ type: 'promptAccepted' }, { type: 'viewChosen', view }];
 }
 
 function watchActions(prefix: string): readonly KeyAction[] {

@@ -9,8 +9,7 @@ const limits = {
   litMs: 4000,
   /** A longer value is left to the preview. */
   shortValueBytes: 16,
-  /** What a row shows of a value before and from the text that was found, in characters. */
-  beforeHit: 6,
+  /** What a row shows of a value from the text that was found, in characters. */
   fromHit: 60,
 } as const;
 
@@ -93,7 +92,7 @@ export function keyColumns(
     contentOf(entry, sought) ??
     (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
   const value = textColumn('VALUE', 5, valueText, {
-    flexible: { min: 20 },
+    flexible: { min: 12 },
     tone: (entry) => toneOf(entry, 'normal'),
   });
   return [
@@ -179,11 +178,11 @@ function contentOf(entry: KeyEntry, sought: string): string | undefined {
   const text = decodedText(entry.value) ?? '';
   const at = text.toLowerCase().indexOf(sought.toLowerCase());
   if (at < 0) return undefined;
-  const from = Math.max(at - limits.beforeHit, 0);
+
   const to = at + limits.fromHit;
   // The cut may leave half of a surrogate pair.
-  const part = text.slice(from, to).replace(/[\s\p{Cs}]+/gu, ' ');
-  return `${from > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;
+  const part = text.slice(at, to).replace(/[\s\p{Cs}]+/gu, ' ');
+  return `${at > 0 ? '..' : ''}${part}${to < text.length ? '..' : ''}`;
 }
 
 function sizeOf(entry: KeyEntry): string {

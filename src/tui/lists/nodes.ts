@@ -129,7 +129,9 @@ function lagOf(
 ): number | undefined {
   if (raft === null) return undefined;
   if (own === undefined) return lag ?? undefined;
-  return Math.max(lag ?? 0, status.commitIndex - own.appliedIndex, 0);
+  // The two have answered at different moments, so one's index less the other's would count the writes in between.
+  const { commitIndex } = lag === null ? status : own;
+  return (lag ?? 0) + Math.max(commitIndex - own.appliedIndex, 0);
 }
 
 function rttOf(answers: NodeAnswers | undefined): NodeRow['rtt'] {

@@ -41,7 +41,8 @@ export function peerRowOf(
   leader: mokv.v1.StatusResponse,
 ): PeerRow {
   const peer = leader.peers.find((one) => one.id === id);
-  const matchIndex = peer?.matchIndex ?? undefined;
+  // A new leader begins with 0 for each follower, until that answers.
+  const matchIndex = peer?.matchIndex || undefined;
   return {
     id,
     voter: raft === 'voter',
@@ -49,7 +50,7 @@ export function peerRowOf(
     matchIndex,
     nextIndex: peer?.nextIndex ?? undefined,
     inFlight: peer?.inFlight ?? undefined,
-    lag: lag ?? undefined,
+    lag: matchIndex && (lag ?? undefined),
     contactMs: contact_ms ?? undefined,
     progress:
       matchIndex === undefined

@@ -97,6 +97,7 @@ const viewHints: Readonly<Record<View, Hints>> = {
 /** The ways out always have room. */
 function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
   const { dialog, prompt, console, watch, writes } = state.ui;
+  if (dialog?.type === 'confirm') return [[], ['Esc cancel']];
   if (dialog !== undefined)
     return [
       dialog.type === 'help' ? ['j/k scroll'] : ['arrows choose', 'Enter take'],

@@ -1,11 +1,11 @@
 import { Box, Spacer, Text } from 'ink';
 import type { ReactNode } from 'react';
-import { formatCount } from '../../shared/quantity.ts';
+import { count, formatCount } from '../../shared/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { fitSegments, segment, stateSegments } from '../header.ts';
 import { joinCells } from '../lists/table.ts';
 import { loadSummary } from '../state/load-summary.ts';
-import { refusalOfCommands } from '../state/selectors.ts';
+import { refusalOfCommands, shownCluster } from '../state/selectors.ts';
 import { type DashboardState, views, viewTitle } from '../state/state.ts';
 import { sparkline } from './charts.ts';
 import { Row } from './row.tsx';
@@ -27,14 +27,18 @@ export function Header({ state }: { readonly state: DashboardState }): ReactNode
     ...(load === undefined
       ? []
       : [
-          segment(
-            `${formatCount(load.all.perSecond)} ops/s ${sparkline(load.counts, setup.charset)}`,
-            'normal',
-            3.5,
-          ),
+          segment(`${formatCount(load.all.perSecond)} ops/s`, 'normal', 3.5),
+          segment(sparkline(load.counts, setup.charset), 'normal', 3.2),
         ]),
     segment(`every ${ui.intervalMs / 1000}s`, 'dim', 2),
   ];
+  const alarms = shownCluster(state)?.alarms.length ?? 0;
+  // An alarm whose words have no room must still be seen.
+  if (
+    alarms > 0 &&
+    !fitSegments(segments, width, setup.charset).some(({ text }) => text.startsWith('!'))
+  )
+    segments.push(segment(`! ${count(alarms, 'alarm')}`, 'bad', 5));
   return (
     <Box paddingLeft={1}>
       <Row line={joinCells(fitSegments(segments, width, setup.charset))} width={width} />

@@ -1,3 +1,4 @@
+import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { isRoomy } from '../state/subscriptions.ts';
@@ -27,11 +28,24 @@ export function bandsOf(state: DashboardState): Bands {
   const rest = body - tabs - nodes;
   if (console.isLarge && hasConsoleFocus(state)) return { ...none, tabs, nodes, console: rest };
   const strip = isRoomy(size) ? Math.max(Math.round(rest * 0.22), 5) : 0;
-  // Charts and what is opened need the room more than a console without the focus.
-  const isReading =
-    (state.ui.detail !== undefined || state.ui.view === 'load') && !hasConsoleFocus(state);
-  const view = isReading ? rest - strip - 3 : Math.round((rest - strip) * 0.59);
-  return { tabs, nodes, strip, view, console: rest - strip - view };
+  const own = consoleHeight(state, rest - strip);
+  return { tabs, nodes, strip, view: rest - strip - own, console: own };
+}
+
+/** The console grows with its rows up to two fifths of the room, and with the focus further for a long answer. */
+function consoleHeight(state: DashboardState, room: number): number {
+  const {
+    console: { rows },
+    detail,
+    view,
+  } = state.ui;
+  const fitting = (lines: number, share: number): number =>
+    Math.min(lines + 3, Math.round(room * share));
+  const usual = fitting(Math.max(rows.length, 2), 0.41);
+  if (hasConsoleFocus(state))
+    return Math.max(usual, fitting(rows.length - lastCommand(rows), 0.62));
+  // Charts and what is opened need the room more.
+  return detail !== undefined || view === 'load' ? 3 : usual;
 }
 
 /** Such a terminal shows a single line. */

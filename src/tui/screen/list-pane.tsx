@@ -26,27 +26,27 @@ export function ListPane({
   const failure = failureText(resourceOf(state, view), state);
   const isEmpty = list.ids.length === 0;
   const note = failure ?? (isEmpty ? emptyText(state, view, list) : undefined);
-  const notes = note === undefined ? [] : wrapLine(note, width).slice(0, isEmpty ? height : 1);
+  const notes = note === undefined ? [] : wrapLine(note, width).slice(0, isEmpty ? height : 2);
   const room = height - notes.length;
   const isChosen = ui.view === view;
   const hasFocus = isChosen && ui.detail === undefined && hasViewFocus(state);
-  const { sort, filter } = ui.lists[view];
-  const remarks = [
-    ...ownRemarks(state, view, width),
-    filter !== '' && view !== 'keys' && `/${filter} ${list.ids.length} of ${list.total}`,
-    sort !== undefined && `by ${sort.column}, ${sort.direction === 'up' ? 'rising' : 'falling'}`,
-  ];
+  const remarks = [...ownRemarks(state, view, width), ...orderRemarks(state, view, list)];
   const cursor = hasFocus ? 'bar' : isChosen || view === 'keys' ? 'mark' : 'none';
+  const isHeaded = hasHeader(view, list, room);
+  const isCut = cursor !== 'none' && list.ids.length > room - Number(isHeaded);
   return (
-    <Pane area={area} title={viewTitle(view)} remarks={remarks} foot={foot} hasFocus={hasFocus}>
+    <Pane
+      area={area}
+      title={viewTitle(view)}
+      remarks={remarks}
+      foot={
+        foot ||
+        (isCut && <Row line={plain(` ${placeText(state, view, list)} `, 'dim')} width={width} />)
+      }
+      hasFocus={hasFocus}
+    >
       {!isEmpty && (
-        <Table
-          list={list}
-          width={width}
-          height={room}
-          cursor={cursor}
-          hasHeader={hasHeader(view, list, room)}
-        />
+        <Table list={list} width={width} height={room} cursor={cursor} hasHeader={isHeaded} />
       )}
       <Rows lines={notes.map((text) => plain(text, failure ? 'bad' : 'dim'))} width={width} />
     </Pane>
@@ -76,7 +76,8 @@ export function LogPane({ state, area }: PaneProps): ReactNode {
 /** The newest line of the story, for a screen where the events have no room for a whole one. */
 export function LastHappening({ state }: { readonly state: DashboardState }): ReactNode {
   const [last] = shownStory(state);
-  if (last === undefined) return undefined;
+  // The row of the leader says since when it leads.
+  if (last === undefined || /^\S+ leads since \S+$/.test(last.text)) return undefined;
   const line = [
     ...plain(last.text.includes(' since ') ? '' : ` ${formatTimeOfDay(last.timeMs)}`, 'dim'),
     ...plain(` ${last.text} `, last.tone),
@@ -84,10 +85,18 @@ export function LastHappening({ state }: { readonly state: DashboardState }): Re
   return <Row line={line} width={state.ui.size.columns - 3} />;
 }
 
+/** Of many keys only a page is loaded, whose place among them is not known. */
+function placeText(state: DashboardState, view: ListView, { ids, selectedIndex }: List): string {
+  const page = view === 'keys' ? shownPage(state) : undefined;
+  if (page?.earlier)
+    return page.more ? 'more above and below' : `${ids.length - selectedIndex - 1} to the end`;
+  return `${selectedIndex + 1} of ${page?.more ? 'many' : ids.length}`;
+}
+
 /** A low pane needs its lines for rows, and the events need no explaining. */
 function hasHeader(view: ListView, { ids }: List, rows: number): boolean {
   if (view === 'nodes') return rows > ids.length;
-  return view !== 'events' && rows > (view === 'keys' ? 8 : 4);
+  return view !== 'events' && rows > (view === 'keys' ? 9 : 4);
 }
 
 function resourceOf(state: DashboardState, view: ListView): Resource<unknown> {
@@ -121,6 +130,18 @@ function noKeysText(state: DashboardState): string {
   return sought.in === 'values'
     ? `no key has ${sought.text} in its value`
     : `no key has ${search} in its name; /=${search} searches the values`;
+}
+
+function orderRemarks(
+  { ui }: DashboardState,
+  view: ListView,
+  list: List,
+): readonly (string | false)[] {
+  const { sort, filter } = ui.lists[view];
+  return [
+    filter !== '' && view !== 'keys' && `/${filter} ${list.ids.length} of ${list.total}`,
+    sort !== undefined && `by ${sort.column}, ${sort.direction === 'up' ? 'rising' : 'falling'}`,
+  ];
 }
 
 function ownRemarks(

@@ -15,7 +15,7 @@ import { Row } from './row.tsx';
 import { Table } from './table.tsx';
 import { ThemeContext, useStyle } from './theme.ts';
 
-const limits = { seconds: 900, labelCells: 7, numbersCells: 48 } as const;
+const limits = { seconds: 900, labelCells: 8, numbersCells: 48 } as const;
 
 /** The rates of `set` and `get`, with a cell for each second. */
 export function LoadStrip({ state, area }: PaneProps): ReactNode {
@@ -103,12 +103,20 @@ function LoadFrame({
 
 function kindColumns({ setup }: DashboardState, width: number): readonly Column<KindSummary>[] {
   const cells = Math.max(width - limits.numbersCells, 1);
+  // How long a watch has lasted is no latency.
+  const timeColumn = (name: string, hideOrder: number, field: 'p50Us' | 'p99Us' | 'maxUs') =>
+    numberColumn<KindSummary>(
+      name,
+      hideOrder,
+      (row) => (row.kind === 'watch' ? 0 : row[field]),
+      latency,
+    );
   return [
     textColumn('KIND', 0, ({ kind }) => kind),
     numberColumn('OPS/s', 0, ({ perSecond }) => perSecond, formatCount),
-    numberColumn('P50', 3, ({ p50Us }) => p50Us, latency),
-    numberColumn('P99', 5, ({ p99Us }) => p99Us, latency),
-    numberColumn('MAX', 2, ({ maxUs }) => maxUs, latency),
+    timeColumn('P50', 3, 'p50Us'),
+    timeColumn('P99', 5, 'p99Us'),
+    timeColumn('MAX', 2, 'maxUs'),
     {
       ...numberColumn('ERRORS', 4, ({ errorShare }) => errorShare, formatShare),
       tone: ({ errorShare }) => (errorShare > 0 ? 'bad' : 'normal'),
@@ -141,7 +149,7 @@ function chartsOf({ kinds, p99sUs, all }: LoadSummary): readonly Chart[] {
   ];
 }
 
-/** The top of each scale stands at the left above the name, the present value at the right. */
+/** The scale stands at the left below the name, the present value at the right. */
 function Charts({
   charts,
   width,
@@ -158,14 +166,9 @@ function Charts({
         marginTop={at >= charts.length - (height % charts.length) ? 1 : 0}
         alignItems="flex-end"
       >
-        <Box
-          width={limits.labelCells}
-          height={bars.height}
-          flexDirection="column-reverse"
-          justifyContent="space-between"
-        >
+        <Box width={limits.labelCells} flexDirection="column">
           <Text>{name}</Text>
-          {bars.height > 1 && <Text {...styleOf('dim')}>{format(largest)}</Text>}
+          {bars.height > 1 && <Text {...styleOf('dim')}>0-{format(largest)}</Text>}
         </Box>
         <Text {...styleOf(chartTones[at] ?? 'normal')}>{lines.join('\n')}</Text>
         <Text {...styleOf('strong')}>{format(now).padStart(limits.labelCells)}</Text>

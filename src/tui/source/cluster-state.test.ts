@@ -77,7 +77,7 @@ describe('clusterStateOf', () => {
       gossip: 'alive',
       role: 'follower',
       appliedIndex: 98,
-      lag: 2,
+      lag: 0,
       contactMs: 12,
       rtt: { type: 'measured', ms: 3 },
       operationsPerSecond: 0,
@@ -102,6 +102,11 @@ describe('clusterStateOf', () => {
       ...{ keys: undefined, certificateExpiryMs: 77, problem: 'unreachable' },
     });
     expect(alarms).toEqual(['one more failure stops the cluster', 'n10, a voter, is unreachable']);
+  });
+
+  it('counts as lag what a node has not applied, and not what was written since it answered', () => {
+    const n2 = answered({ ...follower, commitIndex: 40, appliedIndex: 37 });
+    expect(clusterStateOf(heardOf({ nodes: { n2 } }), nowMs).nodes[1]?.lag).toBe(3);
   });
 
   it('shows how far each follower is', () => {

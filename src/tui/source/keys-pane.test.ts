@@ -65,7 +65,7 @@ it('jumps to a key where it is listed, and goes up to the top', async () => {
 
 it('shows where a value has what is searched, and follows its changes', async () => {
   const { client, rows } = browse({ 'a/b': 'the database is\n  at DB1', db1: 'no' }, '=db1');
-  await expect.poll(rows).toEqual(['a/b .. at DB1']);
+  await expect.poll(rows).toEqual(['a/b ..DB1']);
   await client.set('db1', 'db1');
   await expect.poll(rows).toHaveLength(2);
   await client.set('a/b', 'gone');

@@ -94,7 +94,7 @@ export type UiAction =
     }
   /** Closes the prompt; a filter stays. */
   | { readonly type: 'promptAccepted' }
-  /** A command was begun in a pane. `before` is the screen without what its first letter did there. */
+  /** A command was begun in a pane. `before` is the screen without what its letters did there. */
   | { readonly type: 'promptClaimed'; readonly text: string; readonly before: DashboardState['ui'] }
   | { readonly type: 'commandStarted'; readonly line: string }
   | {

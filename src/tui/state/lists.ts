@@ -128,7 +128,7 @@ export function folderList(state: DashboardState, prefix: string): List {
 }
 
 function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
-  const pane = state.ui.size.columns >= 140 ? 'wide' : 'narrow';
+  const pane = state.ui.size.columns >= 120 ? 'wide' : 'narrow';
   return keyColumns({ ...keysQuery(state), prefix }, state.nowMs, pane);
 }
 

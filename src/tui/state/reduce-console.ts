@@ -74,7 +74,7 @@ function rowsOf(state: DashboardState, lines: readonly Line[]): readonly Console
     .flatMap((one) => wrapSpans(one, room).map((line) => ({ line })));
 }
 
-function lastCommand(rows: readonly ConsoleRow[]): number {
+export function lastCommand(rows: readonly ConsoleRow[]): number {
   return rows.findLastIndex(({ route }) => route !== undefined);
 }
 

@@ -1,6 +1,6 @@
-import { constants, writeFile } from 'node:fs/promises';
 import { execFile, execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { constants, writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { compileCache } from './mokv-process.ts';
@@ -72,8 +72,8 @@ export class Terminal {
   }
 
   /** Waits until the screen has this somewhere, and gives the whole screen. */
-  shows(text: string): Promise<string> {
-    return this.#shows(new RegExp(escaped(text)));
+  shows(text: string | RegExp): Promise<string> {
+    return this.#shows(typeof text === 'string' ? new RegExp(escaped(text)) : text);
   }
 
   /** "1 0": the alternate screen is on and the cursor is hidden. */

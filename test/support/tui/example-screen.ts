@@ -81,6 +81,7 @@ function isShown(store: DashboardStore, terminal: FakeTerminal): boolean {
 export function exampleShell(asked: string[]): ScreenOptions['shell'] {
   const entries = ['set b 2', 'get cfg/a', 'list'];
   return {
+    commands: ['rename', 'count'],
     history: { entries, add: async (line) => void entries.unshift(line) },
     run: async (line, { onLine, onAttempt, ask, lend, signal, readOnlyHint }) => {
       asked.push(`run ${line}${readOnlyHint === undefined ? '' : ', read-only'}`);
