@@ -19,12 +19,12 @@ it('tells of starts, failures, transfers, a lost quorum and changes of members',
       "n3 stopped answering; n2 leads since 14:00:08, after 0.2 s without a leader",
       "n3 started again",
       "n2 stopped answering; n3 leads since 14:00:30, after 1.1 s without a leader",
-      "n2 was behind for a while",
+      "n2 fell behind for a while",
       "n2 answers again",
       "n1 stopped answering",
       "n1 started again",
       "n1 stopped answering",
-      "n1 was behind for a while",
+      "n1 fell behind for a while",
       "n1 answers again",
       "n3 handed leadership to n1, as anonymous asked",
       "n1 was restarted; n2 took over as leader",
@@ -103,6 +103,28 @@ it('believes no paused follower that it has just heard a leader that is long gon
     'n1 lost its quorum',
     'n2 leads since 14:00:26, after 21 s without a leader',
   ]);
+});
+
+it('names no duration whose only witness was behind', () => {
+  expect(
+    told([
+      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
+      '9000|n2|alarm|it is behind||kind=behind&state=raised',
+      '9020|n2|leader|no leader||term=2&silent_ms=6',
+      '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+    ]),
+  ).toContain('n2 leads since 14:00:09');
+});
+
+it('does not say of a leader that has started again that it stopped answering', () => {
+  expect(
+    told([
+      '0|n2|leader|n1 leads term 2||term=2&leader=n1',
+      '7000|n1|start|n1 started',
+      '9000|n2|election|n2 stands|nothing was heard of a leader|term=2',
+      '9100|n2|leader|n2 leads term 3|a majority voted for it|term=3&leader=n2',
+    ]),
+  ).toEqual(['n1 leads', 'n1 started', 'n2 leads since 14:00:09']);
 });
 
 it('counts repeats, ends alarms, and passes on what it does not know', () => {

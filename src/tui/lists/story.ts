@@ -36,7 +36,13 @@ export const storyColumns: readonly Column<Happening>[] = [
 
 /** Both lists have the newest first. Each event is behind exactly one line. */
 export function storyOf(events: readonly EventRow[]): readonly Happening[] {
-  const story: Story = { lines: new Set(), latest: new Map(), absent: new Map(), index: 1 };
+  const story: Story = {
+    lines: new Set(),
+    latest: new Map(),
+    absent: new Map(),
+    doubtful: new Set(),
+    index: 1,
+  };
   for (const event of events.toReversed()) lineFor(story, event).events.push(event);
   for (const line of story.lines) line.events.reverse().sort(newestFirst);
   return [...story.lines].reverse().sort(newestFirst);
@@ -63,8 +69,8 @@ interface Story {
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** Some node has lost that leader, and has not found one since. */
   search?: Line | undefined;
-  /** A search that began while another went on. Its node may have been paused, and heard only old heartbeats. */
-  doubtful?: Line;
+  /** Reports of nodes that may have been paused, and have woken to old heartbeats. */
+  readonly doubtful: Set<EventRow>;
 }
 
 function lineFor(story: Story, event: EventRow): Line {
@@ -122,11 +128,13 @@ function leaderLost(story: Story, event: EventRow): Line {
 /** If a node still heard the leader long after others had lost it, theirs was another happening. */
 function searchFor(story: Story, event: EventRow): Line {
   const { search } = story;
+  if (story.latest.get(`alarm ${event.seenBy[0]} behind `)?.tone === 'bad')
+    story.doubtful.add(event);
   const isSame =
     event.type === 'election' || search?.events.some(({ type }) => type === 'step-down');
   if (search && (isSame || heardAtMs(event) - search.timeMs <= limits.stepMs)) return search;
   const line = begin(story, event, { tone: 'warning' });
-  if (search && event.type !== 'step-down') story.doubtful = line;
+  if (search && event.type !== 'step-down') story.doubtful.add(event);
   return line;
 }
 
@@ -168,16 +176,16 @@ function elected(story: Story, event: EventRow, search: Line, leads: string): Li
   const stepDown = search.events.find(({ type }) => type === 'step-down');
   // What a node hears of a leader that has stepped down is old.
   const losses = search.events.filter(
-    (one) => one.type === 'leader' && heardAtMs(one) <= (stepDown ?? one).timeMs,
+    (one) =>
+      one.type === 'leader' &&
+      !story.doubtful.has(one) &&
+      heardAtMs(one) <= (stepDown ?? one).timeMs,
   );
   const ms = event.timeMs - Math.max(...losses.map(heardAtMs));
   // Older nodes say only when they noticed the loss, which may be an election timeout later.
   const isExact = losses.every(({ fields }) => fields?.silent_ms !== undefined);
   const isKnown =
-    event.cause !== undefined &&
-    search !== story.doubtful &&
-    losses.length > 0 &&
-    ms > (isExact ? 0 : limits.blinkMs);
+    event.cause !== undefined && losses.length > 0 && ms > (isExact ? 0 : limits.blinkMs);
   const text = isKnown
     ? `${leads}, after ${isExact ? '' : 'over '}${spanText(ms)} without a leader`
     : leads;
@@ -194,12 +202,20 @@ function elected(story: Story, event: EventRow, search: Line, leads: string): Li
     !wasSilent ||
     before === undefined ||
     before === event.fields?.leader ||
-    story.absent.has(before)
+    !isUntold(story, before)
   ) {
+    search.timeMs = event.timeMs;
     return rewrite(search, text, 'leader');
   }
   story.absent.set(before, search);
   return rewrite(search, `${before} stopped answering; ${text}`, 'warning');
+}
+
+/** Whether no line says yet that the former leader is gone, or has started again. */
+function isUntold({ absent, latest, leader }: Story, node: string): boolean {
+  return (
+    !absent.has(node) && (latest.get(`start ${node}`)?.timeMs ?? 0) <= (leader?.line.timeMs ?? 0)
+  );
 }
 
 function heardAtMs({ timeMs, fields }: EventRow): number {
@@ -208,7 +224,9 @@ function heardAtMs({ timeMs, fields }: EventRow): number {
 
 function stepDownText({ seenBy: [node], cause = '' }: EventRow): string {
   if (cause.startsWith('no quorum')) return `${node} lost its quorum`;
-  return /higher term$|^$/.test(cause) ? `${node} stepped down` : `${node} stepped down: ${cause}`;
+  return /higher term$| leads$|^$/.test(cause)
+    ? `${node} stepped down`
+    : `${node} stepped down: ${cause}`;
 }
 
 function started(story: Story, event: EventRow, node: string): Line {
@@ -329,7 +347,7 @@ function memberChanged(story: Story, event: EventRow, node: string): Line | unde
 }
 
 function alarmed(story: Story, event: EventRow): Line {
-  const { kind, subject, state } = event.fields ?? {};
+  const { kind, subject = '', state } = event.fields ?? {};
   const who = reporters([event]);
   const topic = `alarm ${who} ${kind} ${subject}`;
   const text = `${who}: ${event.text}`.replace(/^([^\s,]+): it /, '$1 ');
@@ -337,7 +355,7 @@ function alarmed(story: Story, event: EventRow): Line {
   const line = story.latest.get(topic);
   if (line?.tone !== 'bad') return begin(story, event, { text });
   const ended = `ended after ${spanText(event.timeMs - line.timeMs)}: ${line.text}`;
-  return rewrite(line, kind === 'behind' ? `${who} was behind for a while` : ended, 'normal');
+  return rewrite(line, kind === 'behind' ? `${who} fell behind for a while` : ended, 'normal');
 }
 
 /** Repeats share a line, which has their count, and the time and the words of the last. */

@@ -48,3 +48,20 @@ describe('mergeEvents', () => {
     ]);
   });
 });
+
+it('keeps a join behind the failure that it ends', () => {
+  const events = [
+    ['n3', 'member-join'],
+    ['n1', 'member-failed'],
+    ['n1', 'member-join'],
+  ].map(([node = '', type = ''], timeMs) => ({
+    id: `${timeMs}`,
+    timeMs,
+    seenBy: [node],
+    type,
+    text: 'n2',
+    cause: undefined,
+    fields: { node: 'n2' },
+  }));
+  expect(mergeEvents([], events)).toEqual(events);
+});

@@ -136,7 +136,12 @@ export function mergeEvents(
     const content = contentOf(event);
     const at = latest.get(content);
     const same = at === undefined ? undefined : rows[at];
-    if (at !== undefined && same !== undefined && isSame(same, event)) {
+    if (
+      at !== undefined &&
+      same !== undefined &&
+      isSame(same, event) &&
+      !followsFailure(event, rows.slice(at))
+    ) {
       rows[at] = merged(same, event);
       continue;
     }
@@ -159,6 +164,16 @@ function isSame(first: EventRow, second: EventRow): boolean {
   if (first.id === second.id) return true;
   if (Math.abs(second.timeMs - first.timeMs) > limits.sameMs) return false;
   return !second.seenBy.every((teller) => first.seenBy.includes(teller));
+}
+
+/** A node that finds another again ends its own report of the failure, whoever has found that one before. */
+function followsFailure(
+  { type, fields, seenBy: [node = ''] }: EventRow,
+  since: readonly EventRow[],
+): boolean {
+  const isOwn = (one: EventRow): boolean =>
+    one.fields?.node === fields?.node && one.seenBy.includes(node);
+  return type === 'member-join' && since.some((one) => one.type === 'member-failed' && isOwn(one));
 }
 
 function merged(first: EventRow, second: EventRow): EventRow {
