@@ -49,10 +49,12 @@ function Screen({ options }: { readonly options: ScreenOptions }): ReactNode {
   const state = useSyncExternalStore(store.subscribe, store.getState);
   const { repaint } = useKeyboard(options);
   useEffect(() => {
+    // A job that is stopped is not told of a new size.
+    const measure = (): void => void process.kill(process.pid, 'SIGWINCH');
     // Terminals differ in what they keep of a frame when their size changes. The stream has no `resize` for a
     // window that is back at its old size by the time that Node looks.
-    process.on('SIGWINCH', repaint).on('SIGCONT', repaint);
-    return () => void process.off('SIGWINCH', repaint).off('SIGCONT', repaint);
+    process.on('SIGWINCH', repaint).on('SIGCONT', measure);
+    return () => void process.off('SIGWINCH', repaint).off('SIGCONT', measure);
   }, [repaint]);
   return <Dashboard state={state} colors={colors} />;
 }
@@ -69,7 +71,8 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
       press: (key) => {
         const act = (): void => {
           const word = words.take(store.getState(), key, performance.now());
-          carryOut(word ? [word] : keyActions(store.getState(), key));
+          if (word) store.dispatch(word);
+          carryOut(keyActions(store.getState(), key));
         };
         if (key !== 'ctrl-c') return typeAhead.take(act);
         typeAhead.clear();

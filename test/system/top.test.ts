@@ -220,7 +220,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     expect(await at.flags()).toBe('0 1');
   });
 
-  it('stops on Ctrl-Z with the terminal as it was, and goes on with "fg"', async () => {
+  it('stops on Ctrl-Z with the terminal as it was, and goes on with "fg" at its new size', async () => {
     const endpoints = nodes.map(({ endpoint }) => endpoint).join(',');
     const env = { HOME: home, MOKV_ENDPOINTS: endpoints, PS1: '$ ' };
     terminal = await Terminal.start('bash --norc -i', { columns: 80, rows: 24, env });
@@ -230,8 +230,9 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await terminal.keys('C-z');
     await terminal.shows('Stopped');
     expect(await terminal.flags()).toBe('0 1');
-    await terminal.type('fg\r');
-    await terminal.shows('quorum 3/3');
+    await terminal.resize(70, 20);
+    await terminal.type('until [ "$(stty size)" = "20 70" ]; do :; done; fg\r');
+    await terminal.shows(/quorum 3\/3.*\n╭.{68}╮/);
     expect(await terminal.flags()).toBe('1 0');
     await terminal.keys('q');
     await terminal.ends('$ ');

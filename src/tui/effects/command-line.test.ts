@@ -104,11 +104,11 @@ it.each([
 
 it.each([
   'import file\r\r',
-  'ttl d\t\r',
+
   'node info\rx\r\t\r',
-  'copy d\t\r',
+  'cd d\t\r',
   'T5m\ry\r',
-  'events\r',
+  'echo\r',
   '1txn\t\r',
   '1x\r\t\r',
 ])('lets %j in a pane change nothing', async (text) => {
@@ -118,6 +118,28 @@ it.each([
   await at.shows('output of last');
   expect(dialogs).toContain('confirm');
   expect(at.asked.filter((one) => /^run(?!.*--dry-run)/.test(one))).toEqual(['run last']);
+});
+
+it.each([
+  'undelete a',
+  'unset a 1',
+  '# delete a',
+  'etcdctl del a b',
+  'WHOAMI',
+  'version',
+  'count',
+  'incr user:rm a',
+])('takes %j from a pane as a whole, and takes back what its letters did', async (line) => {
+  const { writes, keys } = at.store.getState().ui;
+  await at.press(`${line}\r`);
+  await expect.poll(() => at.asked).toEqual([`run ${line}`]);
+  expect(at.store.getState().ui).toMatchObject({ writes, keys });
+});
+
+it.each(['git rm a', 'ctx rm a'])('runs no part of %j', async (line) => {
+  await at.press(`${line}\r${esc}:last\r`);
+  await at.shows('output of last');
+  expect(at.asked).toEqual(['run last']);
 });
 
 it.each([

@@ -23,7 +23,10 @@ export function Header({ state }: { readonly state: DashboardState }): ReactNode
   const segments = [
     ...(ui.size.columns >= 100 ? [segment('mokv', 'leader', 0)] : []),
     segment(setup.clusterName, setup.isProduction ? 'bad' : 'strong', 0),
-    ...stateSegments(state),
+    // Nobody knows the quorum while no node answers.
+    ...stateSegments(state).filter(
+      ({ text }) => state.connection.type === 'live' || !text.startsWith('quorum'),
+    ),
     ...(load === undefined
       ? []
       : [

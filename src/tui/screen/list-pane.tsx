@@ -56,7 +56,7 @@ export function ListPane({
 /** The last entries of the leader's log, newest first, without their contents. */
 export function LogPane({ state, area }: PaneProps): ReactNode {
   const tail = state.raft.latest?.value;
-  const failure = failureText(state.raft, state);
+  const failure = failureText(state.cluster, state) ?? failureText(state.raft, state);
   const { width, height } = inside(area);
   return (
     <Pane
@@ -109,7 +109,7 @@ function resourceOf(state: DashboardState, view: ListView): Resource<unknown> {
 const emptyTexts: Readonly<Record<Exclude<ListView, 'keys'>, string>> = {
   nodes: 'no nodes',
   events: 'nothing has happened',
-  raft: 'no leader that knows its followers',
+  raft: 'no followers are known',
   changes: 'nothing has changed',
   leases: 'no leases that this user may see',
   locks: 'no locks or elections that this user may see',
