@@ -29,10 +29,13 @@ try {
   await phase('without top', 0.5, () => delay(1000));
   await using top = new RealDashboard(cluster, { columns: 120, rows: 40 });
   print(`first screen with keys after ${Math.round(await top.press('', /g00\//))} ms`);
-  await phase('left alone', 0.5, () => delay(1000), await top.pid());
+  await phase('at its start', 0.5, () => delay(1000), await top.pid());
 
   for (let minute = 1; minute <= minutes; minute += 1)
     await phase(`minute ${minute}`, 1, () => work(top), await top.pid());
+  await phase('left alone', 1, () => delay(1000), await top.pid());
+  ending.abort();
+  await phase('no writes', 1, () => delay(1000), await top.pid());
 } finally {
   ending.abort();
   await writing;
@@ -106,7 +109,7 @@ async function phase(
   const [ofNodes, ofTop] = [meter(cluster.nodes.map(({ pid }) => pid)), meter([topPid])];
   while (performance.now() - startedMs < lengthMinutes * 60_000) await job();
   const own = topPid === undefined ? '' : `; top ${ofTop()}, ${residentMiBOf(topPid)} MiB`;
-  print(`${name.padEnd(12)}the three nodes ${ofNodes()}${own}`);
+  print(`${name.padEnd(14)}the three nodes ${ofNodes()}${own}`);
 }
 
 function residentMiBOf(pid: number): number {
