@@ -1,7 +1,7 @@
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from 'commander';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
-import { parseDuration } from './arguments/parse-argument.ts';
+import { parseDuration } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { type Environment, variableNames } from './environment.ts';
 import { isOutputFormat, outputFormats } from './output/output.ts';

@@ -17,7 +17,7 @@ import { escapeLine } from '../../terminal/escape-control.ts';
 import type { CommandContext } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import type { OutputOptions } from '../output/output.ts';
-import { durationOption } from './parse-argument.ts';
+import { durationOption } from './flags.ts';
 
 export interface ConnectionOptions extends AddressOptions {
   /** Milliseconds. */

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Consistency, ReadOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseDuration } from './parse-argument.ts';
+import { parseDuration } from './flags.ts';
 
 const choices: readonly Consistency[] = ['linearizable', 'stale'];
 

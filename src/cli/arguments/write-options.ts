@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Condition, RequestId } from '../../client/kv-api.ts';
-import { parseWholeNumber } from './parse-argument.ts';
+import { parseWholeNumber } from './flags.ts';
 
 export interface RequestIdOptions {
   readonly requestId?: RequestId;

@@ -7,7 +7,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { parseTtl, parseWholeNumber } from '../arguments/parse-argument.ts';
+import { parseTtl, parseWholeNumber } from '../arguments/flags.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';

@@ -17,7 +17,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { durationOption } from '../arguments/parse-argument.ts';
+import { durationOption } from '../arguments/flags.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { formatTable } from '../output/format-table.ts';

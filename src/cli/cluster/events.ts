@@ -11,8 +11,8 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
+import { parseTtl, parseWholeNumber } from '../arguments/flags.ts';
 import { everyNode, type NodeTarget, nodeNamed } from '../arguments/node-targets.ts';
-import { parseTtl, parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { isJson, write } from '../output/output.ts';

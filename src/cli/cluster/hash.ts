@@ -8,8 +8,8 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
+import { parseWholeNumber } from '../arguments/flags.ts';
 import { everyNode } from '../arguments/node-targets.ts';
-import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { listFormats, printListing } from '../output/output.ts';

@@ -8,8 +8,8 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
+import { parseWholeNumber } from '../arguments/flags.ts';
 import { nodeNamed, type TargetOptions, targetsOf } from '../arguments/node-targets.ts';
-import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import { addSubcommand, createGroup, refuseUnknownSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { formatTable } from '../output/format-table.ts';

@@ -19,7 +19,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { parseDuration } from '../arguments/parse-argument.ts';
+import { parseDuration } from '../arguments/flags.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 import { addHelp } from '../help/command-help.ts';

@@ -16,7 +16,7 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
-import { parseWholeNumber } from '../arguments/parse-argument.ts';
+import { parseWholeNumber } from '../arguments/flags.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { addHelp } from '../help/command-help.ts';
 import { printResult } from '../output/output.ts';

@@ -1,8 +1,8 @@
 import { Argument, type Command } from 'commander';
 import type { CommandContext } from '../command-context.ts';
+import { completeWords } from '../completion/complete-words.ts';
 import { addHelp } from '../help/command-help.ts';
 import { write } from '../output/output.ts';
-import { completeWords } from './complete-words.ts';
 
 export function register(program: Command, context: CommandContext): void {
   const command = program.command('completion').optionsGroup('Command:');

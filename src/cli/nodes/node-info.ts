@@ -8,8 +8,8 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../arguments/connection-options.ts';
+import { parseWholeNumber } from '../arguments/flags.ts';
 import { nodeNamed } from '../arguments/node-targets.ts';
-import { parseWholeNumber } from '../arguments/parse-argument.ts';
 import { addSubcommand } from '../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../command-context.ts';
 import { printResult } from '../output/output.ts';

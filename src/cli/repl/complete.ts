@@ -1,6 +1,6 @@
 import { quoteWord, splitTyped, withoutRepeat } from '../../terminal/shell-words.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
-import { completeWords } from '../command-line/complete-words.ts';
+import { completeWords } from '../completion/complete-words.ts';
 import { subcommandsOf, withLowerCaseNames } from '../other-tools/letter-case.ts';
 import { findForeign, foreignCommands, operandsIn } from '../other-tools/translate.ts';
 import { dotCommandNames } from './dot-commands.ts';

@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { expandTabs, widthOf } from '../../terminal/terminal-text.ts';
 import { formatsOf } from '../arguments/argv.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { runChild, takingCtrlC } from '../keys/run-child.ts';
+import { runChild, takingCtrlC } from '../run-child.ts';
 
 const pagedCommands = 'get list history ttl diff export events schema help'.split(' ');
 

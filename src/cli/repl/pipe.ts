@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../client/contexts/connection-environment.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
-import { runChild, takingCtrlC } from '../keys/run-child.ts';
+import { runChild, takingCtrlC } from '../run-child.ts';
 
 /** The program behind a `|`, as the command before it sees it. */
 export interface Pipe {

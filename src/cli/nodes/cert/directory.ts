@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { builtInProfiles, type Profiles, readProfiles } from '../../../pki/profiles.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { parseWholeNumber } from '../../arguments/parse-argument.ts';
+import { parseWholeNumber } from '../../arguments/flags.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import type { CommandContext } from '../../command-context.ts';
 import type { HelpTopic } from '../../help/command-help.ts';

@@ -12,8 +12,8 @@ import {
   type ClientCommandOptions,
   withClient,
 } from '../../arguments/connection-options.ts';
+import { parseTtl } from '../../arguments/flags.ts';
 import { everyNode } from '../../arguments/node-targets.ts';
-import { parseTtl } from '../../arguments/parse-argument.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import { answersOf, callEach, throwFailure } from '../../cluster/call-nodes.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { makeSecrets } from '../../../pki/kubernetes-secrets.ts';
 import { builtInProfiles } from '../../../pki/profiles.ts';
 import { inClusterApi } from '../../../shared/kubernetes-api.ts';
-import { parseWholeNumber } from '../../arguments/parse-argument.ts';
+import { parseWholeNumber } from '../../arguments/flags.ts';
 import { addSubcommand } from '../../arguments/subcommands.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { type OutputOptions, printResult } from '../../output/output.ts';

@@ -23,7 +23,7 @@ import {
   saveParts,
 } from '../../cluster/save-snapshot.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { exportedLine } from '../../keys/export.ts';
+import { exportedLine } from '../../keys/files/export.ts';
 import { LeftOutKeys } from '../../keys/left-out-keys.ts';
 import { BufferedOutput, printResult } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';

@@ -1,0 +1,100 @@
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+let directory: string;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'mokv-apply-'));
+  await writeFile(join(directory, 'a'), '1');
+});
+
+afterEach(() => rm(directory, { recursive: true }));
+
+it('asks before it deletes, and a no leaves everything as it is', async () => {
+  cluster.setKeys({ 'p/x': '', 'p/y': '' });
+  const words = ['apply', directory, '--prefix', 'p/', '--prune'];
+  expect(await cluster.run(words, { typed: 'n\n' })).toMatchObject({
+    exit: 9,
+    stdout: '+ p/a\n- p/x\n- p/y\n',
+    stderr: expect.stringContaining(
+      'Delete 2 keys that are not in the file ("p/x", "p/y")? [y/N] ',
+    ),
+  });
+  expect(cluster.store.items.size).toBe(2);
+  expect(await cluster.run(words, { typed: 'y\n' })).toMatchObject({ exit: 0 });
+  expect([...cluster.store.items.keys()]).toEqual(['p/a']);
+});
+
+it('does nothing when there is nothing to do', async () => {
+  cluster.setKeys({ 'p/a': '1' });
+  expect(await cluster.run(['apply', directory, '--prefix', 'p/'])).toEqual({
+    exit: 0,
+    stdout: '0 created, 0 updated, 0 deleted, 1 unchanged\n',
+    stderr: '',
+  });
+  expect(cluster.calls).not.toContain('txn');
+});
+
+it('keeps the bytes of files, follows links inside, and names the links that it leaves out', async () => {
+  const bytes = Buffer.from('\uFEFFa\r\nb\r', 'utf16le');
+  await writeFile(join(directory, '..data'), bytes);
+  await symlink('..data', join(directory, 'in'));
+  await symlink(import.meta.filename, join(directory, 'out'));
+  expect(await cluster.run(['apply', directory])).toMatchObject({
+    exit: 0,
+    stderr: `${directory}/out is left out: it is no file in ${directory}\n`,
+  });
+  expect([...cluster.store.items.keys()]).toEqual(['a', 'in']);
+  expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(
+    bytes.toString('base64'),
+  );
+});
+
+it.each([
+  ['YAML in UTF-16 with CR', Buffer.from('\uFEFF# mine\rk: é\r', 'utf16le')],
+  ['an export of one key', '{"key":"k","value":"é","rev":7,"create_rev":7,"version":1}\n'],
+])('reads %s, whatever the file is called', async (_, content) => {
+  await writeFile(join(directory, 'a'), content);
+  await cluster.run(['apply', join(directory, 'a')]);
+  expect([...cluster.store.items.keys()]).toEqual(['k']);
+  expect(Buffer.from((await cluster.run(['get', 'k'])).stdout, 'latin1').toString()).toBe('é');
+});
+
+it('prunes no key that follows a comment in JSON', async () => {
+  cluster.setKeys({ 'p/port': '8400' });
+  const stdin = '{\n  // where we listen\n  "port": "8400"\n}\n';
+  expect(await cluster.run('apply - --prefix p/ --prune -y', { stdin })).toMatchObject({
+    exit: 0,
+    stdout: '0 created, 0 updated, 0 deleted, 1 unchanged\n',
+  });
+});
+
+it('takes a missing value as empty, unless that empties a key', async () => {
+  cluster.setKeys({ full: 'precious', empty: '' });
+  for (const stdin of ['new:\nfull:\n', 'full: |\nnew: 1\n', 'full: !!str\n']) {
+    expect(await cluster.run('apply -', { stdin })).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('"full" has a value, and the file gives none for it'),
+    });
+  }
+  expect((await cluster.run('apply -', { stdin: 'new:\nempty:\nfull: ""\n' })).stdout).toContain(
+    '1 created, 1 updated, 0 deleted, 1 unchanged',
+  );
+});
+
+it('says what it does not take of an export', async () => {
+  const path = join(directory, 'keys.ndjson');
+  await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
+  expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
+    'mokv: 1 key ("a") without a time to live, which only import sets\n' +
+      'mokv: 1 key ("a") given again; the last value counts\n',
+  );
+});
+
+it('says so if the input is empty, as after a program that failed', async () => {
+  expect((await cluster.run('diff -')).stderr).toBe('mokv: there is no key in stdin\n');
+});

@@ -1,0 +1,136 @@
+import { isUtf8 } from 'node:buffer';
+import type { Command } from 'commander';
+import { formatBytes } from '../../../shared/quantity.ts';
+import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { escapeBytes } from '../../../terminal/escape-control.ts';
+import { addTransferOptions } from '../../arguments/connection-options.ts';
+import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { ReportedExit } from '../../exit-codes.ts';
+import { addHelp } from '../../help/command-help.ts';
+import { lineDifferences } from '../../output/line-differences.ts';
+import { printResult, write } from '../../output/output.ts';
+import { addOutputOptions } from '../../output/output-options.ts';
+import { valueFields } from '../../output/value-output.ts';
+import {
+  countsOf,
+  type PlannedChange,
+  type PlanOptions,
+  plan,
+  planHelp,
+  planLine,
+  summary,
+} from './apply-plan.ts';
+
+export function register(program: Command, context: CommandContext): void {
+  const command = program.command('diff').argument('<path>', 'directory or file; -: YAML on stdin');
+  command.optionsGroup('Command:');
+  addHelp(command, {
+    sentence: 'Show what apply would change; the exit code is 4 when there is something.',
+    examples: ['mokv diff config.yaml', 'mokv diff config/ --prefix cfg/ --prune'],
+    exitCodes: [0, 2, 4, 5, 6],
+  });
+  command.option('--prefix <prefix>', 'put this before every key');
+  command.option('--prune', 'show the keys under --prefix that the file does not have, too');
+  command.addHelpText('after', `\n${planHelp}`);
+  addOutputOptions(command);
+  addTransferOptions(command);
+  command.action((path: string, options: PlanOptions) => diff(context, path, options));
+}
+
+export const schemas: SchemasOf = ({ z, keySchema, valueShape }) => {
+  const value = z.object(valueShape).optional();
+
+  return {
+    diff: {
+      json: z.object({
+        changes: z.array(
+          z.object({
+            action: z.enum(['create', 'update', 'delete']),
+            key: keySchema,
+            before: value,
+            after: value,
+          }),
+        ),
+        created: z.number().describe('keys that apply would create; so on'),
+        updated: z.number(),
+        deleted: z.number(),
+        unchanged: z.number(),
+      }),
+    },
+  };
+};
+
+async function diff(context: CommandContext, path: string, options: PlanOptions): Promise<void> {
+  const { changes, unchanged } = await plan(context, path, options);
+  const isPlain = options.output === undefined || options.output === 'plain';
+  for (const change of isPlain && !options.quiet ? changes : []) {
+    await write(context.stdout, `${planLine(change)}${valuesText(change)}\n`);
+  }
+  await printResult(context, options, {
+    text: summary(changes, unchanged, { isDone: false, revision: 0 }),
+    record: { changes: changes.map(recordOf), ...countsOf(changes), unchanged },
+  });
+  if (changes.length > 0) throw new ReportedExit(4);
+}
+
+function valuesText(change: PlannedChange): string {
+  switch (change.action) {
+    case 'create':
+      return `\t${shown(change.after)}`;
+    case 'update':
+      return updateText(Buffer.from(change.before.value), Buffer.from(change.after));
+    case 'delete':
+      return `\t${shown(change.before.value)}`;
+  }
+}
+
+const limits = {
+  /** Of a long line with one change, so many characters are shown before it and after it. */
+  contextChars: 40,
+} as const;
+
+/** Both values if they are short, or else the lines that differ. */
+function updateText(before: Buffer, after: Buffer): string {
+  const both = `\t${shown(before)} -> ${shown(after)}`;
+  if (!isUtf8(before) || !isUtf8(after)) {
+    return `${both}, from offset ${commonLength(before, after)} on`;
+  }
+  const [old, next] = [before.toString(), after.toString()];
+  if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
+  const lines = narrowed(lineDifferences(old, next));
+  if (old.endsWith('\n') !== next.endsWith('\n')) {
+    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
+  }
+  return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
+}
+
+/** If one line replaces one, cuts off what both begin and end with: JSON without blanks is one long line. */
+function narrowed(lines: string[]): string[] {
+  const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
+  if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
+  const head = commonLength(old, next);
+  const tail = commonLength(old.slice(head).reverse(), next.slice(head).reverse());
+  const start = Math.max(head - limits.contextChars, 0);
+  const cut = Math.max(tail - limits.contextChars, 0);
+  const part = (line: string[]): string =>
+    `${start > 0 ? '…' : ''}${line.slice(start, line.length - cut).join('')}${cut > 0 ? '…' : ''}`;
+  return [`-${part(old)}`, `+${part(next)}`];
+}
+
+function commonLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length += 1;
+  return length;
+}
+
+/** The beginning of a text in quotes, or the size of bytes. */
+function shown(value: Uint8Array): string {
+  return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
+}
+
+function recordOf(change: PlannedChange): object {
+  const { action, key } = change;
+  const before = action === 'create' ? {} : { before: valueFields(change.before.value) };
+  const after = action === 'delete' ? {} : { after: valueFields(change.after) };
+  return { action, key, ...before, ...after };
+}

@@ -1,0 +1,197 @@
+import { describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+
+async function imported(stdin: string | Buffer, words = 'import -') {
+  const { exit, stderr } = await cluster.run(words, { stdin });
+  const items = [...cluster.store.items].map(([key, { value }]) => [key, value]);
+  return {
+    exit,
+    stderr: Buffer.from(stderr, 'latin1').toString(),
+    keys: Object.fromEntries(items),
+  };
+}
+
+function lines(records: readonly object[]): string {
+  return records.map((record) => `${JSON.stringify(record)}\n`).join('');
+}
+
+describe('an export of mokv', () => {
+  it('has texts, bytes and times; the keys of leases are left out', async () => {
+    const stdin = lines([
+      { key: 'a', value: '1', rev: 7 },
+      { key: 'b', value_b64: 'AP8=', ttl_ms: 50_000, expires_at_ms: 1 },
+      { key: 'c', value: '', lease_id: '7' },
+    ]);
+    expect(await imported(stdin)).toEqual({
+      exit: 0,
+      stderr: 'mokv: 1 key ("c") left out, because a lease cannot be carried over\n',
+      keys: { a: '1', b: '\0\xff' },
+    });
+    expect(JSON.parse((await cluster.run('get b --meta -j')).stdout)).toHaveProperty(
+      'expires_at_ms',
+    );
+  });
+
+  it('may have null for absent, and a character in two escapes', async () => {
+    const line =
+      '{"key":"a","value":"\\ud83d\\ude00","value_b64":null,"ttl_ms":null,"lease_id":null}';
+    expect(await imported(line)).toEqual({ exit: 0, stderr: '', keys: { a: '\xf0\x9f\x98\x80' } });
+  });
+
+  it('is told the fields that are left out', async () => {
+    expect(await imported('{"key":"a","value":"1","expires":5}')).toEqual({
+      exit: 0,
+      stderr: 'mokv: fields that mokv does not know are left out: "expires"\n',
+      keys: { a: '1' },
+    });
+  });
+
+  it.each([
+    ['{"key":"a","value":"x\\ud83d"}', 'value: \\ud83d is half of a character'],
+    ['{"key":"\\uDE00","value":""}', 'key: \\ude00 is half of a character'],
+    ['{"key":"a","value":"","ttl":"30s"}', '"ttl" is not known: the time to live is ttl_ms'],
+    ['mokv snapshot 1', 'this is a snapshot, not an export'],
+    ['x', 'Unexpected token'],
+    ['{"value":"1"}', 'key: '],
+    ['{"key":"","value":"1"}', 'the key is empty'],
+    ['{"key":"a"}', 'there must be a value or a value_b64'],
+    ['{"key":"a","value":null}', 'there must be a value or a value_b64'],
+    ['{"key":"a","value":"","value_b64":""}', 'there must be a value or a value_b64'],
+    ['{"key":"a","value":"","ttl_ms":0}', 'ttl_ms: '],
+    ['{"key":"a","value":"1","value":""}', '"value" is given twice'],
+    ['{"key":"a","flags":0}', 'value: '],
+    ['{"header":"a","footer":"b"}', 'header: '],
+  ])('%s is refused', async (text, message) => {
+    const stderr = expect.stringContaining(`mokv: line 3: ${message}`);
+    expect(await imported(`\n# mine\n${text}\n`)).toEqual({ exit: 2, stderr, keys: {} });
+  });
+});
+
+describe('an export of Consul', () => {
+  const records = [
+    { key: 'app/', flags: 0, value: '' },
+    { key: 'app/bytes', flags: 0, value: 'AP8=' },
+    { key: 'app/db', flags: 42, value: 'cG9zdGdyZXM=' },
+  ];
+  const ofApi = records.map(({ key, flags, value }) => ({
+    LockIndex: 0,
+    Key: key,
+    Flags: flags,
+    Value: value || null,
+  }));
+
+  it.each([
+    ['as it comes', JSON.stringify(records, undefined, '\t')],
+    ['on one line', JSON.stringify(records)],
+    ['after jq', lines(records)],
+    ['with flags as text', lines(records.map((one) => ({ ...one, flags: `${one.flags}` })))],
+    ['from its API', JSON.stringify(ofApi)],
+  ])('is decoded %s', async (_, stdin) => {
+    expect(await imported(stdin)).toEqual({
+      exit: 0,
+      stderr:
+        'mokv: this is an export of Consul, so its Base64 is decoded\n' +
+        'mokv: 1 key ("app/db") without the flags of Consul, which mokv does not have\n',
+      keys: { 'app/': '', 'app/bytes': '\0\xff', 'app/db': 'postgres' },
+    });
+  });
+
+  it.each(['web-1', 'true'])('is not decoded again after a script has done so: %s', async (b) => {
+    const stdin = lines([
+      { key: 'a', flags: 0, value: '8080' },
+      { key: 'b', flags: 0, value: b },
+    ]);
+    expect(await imported(stdin)).toEqual({ exit: 0, stderr: '', keys: { a: '8080', b } });
+  });
+
+  it('is refused if only some of it is Base64', async () => {
+    expect(
+      await imported(lines([...records, { key: 'b', flags: 0, value: 'web-1' }])),
+    ).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('line 4: the value is not Base64'),
+    });
+  });
+});
+
+describe('an export of etcd', () => {
+  const revisions = { create_revision: 3, mod_revision: 3, version: 1 };
+  const empty = { key: 'ZW1wdHk=', ...revisions };
+  const kvs = [
+    empty,
+    { key: 'ZS9kYg==', ...revisions, value: 'cG9zdGdyZXM=' },
+    { key: 'bG9jaw==', ...revisions, lease: 7 },
+  ];
+  const header = { cluster_id: 1, revision: 3 };
+
+  it.each([
+    ['as it comes', JSON.stringify({ header, kvs, count: 3 })],
+    ['indented', JSON.stringify({ header, kvs, count: 3 }, undefined, 2)],
+    ['after jq', lines(kvs)],
+    ['as an array', JSON.stringify(kvs)],
+  ])('is decoded %s, by import and apply', async (_, stdin) => {
+    const stderr =
+      'mokv: this is an export of etcd, so its Base64 is decoded\n' +
+      'mokv: 1 key ("lock") left out, because a lease cannot be carried over\n';
+    expect(await imported(stdin)).toEqual({
+      exit: 0,
+      stderr,
+      keys: { empty: '', 'e/db': 'postgres' },
+    });
+    expect(await cluster.run('diff -', { stdin })).toEqual({
+      ...{ exit: 0, stderr, stdout: '0 to create, 0 to update, 0 to delete, 2 unchanged\n' },
+    });
+  });
+
+  it('goes on after a key that is not UTF-8, and the exit code tells', async () => {
+    const stdin = JSON.stringify({ header, kvs: [{ key: 'cC//', ...revisions }, ...kvs] });
+    expect(await imported(stdin)).toEqual({
+      exit: 2,
+      stderr: expect.stringContaining(
+        '1 key ("p/\ufffd") left out, because a key that is not UTF-8',
+      ),
+      keys: { empty: '', 'e/db': 'postgres' },
+    });
+  });
+
+  it('is refused if a script has decoded only its keys', async () => {
+    expect(await imported(lines([{ key: 'e/x', ...revisions, value: 'AP8=' }]))).toEqual({
+      exit: 2,
+      stderr: expect.stringContaining('line 1: the key is not Base64'),
+      keys: {},
+    });
+  });
+
+  it('empties no key if it was made with --keys-only', async () => {
+    cluster.setKeys({ empty: 'precious' });
+    expect(await imported(JSON.stringify({ header, kvs: [empty] }))).toEqual({
+      exit: 2,
+      stderr: expect.stringContaining('no key has a value'),
+      keys: { empty: 'precious' },
+    });
+  });
+
+  it('may have no key, or not all', async () => {
+    expect(await imported(JSON.stringify({ header }))).toEqual({ exit: 0, stderr: '', keys: {} });
+    expect((await imported(JSON.stringify({ header, kvs, more: true }))).stderr).toContain(
+      'etcd has more keys',
+    );
+  });
+
+  it.each(['import -', 'apply -', 'snapshot inspect -', 'snapshot restore - --yes'])(
+    '%s names a snapshot of etcd',
+    async (words) => {
+      const stdin = Buffer.alloc(4096);
+      stdin.write('00000000000000000400000000000000edda0ced0200000000100000', 'hex');
+      expect(await imported(stdin, words)).toEqual({
+        exit: 2,
+        stderr: expect.stringMatching(
+          /^mokv: stdin is a snapshot of etcd.*\nhint: .*-w json \| mokv import -\n$/,
+        ),
+        keys: {},
+      });
+    },
+  );
+});

@@ -1,0 +1,224 @@
+import type { Command } from 'commander';
+import type { CallOptions, OperationResult } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { parseJsonRecord } from '../../../shared/json.ts';
+import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import { splitText } from '../../../terminal/shell-words.ts';
+import {
+  addConnectionOptions,
+  type ClientCommandOptions,
+  withClient,
+} from '../../arguments/connection-options.ts';
+import { checkKey } from '../../arguments/key-argument.ts';
+import { type InputLine, readLines } from '../../arguments/read-input.ts';
+import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
+import { addHelp } from '../../help/command-help.ts';
+import { BufferedOutput, isJson, printNote, write } from '../../output/output.ts';
+import { addOutputOptions } from '../../output/output-options.ts';
+import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
+import { parseOperation, type SingleOperation } from './parse-operation.ts';
+
+export function register(program: Command, context: CommandContext): void {
+  const command = program
+    .command('batch')
+    .argument('[file]', 'operations, one on each line; - or none: stdin');
+  command.optionsGroup('Command:');
+  addHelp(command, {
+    sentence:
+      'Do many operations as fast as the server does them, each on its own; --timeout is for each.',
+    examples: [
+      'mokv batch operations.txt',
+      "printf 'set a 1\\nset b 2\\nget a\\n' | mokv batch",
+      'mokv batch - -o ndjson < operations.ndjson',
+    ],
+    exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
+  });
+  command.addHelpText('after', `\n${formatHelp}`);
+  addOutputOptions(command);
+  addConnectionOptions(command);
+  command.action((file: string | undefined, options: ClientCommandOptions) =>
+    runBatch(context, file, options),
+  );
+}
+
+/** One document for each line of the input. */
+export const schemas: SchemasOf = ({ z, operationResultShape }) => ({
+  batch: {
+    json: z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
+  },
+});
+
+const formatHelp = `A line is  set KEY VALUE,  get KEY,  delete KEY  (quotes as in a shell), or JSON:
+  {"op":"set","key":"a","value":"1","ttl":"30s","if_rev":7,"request_id":"job-1/7"}
+  {"op":"set","key":"a","value_b64":"AP8=","if_absent":true}
+  {"op":"delete","key":"a","if_value":"1"}
+  {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
+Each line has one line of output, in the same order. What is about one key is done in order.
+One that fails does not stop the others; the exit code is that of the first that failed.
+A malformed line stops the reading: what stands before it is done.`;
+
+const limits = {
+  /** Concurrent operations; a server accepts no more from one client. */
+  openMax: 1024,
+} as const;
+
+/** Runs many operations at a time, and prints their results in the order of the input. */
+async function runBatch(
+  context: CommandContext,
+  file: string | undefined,
+  options: ClientCommandOptions,
+): Promise<void> {
+  const printer = new ResultPrinter(context, options);
+  await withClient(context, options, async (client) => {
+    const open: Promise<void>[] = [];
+    try {
+      for await (const line of readLines(context, file, isInQuotes)) {
+        const operation = operationIn(line);
+        const call = { deadline: Date.now() + options.timeout, signal: context.signal };
+        open.push(printer.print(line, operation, resultOf(client, operation, call)));
+        if (open.length >= limits.openMax) await open.shift();
+      }
+    } finally {
+      await printer.end();
+    }
+  });
+  if (context.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
+}
+
+function isInQuotes(text: string): boolean {
+  return splitText(text).open !== undefined;
+}
+
+/** Throws USAGE with the number of the line. */
+function operationIn({ number, text }: InputLine): SingleOperation {
+  try {
+    return text.trimStart().startsWith('{')
+      ? parseOperation(parseJsonRecord(text))
+      : operationOfWords(text);
+  } catch (error) {
+    throw malformedLine(number, error);
+  }
+}
+
+function malformedLine(number: number, cause: unknown): MokvError {
+  const hint = cause instanceof MokvError ? cause.hint : undefined;
+  return new MokvError('USAGE', `line ${number}: ${messageOf(cause)}`, {
+    hint: hint ?? "see 'mokv batch --help'; the lines before it are done",
+    cause,
+  });
+}
+
+function operationOfWords(text: string): SingleOperation {
+  const { commands, open } = splitText(text);
+  const [words = [], ...others] = commands.filter((command) => command.length > 0);
+  const [name, key = '', value, ...rest] = words.map((word) => word.value);
+  const isOne = others.length === 0 && rest.length === 0 && open === undefined;
+  if (isOne && name === 'set' && value !== undefined) {
+    return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
+  }
+  if (isOne && name === 'get' && value === undefined) return { type: 'get', key: checkKey(key) };
+  if (isOne && name === 'delete' && value === undefined) {
+    return { type: 'delete', key: checkKey(key) };
+  }
+  throw new MokvError('USAGE', `${quoted(text)} is no operation`, {
+    hint: 'set KEY VALUE, get KEY and delete KEY are, and JSON',
+  });
+}
+
+async function resultOf(
+  client: KvClient,
+  operation: SingleOperation,
+  call: CallOptions,
+): Promise<OperationResult> {
+  try {
+    return await callClient(client, operation, call);
+  } catch (error) {
+    if (error instanceof MokvError) return { type: 'failure', error };
+    throw error;
+  }
+}
+
+async function callClient(
+  client: KvClient,
+  operation: SingleOperation,
+  call: CallOptions,
+): Promise<OperationResult> {
+  switch (operation.type) {
+    case 'get':
+      return { type: 'get', ...(await client.get(operation.key, call)) };
+    case 'set': {
+      const { type, key, value, ...options } = operation;
+      return { type, ...(await client.set(key, value, { ...options, ...call })) };
+    }
+    case 'delete': {
+      const { type, key, ...options } = operation;
+      return { type, ...(await client.delete(key, { ...options, ...call })) };
+    }
+    case 'touch': {
+      const { type, key, ttlMs } = operation;
+      return { type, ...(await client.touch(key, ttlMs, call)) };
+    }
+  }
+}
+
+/** Prints results in the order in which the operations came. */
+class ResultPrinter {
+  /** The exit code of the first operation that failed. */
+  firstFailure: number | undefined;
+  readonly #context: CommandContext;
+  readonly #options: ClientCommandOptions;
+  readonly #output: BufferedOutput;
+  #printed: Promise<void> = Promise.resolve();
+  #open = 0;
+
+  constructor(context: CommandContext, options: ClientCommandOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#output = new BufferedOutput(context.stdout);
+  }
+
+  print(
+    line: InputLine,
+    operation: SingleOperation,
+    result: Promise<OperationResult>,
+  ): Promise<void> {
+    this.#open += 1;
+    this.#printed = this.#printed.then(async () =>
+      this.#printResult(line, operation, await result),
+    );
+    // The caller awaits this promise later; without a handler an early rejection would end the process.
+    this.#printed.catch(() => undefined);
+    return this.#printed;
+  }
+
+  async end(): Promise<void> {
+    await this.#printed;
+    await this.#output.flush();
+  }
+
+  async #printResult(
+    { number }: InputLine,
+    operation: SingleOperation,
+    result: OperationResult,
+  ): Promise<void> {
+    const { stdout, stderr } = this.#context;
+    this.#open -= 1;
+    if (result.type === 'failure') {
+      this.firstFailure ??= exitCodeOf(result.error.code, 'client');
+      await write(stderr, `mokv: line ${number}: ${escapeLine(result.error.message)}\n`);
+    }
+    const note = absenceNote(operation, result);
+    if (note) await printNote(this.#context, this.#options, `line ${number}: ${note}`);
+    if (isJson(this.#options.output)) {
+      const record = { line: number, ...recordOfResult(operation, result) };
+      await this.#output.add(`${jsonText(record)}\n`);
+    } else if (!this.#options.quiet || result.type === 'get') {
+      await this.#output.add(lineOfResult(result, stdout));
+    }
+    if (this.#open === 0) await this.#output.flush();
+  }
+}

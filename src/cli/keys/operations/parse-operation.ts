@@ -1,0 +1,271 @@
+import { InvalidArgumentError } from 'commander';
+import * as z from 'zod';
+import type { Compare, Condition, Operation, RequestId } from '../../../client/kv-api.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import { parseTtl } from '../../arguments/flags.ts';
+import { parseRequestId } from '../../arguments/write-options.ts';
+
+/** YAML documents are parsed with every value as a string; JSON has real numbers. */
+const number = z.preprocess(
+  (given) =>
+    typeof given === 'string' && /^\d+(\.0)?$/.test(given.trim()) ? Number(given) : given,
+  z.int({ error: 'expected a whole number, 0 or more' }).min(0),
+);
+const flag = z.union([z.boolean(), z.stringbool({ truthy: ['true'], falsy: ['false'] })], {
+  error: 'expected true or false',
+});
+
+const key = z
+  .string()
+  .refine((text) => text !== '' && Buffer.byteLength(text) <= limits.keyBytesMax, {
+    error: `a key has 1 to ${limits.keyBytesMax} bytes`,
+  });
+
+/** Null comes from `value:` with nothing after it. */
+const valueShape = { value: z.string().nullish(), value_b64: z.base64().nullish() };
+
+const ttl = z.string().transform((text, context) => read(parseTtl, text, context));
+
+const requestId = z.string().transform((text, context) => read(parseRequestId, text, context));
+
+const set = z.strictObject({
+  op: z.literal('set'),
+  key,
+  ...valueShape,
+  ttl: ttl.optional(),
+  keep_ttl: flag.optional(),
+});
+const del = z.strictObject({ op: z.literal('delete'), key });
+const get = z.strictObject({ op: z.literal('get'), key });
+const touch = z.strictObject({ op: z.literal('touch'), key, ttl: ttl.optional() });
+const range = {
+  prefix: z.string().optional(),
+  from: z.string().optional(),
+  to: z.string().optional(),
+};
+const deleteRange = z
+  .strictObject({ op: z.literal('delete_range'), ...range })
+  .refine((fields) => Boolean(fields.prefix || fields.from || fields.to), {
+    error: 'without prefix, from or to it would delete everything',
+  });
+
+const conditionShape = {
+  if_absent: flag.optional(),
+  if_rev: number.optional(),
+  if_value: z.string().optional(),
+  request_id: requestId.optional(),
+};
+
+const inTransaction = z.discriminatedUnion('op', [get, set, del, touch, deleteRange]);
+const alone = z.discriminatedUnion('op', [
+  get,
+  set.extend(conditionShape),
+  del.extend(conditionShape),
+  touch,
+]);
+
+const compare = z.strictObject({
+  key,
+  rev: number.optional(),
+  create_rev: number.optional(),
+  version: number.optional(),
+  ...valueShape,
+  exists: flag.optional(),
+  is: z.enum(['equal', 'not-equal', 'less', 'greater']).default('equal'),
+});
+
+const transaction = z.strictObject({
+  compares: z.array(compare).default([]),
+  // biome-ignore lint/suspicious/noThenProperty: the file format has this key; the document is never awaited
+  then: z.array(inTransaction).default([]),
+  else: z.array(inTransaction).default([]),
+});
+
+/** An operation outside of a transaction. */
+export type SingleOperation = Exclude<Operation, { readonly type: 'deleteRange' }>;
+
+export interface ParsedTransaction {
+  readonly compares: readonly Compare[];
+  readonly success: readonly Operation[];
+  readonly failure: readonly Operation[];
+}
+
+/** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
+export function parseOperation(document: unknown): SingleOperation {
+  const fields = parsed(alone, document);
+  switch (fields.op) {
+    case 'set': {
+      const conditions = conditionFields(fields);
+      // What only creates a key cannot empty one.
+      const isCreation = fields.if_absent === true || fields.if_rev === 0;
+      return { ...setOf(fields, isCreation), ...conditions };
+    }
+    case 'delete':
+      return { type: 'delete', key: fields.key, ...conditionFields(fields) };
+    case 'get':
+    case 'touch':
+      return simpleOf(fields);
+  }
+}
+
+/** Parses a transaction: the lists `compares`, `then` and `else`. */
+export function parseTransaction(document: unknown): ParsedTransaction {
+  const fields = parsed(transaction, document);
+  const compares = fields.compares.map(compareOf);
+  const isAbsent = (name: string) =>
+    compares.some((one) => one.key === name && demandsAbsence(one));
+  return {
+    compares,
+    success: fields.then.map((one) => operationOf(one, isAbsent)),
+    failure: fields.else.map((one) => operationOf(one, () => false)),
+  };
+}
+
+function demandsAbsence({ relation, target }: Compare): boolean {
+  return relation === 'equal' && 'number' in target && target.number === 0;
+}
+
+function parsed<Schema extends z.ZodType>(schema: Schema, document: unknown): z.output<Schema> {
+  const { success, data, error } = schema.safeParse(document);
+  if (success) return data;
+  const [issue] = error.issues;
+  const path = issue?.path.join('.');
+  throw new MokvError('USAGE', `${path ? `${path}: ` : ''}${issue?.message ?? 'it is malformed'}`);
+}
+
+function read<Read>(parse: (text: string) => Read, text: string, context: z.RefinementCtx): Read {
+  try {
+    return parse(text);
+  } catch (error) {
+    if (!(error instanceof InvalidArgumentError)) throw error;
+    context.addIssue(error.message);
+    return z.NEVER;
+  }
+}
+
+function operationOf(
+  fields: z.output<typeof inTransaction>,
+  isAbsent: (key: string) => boolean,
+): Operation {
+  switch (fields.op) {
+    case 'set':
+      return setOf(fields, isAbsent(fields.key));
+    case 'delete':
+      return { type: 'delete', key: fields.key };
+    case 'delete_range': {
+      const { prefix, from, to } = fields;
+      const range = {
+        ...(prefix === undefined ? {} : { prefix }),
+        ...(from === undefined ? {} : { start: from }),
+        ...(to === undefined ? {} : { end: to }),
+      };
+      return { type: 'deleteRange', range };
+    }
+    case 'get':
+    case 'touch':
+      return simpleOf(fields);
+  }
+}
+
+function simpleOf(fields: z.output<typeof get> | z.output<typeof touch>): SingleOperation {
+  return fields.op === 'get'
+    ? { type: 'get', key: fields.key }
+    : { type: 'touch', key: fields.key, ttlMs: fields.ttl ?? 0 };
+}
+
+function setOf(
+  fields: z.output<typeof set>,
+  isCreation: boolean,
+): Extract<Operation, { readonly type: 'set' }> {
+  const value = bytesOf(fields);
+  if (value === undefined && !isCreation) {
+    throw new MokvError('USAGE', `there is no value for the key ${quoted(fields.key)}`, {
+      hint: 'give value or value_b64; an empty value is written ""',
+    });
+  }
+  return {
+    type: 'set',
+    key: fields.key,
+    value: value ?? new Uint8Array(0),
+    ...(fields.ttl === undefined ? {} : { ttlMs: fields.ttl }),
+    ...(fields.keep_ttl ? { keepTtl: true } : {}),
+  };
+}
+
+function conditionFields(fields: z.output<z.ZodObject<typeof conditionShape>>): {
+  readonly condition?: Condition;
+  readonly requestId?: RequestId;
+} {
+  const { if_absent, if_rev, if_value, request_id } = fields;
+  const conditions: Condition[] = [
+    ...(if_absent ? [{ type: 'absent' } as const] : []),
+    ...(if_rev === undefined ? [] : [{ type: 'revision', revision: if_rev } as const]),
+    ...(if_value === undefined ? [] : [{ type: 'value', value: Buffer.from(if_value) } as const]),
+  ];
+  const [condition, second] = conditions;
+  if (second !== undefined) throw new MokvError('USAGE', 'one condition is the most');
+  return {
+    ...(condition === undefined ? {} : { condition }),
+    ...(request_id === undefined ? {} : { requestId: request_id }),
+  };
+}
+
+const relations = {
+  equal: 'equal',
+  'not-equal': 'notEqual',
+  less: 'less',
+  greater: 'greater',
+} as const;
+
+function compareOf(fields: z.output<typeof compare>): Compare {
+  const relation = relations[fields.is];
+  const { rev, create_rev, version, exists } = fields;
+  const isBlank = fields.value === null || fields.value_b64 === null;
+  const value = bytesOf(fields) ?? (isBlank ? new Uint8Array(0) : undefined);
+  const targets: Compare[] = [
+    ...(rev === undefined ? [] : [numbered(fields.key, relation, 'modRevision', rev)]),
+    ...(create_rev === undefined
+      ? []
+      : [numbered(fields.key, relation, 'createRevision', create_rev)]),
+    ...(version === undefined ? [] : [numbered(fields.key, relation, 'version', version)]),
+    ...(value === undefined
+      ? []
+      : [{ key: fields.key, relation, target: { type: 'value', value } } as const]),
+    ...(exists === undefined ? [] : [existence(fields.key, relation, exists)]),
+  ];
+  const [target, second] = targets;
+  if (target !== undefined && second === undefined) return target;
+  throw new MokvError('USAGE', `the comparison of ${quoted(fields.key)} must be about one thing`, {
+    hint: 'rev, create_rev, version, value, value_b64 or exists',
+  });
+}
+
+function existence(name: string, relation: Compare['relation'], exists: boolean): Compare {
+  if (relation === 'less' || relation === 'greater') {
+    throw new MokvError('USAGE', `exists of ${quoted(name)} cannot be ${relation}`);
+  }
+  const mustExist = exists === (relation === 'equal');
+  return numbered(name, mustExist ? 'greater' : 'equal', 'createRevision', 0);
+}
+
+function numbered(
+  name: string,
+  relation: Compare['relation'],
+  type: 'modRevision' | 'createRevision' | 'version',
+  against: number,
+): Compare {
+  return { key: name, relation, target: { type, number: against } };
+}
+
+function bytesOf({
+  value,
+  value_b64,
+}: z.output<z.ZodObject<typeof valueShape>>): Uint8Array | undefined {
+  if (typeof value === 'string' && typeof value_b64 === 'string') {
+    throw new MokvError('USAGE', 'value and value_b64 are both given');
+  }
+  if (typeof value === 'string') return Buffer.from(value);
+  return typeof value_b64 === 'string' ? Buffer.from(value_b64, 'base64') : undefined;
+}

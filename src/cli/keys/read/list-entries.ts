@@ -1,0 +1,143 @@
+import type { KeyRange, RangeOptions, ReadOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { mayBeInexact } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import type { ItemMeta } from '../../output/value-output.ts';
+import type { Selection } from '../key-selection.ts';
+
+export type ListedEntry =
+  | {
+      readonly type: 'item';
+      readonly key: string;
+      readonly rawKey?: Uint8Array | undefined;
+      readonly value: Uint8Array;
+      /** Undefined if the server is mökv, which has no revisions. */
+      readonly meta: ItemMeta | undefined;
+      readonly ageMs: number | undefined;
+    }
+  | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
+
+interface ListRequest extends ReadOptions {
+  readonly limit?: number;
+  readonly after?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly delimiter?: string;
+  readonly reverse?: boolean;
+  readonly meta?: boolean;
+  readonly keysOnly: boolean;
+}
+
+/** Appended to a prefix, it sorts after every key with that prefix. */
+const lastCharacter = '\u{10ffff}';
+
+/**
+ * Lists the selected keys in order. A server that has only api.KV lists all keys; the client then filters
+ * them.
+ */
+export async function* listEntries(
+  client: KvClient,
+  { range: { prefix = '' }, matching }: Selection,
+  request: ListRequest,
+): AsyncGenerator<ListedEntry, void, void> {
+  const { limit, reverse, delimiter, keysOnly, consistency, maxLagMs, deadline, signal } = request;
+  const options: RangeOptions = {
+    ...{ limit, reverse, delimiter, keysOnly, consistency, maxLagMs, deadline, signal },
+    ...matching,
+    revision: request.revision,
+  };
+  try {
+    await checkAfter(client, request);
+    for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {
+      if (entry.type === 'group') yield entry;
+      else {
+        const { type, key, rawKey, value, ...meta } = entry;
+        yield { type, key, rawKey, value, meta, ageMs: undefined };
+      }
+    }
+    return;
+  } catch (error) {
+    if (!isUnsupported(error) || matching.match !== undefined || !canFilterLocally(request))
+      throw error;
+  }
+  yield* filterAllKeys(client, prefix, request);
+}
+
+/** A page after the text of a key that is not UTF-8 would leave keys out, or be the last page again. */
+async function checkAfter(
+  client: KvClient,
+  { after = '', consistency, deadline, signal }: ListRequest,
+): Promise<void> {
+  if (!mayBeInexact(after)) return;
+  const prefix = after.slice(0, after.indexOf('\ufffd'));
+  for await (const entry of client.rangeAll(
+    { prefix },
+    { keysOnly: true, consistency, deadline, signal },
+  )) {
+    if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      `--after cannot name ${quoted(after)}, which is not UTF-8`,
+      {
+        hint: 'go on after an earlier key, or list without --limit',
+      },
+    );
+  }
+}
+
+function rangeOf(prefix: string, { after, from, to, delimiter, reverse }: ListRequest): KeyRange {
+  const isGroup = after !== undefined && delimiter && after.endsWith(delimiter);
+  const start = after === undefined ? from : `${after}${isGroup ? lastCharacter : '\0'}`;
+  return {
+    ...(prefix === '' ? {} : { prefix }),
+    ...(reverse ? edge('start', from) : edge('start', start)),
+    ...(reverse ? edge('end', earlier(after, to)) : edge('end', to)),
+  };
+}
+
+function earlier(key: string | undefined, other: string | undefined): string | undefined {
+  if (key === undefined || other === undefined) return key ?? other;
+  return Buffer.from(key).compare(Buffer.from(other)) < 0 ? key : other;
+}
+
+function edge(name: 'start' | 'end', key: string | undefined): KeyRange {
+  return key === undefined ? {} : { [name]: key };
+}
+
+function isUnsupported(error: unknown): boolean {
+  return error instanceof MokvError && error.code === 'UNIMPLEMENTED';
+}
+
+/** Whether the client can filter a list of all keys for this request. */
+function canFilterLocally({ from, to, delimiter, reverse, meta, revision }: ListRequest): boolean {
+  return [from, to, delimiter, revision].every((one) => one === undefined) && !reverse && !meta;
+}
+
+/** Filters a list of all keys, and ends the call after the last requested key. */
+async function* filterAllKeys(
+  client: KvClient,
+  prefix: string,
+  { after, limit = Number.POSITIVE_INFINITY, consistency, deadline, signal }: ListRequest,
+): AsyncGenerator<ListedEntry, void, void> {
+  const first = Buffer.from(prefix);
+  const bound = after === undefined ? undefined : Buffer.from(after);
+  let remaining = limit;
+  for await (const item of client.list({ consistency, deadline, signal })) {
+    if (item.key === '') throw namesNoKeys();
+    const key = Buffer.from(item.key);
+    const isUnder = key.subarray(0, first.length).equals(first);
+    if (!isUnder && key.compare(first) > 0) return;
+    if (!isUnder || (bound !== undefined && key.compare(bound) <= 0)) continue;
+    yield { type: 'item', key: item.key, value: item.value, meta: undefined, ageMs: item.ageMs };
+    remaining -= 1;
+    if (remaining === 0) return;
+  }
+}
+
+export function namesNoKeys(cause?: unknown): MokvError {
+  return new MokvError('UNIMPLEMENTED', 'a server of mökv lists values without their keys', {
+    hint: "'mokv export --keys-from DIR' finds the keys in its data directory",
+    cause,
+  });
+}

@@ -1,0 +1,84 @@
+import type { CallOptions, Operation, OperationResult } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
+import {
+  type ClientCommandOptions,
+  withTransferClient,
+} from '../../arguments/connection-options.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { createProgress } from '../../output/progress.ts';
+import { type Selection, samplesText, selectionText } from '../key-selection.ts';
+
+interface Change {
+  readonly selection: Selection;
+  /** Receives a text such as `2 keys under "a/" ("a/1", "a/2")`. */
+  readonly questionOf: (keys: string) => string;
+  readonly operationOf: (key: string) => Operation;
+  /** What becomes of a key, as in "deleted". */
+  readonly done: string;
+}
+
+/**
+ * Lists the selected keys, asks, and changes exactly these, as many at one revision as a transaction takes. Keys that
+ * have gone meanwhile do not count.
+ */
+export async function changeSelected(
+  context: CommandContext,
+  options: ClientCommandOptions & ConfirmOptions,
+  { selection, questionOf, operationOf, done }: Change,
+): Promise<{ readonly changed: number; readonly revision: number }> {
+  const { keys, ...listed } = await withTransferClient(context, options, (client, call) =>
+    selectedKeys(client, selection, call),
+  );
+  const total = keys.length;
+  const result = { changed: 0, revision: listed.revision };
+  if (total === 0) return result;
+  const which = `${count(total, 'key')} ${selectionText(selection)} (${samplesText(keys, total)})`;
+  await confirm(context, options, questionOf(which));
+  const progress = createProgress(context, options, { label: done, unit: 'keys', total });
+  try {
+    await withTransferClient(context, options, async (client, call) => {
+      for (let start = 0; start < total; start += limits.txnListMax) {
+        const success = keys.slice(start, start + limits.txnListMax).map(operationOf);
+        const { revision, results } = await client.txn({ success }, call);
+        result.changed += results.filter(isChange).length;
+        result.revision = revision;
+        progress.add(success.length);
+      }
+    });
+  } catch (error) {
+    throw withDoneCount(error, result.changed, `${total} keys were ${done}`);
+  } finally {
+    progress.end();
+  }
+  return result;
+}
+
+async function selectedKeys(client: KvClient, { range, matching }: Selection, call: CallOptions) {
+  const { entries, revision } = await client.range(range, { ...call, ...matching, keysOnly: true });
+  const items = entries.filter((entry) => entry.type === 'item');
+  const raw = items.find(({ rawKey }) => rawKey);
+  if (raw === undefined) return { keys: items.map(({ key }) => key), revision };
+  throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(raw.key)} is not UTF-8`, {
+    hint: 'nothing was changed; select keys without it, or use a client of etcd',
+  });
+}
+
+function isChange(result: OperationResult): boolean {
+  return result.type === 'delete' ? result.deleted : result.type !== 'failure';
+}
+
+/** Adds to the error of a command what it had done by then, as in "(2 of 4 keys were deleted before)". */
+export function withDoneCount(error: unknown, done: number, ofAll: string): unknown {
+  if (done === 0 || !(error instanceof MokvError)) return error;
+  const { code, message, hint, metadata } = error;
+  return new MokvError(code, `${message} (${done} of ${ofAll} before)`, {
+    hint,
+    metadata,
+    cause: error,
+  });
+}

@@ -1,0 +1,146 @@
+import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
+import { onlyKey } from '../../arguments/key-argument.ts';
+import {
+  doneText,
+  type RequestIdOptions,
+  revisionCondition,
+} from '../../arguments/write-options.ts';
+import type { CommandContext } from '../../command-context.ts';
+import { printNote, printResult } from '../../output/output.ts';
+import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
+import { withDoneCount } from './change-selected.ts';
+
+export interface DeleteKeysOptions extends ClientCommandOptions, RequestIdOptions {
+  readonly ifRev?: number;
+  readonly mustExist?: boolean;
+  readonly ifExists?: boolean;
+  readonly dryRun?: boolean;
+}
+
+interface Deletions {
+  readonly deleted: number;
+  readonly absent: readonly string[];
+  readonly revision: number;
+}
+
+/** Deletes the given keys, one after the other, and says how many of them there were. */
+export async function deleteKeys(
+  context: CommandContext,
+  keys: readonly string[],
+  options: DeleteKeysOptions,
+): Promise<void> {
+  const { deleted, absent, revision, isKnown } = await withClient(
+    context,
+    options,
+    async (client, call) => {
+      if (isAttended(context)) await refusePatterns(client, keys, call, options);
+      // A key that is named twice is deleted once. Under --must-exist the second time fails.
+      const done = await deleteEach(
+        client,
+        options.mustExist ? keys : [...new Set(keys)],
+        call,
+        options,
+      );
+      const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
+      return { ...done, isKnown };
+    },
+  );
+  const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
+  if (options.dryRun) await printDryRun(context, options, deleted, record);
+  else await printResult(context, options, { text: doneText(revision), record });
+  if (!isKnown) return;
+  const missing =
+    absent.length > 0 && !options.ifExists ? keysNotFound('delete', absent) : undefined;
+  const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
+  const note = parts.filter(Boolean).join('; ');
+  if (note !== '') await printNote(context, options, note, missing?.hint);
+}
+
+export function printDryRun(
+  context: CommandContext,
+  options: ClientCommandOptions,
+  deleted: number,
+  record: object,
+): Promise<void> {
+  const text = `would delete ${count(deleted, 'key')}`;
+  return printResult(context, options, { text, record: { ...record, dry_run: true } });
+}
+
+/** Throws USAGE before anything is deleted. Flags that say what an absent key means leave no doubt. */
+async function refusePatterns(
+  client: KvClient,
+  keys: readonly string[],
+  call: CallOptions,
+  { ifExists, mustExist, ifRev, requestId }: DeleteKeysOptions,
+): Promise<void> {
+  if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
+  for (const key of keys) {
+    if (!(await isMeantAsPattern(client, key, onlyKey(key), call))) continue;
+    throw new MokvError(
+      'USAGE',
+      `${quoted(key)} is taken as a key, and there is none; nothing was deleted`,
+      {
+        hint: `${patternHint('delete', key)}; as it stands: --if-exists`,
+      },
+    );
+  }
+}
+
+async function deleteEach(
+  client: KvClient,
+  keys: readonly string[],
+  call: CallOptions,
+  options: DeleteKeysOptions,
+): Promise<Deletions> {
+  const absent: string[] = [];
+  let deleted = 0;
+  let revision = 0;
+  try {
+    for (const key of keys) {
+      const result = await deleteKey(client, key, call, options);
+      if (options.mustExist && !result.deleted) throw keysNotFound('delete', [key]);
+      revision = result.revision;
+      if (result.deleted) deleted += 1;
+      else absent.push(key);
+    }
+  } catch (error) {
+    // A server of mökv has no revisions, and does not say whether a key existed.
+    const done = revision === 0 ? absent.length : deleted;
+    throw options.dryRun ? error : withDoneCount(error, done, `${keys.length} keys were deleted`);
+  }
+  return { deleted, absent, revision };
+}
+
+async function deleteKey(
+  client: KvClient,
+  key: string,
+  call: CallOptions,
+  { dryRun, ifRev, requestId }: DeleteKeysOptions,
+): Promise<Omit<DeleteResult, 'previous'>> {
+  if (!dryRun)
+    return client.delete(key, { ...call, condition: revisionCondition(ifRev), requestId });
+  const { deleted, revision } = await client.deleteRange(onlyKey(key), { ...call, dryRun });
+  if (ifRev !== undefined && (await client.find(key, call))?.modRevision !== ifRev) {
+    throw new MokvError(
+      'CONDITION_FAILED',
+      `the last change of ${quoted(key)} was not at revision ${ifRev}`,
+    );
+  }
+  return { deleted: deleted > 0, revision };
+}
+
+/** Tells a cluster that was never written to from a server of mökv: both answer with revision 0. */
+async function hasRevisions(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
+  try {
+    await client.deleteRange(onlyKey(key), { ...call, dryRun: true });
+    return true;
+  } catch (error) {
+    if (error instanceof MokvError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import type { ItemRead, Transaction, TxnResult } from '../../../client/kv-api.ts';
+import { moveKey } from './move-key.ts';
+
+const cluster = commandsForEachTest();
+
+describe('copy and rename', () => {
+  it('take one revision each', async () => {
+    cluster.setKeys({ a: '1' });
+    expect(await cluster.run('copy a b')).toEqual({ exit: 0, stdout: 'OK rev 2\n', stderr: '' });
+    expect((await cluster.run('mv a c -j')).stdout).toBe(
+      '{"from":"a","key":"c","rev":3,"created":true}\n',
+    );
+    expect(cluster.store.applied).toEqual(['set a 1', 'set b 1', 'set c 1', 'delete a']);
+  });
+
+  it.each([
+    ['rename a b', 4, 'mokv: key "b" exists\nhint: --overwrite replaces it\n'],
+    ['copy a b', 4, 'mokv: key "b" exists\nhint: --overwrite replaces it\n'],
+    ['rename none c', 3, 'mokv: key "none" not found\n'],
+    ['rename a a --overwrite', 2, 'mokv: the old and the new name are both "a"\n'],
+    ['rename a c --if-rev 2', 4, 'mokv: "a" was last changed at revision 1; nothing was done\n'],
+  ])('%s changes nothing', async (line, exit, stderr) => {
+    cluster.setKeys({ a: '1', b: '2' });
+    expect(await cluster.run(line)).toEqual({ exit, stdout: '', stderr });
+    expect(cluster.store.applied).toHaveLength(2);
+  });
+
+  it('say that a key was replaced', async () => {
+    cluster.setKeys({ a: '1', b: '2' });
+    expect((await cluster.run('rename a b --overwrite')).stderr).toBe('mokv: "b" was replaced\n');
+    expect((await cluster.run('list --values')).stdout).toBe('b\t1\n');
+  });
+
+  it('keep the time to live, a copy only when it is told to', async () => {
+    await cluster.run('set a 1 --ttl 1h');
+    await cluster.run('copy a kept --keep-ttl');
+    expect((await cluster.run('copy a stays')).stderr).toContain('the copy does not');
+    await cluster.run('rename a renamed');
+    const expiring = [...cluster.store.items].filter(([, item]) => item.expiresAtMs !== 0);
+    expect(expiring.map(([key]) => key)).toEqual(['kept', 'renamed']);
+  });
+
+  it('keep the lease on a rename', async () => {
+    await cluster.run('lease grant 1m');
+    await cluster.run('set a 1 --lease 1');
+    await cluster.run('rename a b');
+    expect(cluster.store.items.get('b')?.leaseId).toBe(1);
+  });
+});
+
+describe('a source that changes between the read and the transaction', () => {
+  const move = { from: 'a', to: 'b', keepsSource: false, overwrite: false };
+
+  /** Every read finds a later revision; only the transaction after the third succeeds. */
+  function racingClient() {
+    let modRevision = 0;
+    return {
+      get: async () => {
+        modRevision += 1;
+        return { value: Buffer.from(''), modRevision, leaseId: 0 } as unknown as ItemRead;
+      },
+      txn: async (): Promise<TxnResult> => ({
+        succeeded: modRevision === 3,
+        revision: modRevision + 1,
+        results: [],
+      }),
+    };
+  }
+
+  it('is read again', async () => {
+    expect(await moveKey(racingClient(), move)).toMatchObject({ revision: 4 });
+  });
+
+  it('is refused when its revision was given', async () => {
+    await expect(moveKey(racingClient(), { ...move, revision: 1 })).rejects.toMatchObject({
+      code: 'CONDITION_FAILED',
+    });
+  });
+});
+
+describe('a source whose time is over by the clock of the node that answers a get', () => {
+  const move = { from: 'a', to: 'b', keepsSource: false, overwrite: false };
+  const source = { key: 'a', expiresAtMs: 1, remainingMs: 0, leaseId: 0 } as ItemRead;
+
+  function clientOfLeader(remainingMs: number) {
+    const writes: unknown[] = [];
+    const txn = async ({ success = [] }: Partial<Transaction<unknown>>): Promise<TxnResult> => {
+      writes.push(...success.filter(({ type }) => type !== 'get'));
+      return { succeeded: true, revision: 1, results: [{ type: 'get', ...source, remainingMs }] };
+    };
+    return { writes, txn, get: async () => source };
+  }
+
+  it('keeps the time that the leader names', async () => {
+    const client = clientOfLeader(5000);
+    await moveKey(client, move);
+    expect(client.writes).toMatchObject([{ key: 'b', ttlMs: 5000 }, { type: 'delete' }]);
+  });
+
+  it('stays if none is left', async () => {
+    const client = clientOfLeader(0);
+    await expect(moveKey(client, move)).rejects.toThrow('"a" has no time left');
+    expect(client.writes).toEqual([]);
+  });
+});

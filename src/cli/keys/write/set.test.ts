@@ -1,0 +1,40 @@
+import { createReadStream, openSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { commandContext } from '../../../../test/support/cli/command-run.ts';
+import { run } from '../../run.ts';
+
+const cluster = commandsForEachTest();
+
+it.each(['', 'terminal'])('set k=v with the stdin %j names the right form', async (stdin) => {
+  expect(await cluster.run('set k=v', { stdin })).toEqual({
+    exit: 2,
+    stdout: '',
+    stderr: `mokv: there is no value for the key "k=v"\nhint: mokv set k v; for an empty value: mokv set 'k=v' ''\n`,
+  });
+  expect(cluster.calls).toEqual([]);
+});
+
+it('/dev/null is no value', async () => {
+  const context = commandContext(['set', 'a']);
+  const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });
+  onTestFinished(() => void stdin.close());
+  expect(await run({ ...context, stdin })).toBe(2);
+  expect(context.stderr.text).toContain('there is no value for the key "a"');
+});
+
+it('an empty pipe is a value, with a note unless - names it', async () => {
+  expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('stdin was empty');
+  expect((await cluster.run('set b -', { stdin: '' })).stderr).toBe('');
+  expect((await cluster.run(['set', 'c=d', ''])).stderr).toBe('');
+  expect((await cluster.run('set e=f', { stdin: 'g' })).stderr).toBe('');
+  expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);
+});
+
+it('a command of a shell finds no value in a stdin that another one has read', async () => {
+  expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('there is no value for the key "b"'),
+  });
+  expect(cluster.store.applied).toEqual(['set a 1']);
+});

@@ -1,0 +1,118 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { Readable, type Writable } from 'node:stream';
+import { isatty } from 'node:tty';
+import { MokvError, messageOf } from '../shared/errors.ts';
+import { quoted } from '../shared/quoted.ts';
+import { variablesOfChild } from './environment.ts';
+
+const limits = {
+  /** Time between SIGTERM and SIGKILL. */
+  graceMs: 5000,
+} as const;
+
+export interface ChildRun {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  readonly variables: Readonly<Record<string, string | undefined>>;
+  /** What the program reads from stdin. Undefined: it shares stdin with mokv. */
+  readonly input?: Uint8Array | Readable;
+  /** Takes what it prints. It then runs in a session of its own, where it cannot open the terminal. */
+  readonly output?: { readonly stdout: Writable; readonly stderr: Writable };
+  /** Passed on to the program; its abort reason is the name of the signal. */
+  readonly interruption: AbortSignal;
+  /** Ends the program, if necessary with SIGKILL. */
+  readonly end?: AbortSignal;
+}
+
+/**
+ * Runs a program with stdin, stdout and stderr of mokv. Returns its exit code, or 128 + n after signal n. Throws
+ * USAGE if it cannot be run.
+ */
+export async function runChild(run: ChildRun): Promise<number> {
+  const [program = '', ...args] = run.words;
+  const { input, output } = run;
+  const printed = output === undefined ? 'inherit' : 'pipe';
+  const child = spawn(program, args, {
+    env: variablesOfChild(run.variables),
+    stdio: [input === undefined ? 'inherit' : 'pipe', printed, printed],
+    detached: output !== undefined,
+  });
+  const kill = (signal: NodeJS.Signals) =>
+    output === undefined ? child.kill(signal) : killGroup(child, signal);
+  let killer: NodeJS.Timeout | undefined;
+  const passOn = (): void => {
+    const { reason } = run.interruption;
+    const signal = reason === 'SIGTERM' || reason === 'SIGHUP' ? reason : 'SIGINT';
+    // A terminal sends Ctrl-C to both programs. If mokv passed it on, the child would receive it twice.
+    if (signal !== 'SIGINT' || !isatty(0)) kill(signal);
+  };
+  const end = (): void => {
+    kill('SIGTERM');
+    killer = setTimeout(() => kill('SIGKILL'), limits.graceMs);
+  };
+  connectStreams(child, run);
+  onAbort(run.interruption, passOn);
+  if (run.end !== undefined) onAbort(run.end, end);
+  try {
+    const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals | null];
+    return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
+  } catch (error) {
+    throw cannotRun(program, error);
+  } finally {
+    clearTimeout(killer);
+    run.interruption.removeEventListener('abort', passOn);
+    run.end?.removeEventListener('abort', end);
+  }
+}
+
+/** While a program has the terminal, Ctrl-C reaches mokv too. It then calls `listener`, and does not end mokv. */
+export async function takingCtrlC<Result>(
+  listener: () => void,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const others = process.listeners('SIGINT');
+  process.on('SIGINT', listener);
+  for (const other of others) process.off('SIGINT', other);
+  try {
+    return await work();
+  } finally {
+    for (const other of others) process.on('SIGINT', other);
+    process.off('SIGINT', listener);
+  }
+}
+
+function connectStreams(
+  { stdin, stdout, stderr }: ChildProcess,
+  { input, output }: ChildRun,
+): void {
+  stdin?.on('error', () => undefined); // the child may end without reading its stdin
+  if (stdin && input instanceof Readable) input.pipe(stdin);
+  else stdin?.end(input);
+  if (output === undefined) return;
+  stdout?.pipe(output.stdout, { end: false });
+  stderr?.pipe(output.stderr, { end: false });
+}
+
+function killGroup({ pid, stdout, stderr }: ChildProcess, signal: NodeJS.Signals): void {
+  // A program that has left the group may hold them open.
+  stdout?.destroy();
+  stderr?.destroy();
+  try {
+    if (pid !== undefined) process.kill(-pid, signal);
+  } catch {
+    // All of them have ended.
+  }
+}
+
+function onAbort(signal: AbortSignal, listener: () => void): void {
+  if (signal.aborted) listener();
+  else signal.addEventListener('abort', listener, { once: true });
+}
+
+function cannotRun(program: string, error: unknown): MokvError {
+  const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  const why = isMissing ? 'there is no such program' : messageOf(error);
+  return new MokvError('USAGE', `cannot run ${quoted(program)}: ${why}`, { cause: error });
+}
