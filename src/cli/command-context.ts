@@ -1,12 +1,13 @@
 import type { Readable, Writable } from 'node:stream';
-import type { Command } from 'commander';
+import type { Argument, Command, Option, OptionValueSource } from 'commander';
 import type { ZodType } from 'zod';
+import type { AddressOptions } from '../client/contexts/resolve-connection.ts';
 import type { Line } from '../terminal/styled-text.ts';
 import { splitCommandLine } from './arguments/argv.ts';
 import { sortArguments } from './arguments/sort-arguments.ts';
 import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
-import type { CommandKind } from './exit-codes.ts';
+import type { CommandKind, ExitCode } from './exit-codes.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
 
 type InputStream = Readable & { readonly isTTY?: boolean };
@@ -41,6 +42,41 @@ export interface CommandContext {
   readonly ask?: (question: string) => Promise<string>;
 }
 
+/** One run of a command that calls no cluster: the context, and the values of its flags. `Own` are its own flags. */
+export interface LocalRun<Own = unknown> extends CommandContext {
+  readonly options: Own & OutputOptions;
+}
+
+/** One run of a command that calls a cluster. */
+export type Run<Own = unknown> = LocalRun<Own & ConnectionOptions>;
+
+export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw';
+
+export interface OutputOptions {
+  /** Undefined: the command chooses, for some commands by whether stdout is a terminal. */
+  readonly output?: OutputFormat;
+  readonly quiet?: boolean;
+  readonly color?: 'auto' | 'always' | 'never';
+}
+
+export interface ConnectionOptions extends AddressOptions {
+  /** Milliseconds. */
+  readonly timeout: number;
+  readonly timeoutSource?: OptionValueSource;
+  readonly verbose?: boolean;
+}
+
+/** Makes a run with these options. A spread of the context would open stdin, which takes time. */
+export function withOptions<Options extends OutputOptions>(
+  context: CommandContext,
+  options: Options,
+): LocalRun<Options> {
+  const copy: CommandContext = Object.create(null, {
+    ...Object.getOwnPropertyDescriptors(context),
+  });
+  return Object.assign(copy, { options });
+}
+
 /** Describes a command without loading its code. */
 export interface CommandEntry {
   readonly name: string;
@@ -59,10 +95,43 @@ export interface CommandEntry {
 
 /** What the file of a command exports. */
 interface CommandModule {
-  /** Adds the command to the program. */
-  readonly register: (program: Command, context: CommandContext) => void;
-  /** Absent for a command without JSON. */
+  readonly command?: Declaration | GroupDeclaration;
+  readonly register?: (program: Command, context: CommandContext) => void;
   readonly schemas?: SchemasOf;
+}
+
+/** A command or a subcommand. program.ts hands it to commander. */
+export interface Declaration {
+  readonly sentence: string;
+  readonly examples: readonly string[];
+  readonly exitCodes: readonly ExitCode[];
+  /** Paragraphs at the end of the help. */
+  readonly notes?: string;
+  /** Another name for a subcommand. Commands have theirs in the table. */
+  readonly alias?: string;
+  readonly arguments?: readonly Argument[];
+  /** Its own flags. The help lists those with `.helpGroup('Output:')` after `-o`. */
+  readonly flags?: readonly Option[];
+  /** The choices of `-o`: by default plain, json and ndjson. With none, it has no flags for its output. */
+  readonly formats?: readonly OutputFormat[];
+  /** The default of `--timeout`, if it is not 5s. */
+  readonly timeout?: string;
+  /**
+   * 'none': it calls no cluster, and has no flags for one. 'transfer': it moves data of any size with
+   * `withTransferClient`, and `--timeout` only limits the time without progress, to 30s by default.
+   */
+  readonly connection?: 'none' | 'transfer';
+  /** What it prints under `-o json`. It receives zod, which only `mokv schema` and the tests take the time to load. */
+  readonly schema?: (parts: SchemaParts) => ZodType | OutputSchema;
+  /** Receives the arguments in their order. It throws when it fails. */
+  action(run: LocalRun, ...values: unknown[]): Promise<void>;
+}
+
+/** A command that only has subcommands. Its help lists the exit codes of them all. */
+export interface GroupDeclaration {
+  readonly sentence: string;
+  readonly examples: readonly string[];
+  readonly subcommands: Readonly<Record<string, Declaration | GroupDeclaration>>;
 }
 
 /**

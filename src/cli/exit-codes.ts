@@ -19,6 +19,8 @@ export const exitCodeMeanings = {
   78: 'wrong configuration',
 } as const;
 
+export type ExitCode = keyof typeof exitCodeMeanings;
+
 /** 'daemon' is `mokv serve`. Its exit codes are those of sysexits.h, which supervisors know. */
 export type CommandKind = 'client' | 'daemon';
 

@@ -3,6 +3,7 @@ import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
+import { declare } from './declare.ts';
 import { type Environment, variableNames } from './environment.ts';
 import { isOutputFormat, outputFormats } from './output/output.ts';
 
@@ -40,7 +41,11 @@ export async function loadProgram(
   entries: readonly CommandEntry[],
 ): Promise<Command> {
   const program = createProgram(context);
-  for (const { load } of entries) (await load()).register(program, context);
+  for (const { name, load } of entries) {
+    const { command, register } = await load();
+    register?.(program, context);
+    if (command) declare(program.command(name), command, context);
+  }
   refuseRepeatedFlags(program);
   return program;
 }

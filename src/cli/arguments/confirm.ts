@@ -5,9 +5,14 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import type { CommandContext } from '../command-context.ts';
+import {
+  type CommandContext,
+  type LocalRun,
+  type OutputOptions,
+  withOptions,
+} from '../command-context.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
-import type { OutputOptions } from '../output/output.ts';
+import { flag } from './flags.ts';
 
 export interface ConfirmOptions {
   readonly yes?: boolean;
@@ -15,18 +20,20 @@ export interface ConfirmOptions {
   readonly input: boolean;
 }
 
-/** Adds `-y/--yes` and `--no-input`. */
-export function addConfirmOptions(command: Command): Command {
-  command.option('-y, --yes', 'do not ask');
-  return command.option('--no-input', 'fail where a question would be asked');
+export const confirmFlags = [
+  flag('-y, --yes', 'do not ask'),
+  flag('--no-input', 'fail where a question would be asked'),
+];
+
+// old way {
+export function addConfirmOptions(command: Command): void {
+  for (const one of confirmFlags) command.addOption(one);
 }
+// } old way
 
 /** Throws USAGE if the command would have to ask and nobody could answer. Call it before anything else. */
-export function requireAnswer(
-  { stdin }: CommandContext,
-  { yes, input }: ConfirmOptions,
-  what: string,
-): void {
+function requireAnswerOfRun({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {
+  const { yes, input } = options;
   if (yes || (stdin.isTTY && input)) return;
   const why = input ? 'stdin is no terminal' : '--no-input is given';
   throw new MokvError('USAGE', `${what} needs a yes, and ${why}`, {
@@ -38,28 +45,23 @@ export function requireAnswer(
  * Asks on stderr, unless `-y` is given. The answer must be y or yes or, on a production cluster, the name of its
  * context. Rejects with DECLINED after any other answer and at the end of the input.
  */
-export async function confirm(
-  context: CommandContext,
-  options: ConfirmOptions & OutputOptions & AddressOptions,
+async function confirmOfRun(
+  run: LocalRun<ConfirmOptions & AddressOptions>,
   question: string,
 ): Promise<void> {
-  if (options.yes) return;
-  const { production, context: named } = await resolveConnection(context.environment, options);
-  const name = production ? named.value : undefined;
+  if (run.options.yes) return;
+  const { production, context } = await resolveConnection(run.environment, run.options);
+  const name = production ? context.value : undefined;
   const isYes =
     name === undefined
-      ? /^y(es)?$/i.test(await ask(context, `${question} [y/N] `))
-      : name === (await ask(context, await productionPrompt(context, options, [question, name])));
+      ? /^y(es)?$/i.test(await ask(run, `${question} [y/N] `))
+      : name === (await ask(run, `${question}\n${await productionPrompt(run, name)}`));
   if (!isYes) throw new MokvError('DECLINED', 'nothing was changed');
 }
 
-async function productionPrompt(
-  { environment, stderr }: CommandContext,
-  options: OutputOptions,
-  [question, name]: readonly [question: string, name: string],
-): Promise<string> {
-  const paint = await paintFor(colorLevel(options, environment, stderr));
-  return `${question}\n${paint.red(`This is production: type ${name} to go on: `)}`;
+async function productionPrompt(run: LocalRun, name: string): Promise<string> {
+  const paint = await paintFor(colorLevel(run.options, run.environment, run.stderr));
+  return paint.red(`This is production: type ${name} to go on: `);
 }
 
 /** Returns the trimmed answer. */
@@ -80,3 +82,38 @@ async function ask(context: CommandContext, prompt: string): Promise<string> {
     lines.close();
   }
 }
+
+// old way {
+export function requireAnswer(run: LocalRun<ConfirmOptions>, what: string): void;
+export function requireAnswer(context: CommandContext, options: ConfirmOptions, what: string): void;
+export function requireAnswer(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    requireAnswerOfRun,
+    undefined,
+    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
+  );
+}
+// } old way
+
+// old way {
+export function confirm(
+  run: LocalRun<ConfirmOptions & AddressOptions>,
+  question: string,
+): Promise<void>;
+export function confirm(
+  context: CommandContext,
+  options: ConfirmOptions & OutputOptions & AddressOptions,
+  question: string,
+): Promise<void>;
+export function confirm(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    confirmOfRun,
+    undefined,
+    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
+  );
+}
+// } old way

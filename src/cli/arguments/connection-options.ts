@@ -1,7 +1,6 @@
 import { type Command, Option } from 'commander';
 import { clusterReasons } from '../../api/cluster-header.ts';
 import {
-  type AddressOptions,
   defaultEndpoints,
   type ResolvedConnection,
   resolveConnection,
@@ -14,96 +13,93 @@ import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { formatRtt } from '../../shared/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import type { CommandContext } from '../command-context.ts';
-import type { Environment } from '../environment.ts';
-import type { OutputOptions } from '../output/output.ts';
+import {
+  type CommandContext,
+  type ConnectionOptions,
+  type Declaration,
+  type LocalRun,
+  type OutputOptions,
+  type Run,
+  withOptions,
+} from '../command-context.ts';
 import { durationOption } from './flags.ts';
 
-export interface ConnectionOptions extends AddressOptions {
-  /** Milliseconds. */
-  readonly timeout: number;
-  readonly verbose?: boolean;
-}
-
-/** The options of a command that calls the cluster and prints the answer. */
+// old way {
+export type { ConnectionOptions };
 export interface ClientCommandOptions extends ConnectionOptions, OutputOptions {}
 
-/** Adds the flags for the endpoints and certificates. `timeout` is the default of --timeout. */
-export function addConnectionOptions(
+export function addConnectionOptions(command: Command, timeout = '5s'): Command {
+  addConnectionFlags(command, { timeout });
+  return command;
+}
+
+export function addTransferOptions(command: Command): void {
+  addConnectionFlags(command, { connection: 'transfer' });
+}
+// } old way
+
+/** Adds the flags of ConnectionOptions. */
+export function addConnectionFlags(
   command: Command,
-  timeout = '5s',
-  contextFlags = '-c, --context <context>',
-): Command {
-  return addOptions(command, contextFlags, { timeout, meaning: 'time for the whole command' });
+  { connection, timeout }: Pick<Declaration, 'connection' | 'timeout'>,
+): void {
+  // `mokv repl -c` runs commands, as with any shell.
+  const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
+  command
+    .optionsGroup('Connection:')
+    .option(`${short}--context <context>`, "cluster and identity by name; see 'mokv context'")
+    .option(
+      '-e, --endpoints <list>',
+      `servers to try in order, also --addr (default: ${defaultEndpoints})`,
+    )
+    .addOption(new Option('--addr <list>').hideHelp().conflicts('endpoints'))
+    .option('--cacert <file>', 'CA of the servers (default: ~/.mokv/ca.pem)')
+    .option('--cert <file>', 'your certificate (default: ~/.mokv/root-client.pem)')
+    .option('--key <file>', 'its key (default: ~/.mokv/root-client-key.pem)')
+    .option('--server-name <name>', 'name in the certificate of the server')
+    .option('--insecure', 'no TLS: for nodes that run with --insecure')
+    .addOption(
+      connection === 'transfer'
+        ? durationOption('--timeout', 'how long to wait while nothing moves', timeout ?? '30s')
+        : durationOption('--timeout', 'time for the whole command', timeout ?? '5s'),
+    )
+    .option('-v, --verbose', 'tell on stderr which server was asked, and how it went')
+    .addHelpText('after', environmentHelp);
 }
 
-/** Adds the same flags for a command that transfers data of any size. Use it with `withTransferClient`. */
-export function addTransferOptions(command: Command): Command {
-  const meaning = 'how long to wait while nothing moves';
-  return addOptions(command, '-c, --context <context>', { timeout: '30s', meaning });
-}
-
-function addOptions(
-  command: Command,
-  contextFlags: string,
-  { timeout, meaning }: { readonly timeout: string; readonly meaning: string },
-): Command {
-  addAddressOptions(command, contextFlags);
-  command.addHelpText(
-    'after',
-    "\nEnvironment: MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on stand for the\nflags: 'mokv help environment'.",
-  );
-  command.addOption(durationOption('--timeout', meaning, timeout));
-  return command.option('-v, --verbose', 'tell on stderr which server was asked, and how it went');
-}
-
-function addAddressOptions(command: Command, contextFlags: string): void {
-  command.optionsGroup('Connection:');
-  command.option(contextFlags, "cluster and identity by name; see 'mokv context'");
-  command.option(
-    '-e, --endpoints <list>',
-    `servers to try in order, also --addr (default: ${defaultEndpoints})`,
-  );
-  command.addOption(new Option('--addr <list>').hideHelp().conflicts('endpoints'));
-  command.option('--cacert <file>', 'CA of the servers (default: ~/.mokv/ca.pem)');
-  command.option('--cert <file>', 'your certificate (default: ~/.mokv/root-client.pem)');
-  command.option('--key <file>', 'its key (default: ~/.mokv/root-client-key.pem)');
-  command.option('--server-name <name>', 'name in the certificate of the server');
-  command.option('--insecure', 'no TLS: for nodes that run with --insecure');
-}
+const environmentHelp = `
+Environment: MOKV_CONTEXT, MOKV_ENDPOINTS, MOKV_CACERT and so on stand for the
+flags: 'mokv help environment'.`;
 
 /**
  * Runs `use` with a client of the cluster that the options name. It closes the client afterwards, unless the client
  * comes from the pool of a shell.
  */
-export function withClient<Result>(
-  context: CommandContext,
-  options: ConnectionOptions,
+function withClientOfRun<Result>(
+  run: Run,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
-  const call = { deadline: Date.now() + options.timeout, signal: context.signal };
-  return withOpenClient(context, options, (client) => use(client, call));
+  const call = { deadline: Date.now() + run.options.timeout, signal: run.signal };
+  return withOpenClient(run, (client) => use(client, call));
 }
 
 /** Like withClient, but --timeout only limits the time without progress. A large transfer may take longer. */
-export function withTransferClient<Result>(
-  context: CommandContext,
-  options: ConnectionOptions,
+function withTransferClientOfRun<Result>(
+  run: Run,
   use: (client: KvClient, call: CallOptions) => Promise<Result>,
 ): Promise<Result> {
-  const call = { patienceMs: options.timeout, signal: context.signal };
-  return withOpenClient(context, options, (client) => use(client, call));
+  const call = { patienceMs: run.options.timeout, signal: run.signal };
+  return withOpenClient(run, (client) => use(client, call));
 }
 
 async function withOpenClient<Result>(
-  context: CommandContext,
-  options: ConnectionOptions,
+  run: Run,
   use: (client: KvClient) => Promise<Result>,
 ): Promise<Result> {
-  const { environment, clients } = context;
+  const { environment, clients, options } = run;
   const traceAloud = (attempt: AttemptTrace): void => {
     clients?.trace?.(attempt);
-    context.stderr.write(traceLine(attempt));
+    run.stderr.write(traceLine(attempt));
   };
   const open = async (): Promise<KvClient> =>
     openClient(await resolveConnection(environment, options), {
@@ -112,22 +108,18 @@ async function withOpenClient<Result>(
       // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
       pipeline: clients?.trace === undefined,
     });
-  const client = await (clients?.open(targetName(environment, options), open) ?? open());
+  const client = await (clients?.open(targetName(run), open) ?? open());
   try {
     return await use(client);
   } catch (error) {
-    throw await withHintOfContext(error, environment, options);
+    throw await withHintOfContext(error, run);
   } finally {
     if (clients === undefined) client.close();
   }
 }
 
 /** Adds a hint if the context is pinned to another cluster: every further call would fail, too. */
-async function withHintOfContext(
-  error: unknown,
-  environment: Environment,
-  options: ConnectionOptions,
-): Promise<unknown> {
+async function withHintOfContext(error: unknown, { environment, options }: Run): Promise<unknown> {
   if (!(error instanceof MokvError) || error.metadata.reason !== clusterReasons.other) return error;
   const { context, clusterId } = await resolveConnection(environment, options);
   if (clusterId === undefined) return error;
@@ -139,17 +131,11 @@ async function withHintOfContext(
   });
 }
 
-type Named = Partial<
-  Record<'context' | 'endpoints' | 'cacert' | 'cert' | 'key' | 'serverName', string | undefined>
-> & { readonly insecure?: string | boolean | undefined };
-
 /** The key of the client in the pool. Commands for the same cluster and the same user share a client. */
-function targetName(environment: Environment, options: ConnectionOptions): string {
-  const of = ({ context, endpoints, cacert, cert, key, serverName, insecure }: Named) => [
-    ...[context, endpoints, cacert, cert, key, serverName, insecure],
-  ];
-  const { addr, verbose, pin } = options;
-  return JSON.stringify([of(environment), of(options), addr, verbose, pin]);
+function targetName({ environment, options }: Run): string {
+  const both = ['context', 'endpoints', 'cacert', 'cert', 'key', 'serverName', 'insecure'] as const;
+  const values = both.map((name) => [environment[name], options[name]]);
+  return JSON.stringify([values, options.addr, options.verbose, options.pin]);
 }
 
 /** The client library names its options in hints. The command line replaces these names by its flags. */
@@ -181,3 +167,45 @@ function traceLine({ server, ms, failure }: AttemptTrace): string {
   const answer = failure === undefined ? 'OK' : `${failure.code} ${failure.message}`;
   return `${escapeLine(`${server}: ${answer}`)} (${formatRtt(ms)})\n`;
 }
+
+// old way {
+export function withClient<Result>(
+  run: LocalRun<ConnectionOptions>,
+  use: (client: KvClient, call: CallLimits) => Promise<Result>,
+): Promise<Result>;
+export function withClient<Result>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  use: (client: KvClient, call: CallLimits) => Promise<Result>,
+): Promise<Result>;
+export function withClient(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    withClientOfRun,
+    undefined,
+    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
+  );
+}
+// } old way
+
+// old way {
+export function withTransferClient<Result>(
+  run: LocalRun<ConnectionOptions>,
+  use: (client: KvClient, call: CallOptions) => Promise<Result>,
+): Promise<Result>;
+export function withTransferClient<Result>(
+  context: CommandContext,
+  options: ConnectionOptions,
+  use: (client: KvClient, call: CallOptions) => Promise<Result>,
+): Promise<Result>;
+export function withTransferClient(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    withTransferClientOfRun,
+    undefined,
+    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
+  );
+}
+// } old way

@@ -1,7 +1,7 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import type { Consistency, ReadOptions } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { parseDuration } from './flags.ts';
+import { flag, parseDuration } from './flags.ts';
 
 const choices: readonly Consistency[] = ['linearizable', 'stale'];
 
@@ -11,22 +11,25 @@ export interface ConsistencyOptions {
   readonly maxLag?: number;
 }
 
-/** Adds --consistency and --max-lag. */
-export function addConsistencyOption(command: Command): Command {
-  command.addOption(
-    new Option(
-      '--consistency <how>',
-      'stale: what the server has in memory, without asking the leader; get -j tells its age_ms',
-    )
-      .choices(choices)
-      .default('linearizable'),
-  );
-  return command.addOption(
-    new Option('--max-lag <duration>', 'a stale read from a server at most so far behind')
-      .argParser(parseDuration)
-      .implies({ consistency: 'stale' }),
-  );
+export const consistencyFlags = [
+  flag(
+    '--consistency <how>',
+    'stale: what the server has in memory, without asking the leader; get -j tells its age_ms',
+  )
+    .choices(choices)
+    .default('linearizable'),
+  flag(
+    '--max-lag <duration>',
+    'a stale read from a server at most so far behind',
+    parseDuration,
+  ).implies({ consistency: 'stale' }),
+];
+
+// old way {
+export function addConsistencyOption(command: Command): void {
+  for (const one of consistencyFlags) command.addOption(one);
 }
+// } old way
 
 /** Converts the flags to options of the client. */
 export function consistencyOf({

@@ -1,5 +1,18 @@
-import { InvalidArgumentError, Option } from 'commander';
+import { Argument, InvalidArgumentError, Option } from 'commander';
 import { millisecondsOf } from '../../shared/quantity.ts';
+
+/** Throws InvalidArgumentError, whose message commander puts after the name of the flag or argument. */
+type Parser = (text: string) => unknown;
+
+export function flag(names: string, meaning: string, parse?: Parser): Option {
+  const option = new Option(names, meaning);
+  return parse ? option.argParser(parse) : option;
+}
+
+export function argument(name: string, meaning: string, parse?: Parser): Argument {
+  const declared = new Argument(name, meaning);
+  return parse ? declared.argParser(parse) : declared;
+}
 
 const dayMs = 86_400_000;
 
@@ -27,8 +40,9 @@ export function parseWholeNumber(text: string): number {
 }
 
 /** A flag whose value is in milliseconds, and whose help shows the default as it is typed. */
-export function durationOption(flag: string, meaning: string, byDefault: string): Option {
-  return new Option(`${flag} <duration>`, meaning)
-    .argParser(parseDuration)
-    .default(parseDuration(byDefault), byDefault);
+export function durationOption(name: string, meaning: string, byDefault: string): Option {
+  return flag(`${name} <duration>`, meaning, parseDuration).default(
+    parseDuration(byDefault),
+    byDefault,
+  );
 }

@@ -1,25 +1,33 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { Condition, RequestId } from '../../client/kv-api.ts';
-import { parseWholeNumber } from './flags.ts';
+import { flag, parseWholeNumber } from './flags.ts';
 
 export interface RequestIdOptions {
   readonly requestId?: RequestId;
 }
 
-/** Adds --request-id, which makes a write safe to repeat. */
+/** Makes a write safe to repeat. */
+export const requestIdFlag = flag(
+  '--request-id <id>',
+  'CLIENT/NUMBER or a name of your own: however often it is sent, it is done once',
+  parseRequestId,
+);
+
+export const ifRevFlag = flag(
+  '--if-rev <n>',
+  'only when the last change of the key was at revision n',
+  parseWholeNumber,
+);
+
+// old way {
 export function addRequestIdOption(command: Command): Command {
-  return command.option(
-    '--request-id <id>',
-    'CLIENT/NUMBER or a name of your own: however often it is sent, it is done once',
-    parseRequestId,
-  );
+  return command.addOption(requestIdFlag);
 }
 
-/** Adds `--if-rev`. */
 export function addRevisionCondition(command: Command): Command {
-  const flag = new Option('--if-rev <n>', 'only when the last change of the key was at revision n');
-  return command.addOption(flag.argParser(parseWholeNumber));
+  return command.addOption(ifRevFlag);
 }
+// } old way
 
 export function revisionCondition(revision: number | undefined): Condition | undefined {
   return revision === undefined ? undefined : { type: 'revision', revision };

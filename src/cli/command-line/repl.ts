@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
-import { addConnectionOptions, type ConnectionOptions } from '../arguments/connection-options.ts';
-import type { CommandContext } from '../command-context.ts';
+import { addConnectionOptions } from '../arguments/connection-options.ts';
+import type { CommandContext, ConnectionOptions } from '../command-context.ts';
 import { ReportedExit } from '../exit-codes.ts';
 import { addHelp } from '../help/command-help.ts';
 import { runShell, type ShellRun } from '../repl/run-shell.ts';
@@ -40,7 +40,7 @@ export function register(program: Command, context: CommandContext): void {
     '--join <addr>',
     'be a node of the cluster, without a vote, and leave it with the shell; the bind-addr of a member',
   );
-  addConnectionOptions(command, '5s', '--context <context>');
+  addConnectionOptions(command);
   command.action((options: ReplOptions) => repl(context, command, options));
 }
 

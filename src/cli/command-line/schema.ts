@@ -4,7 +4,9 @@ import { quoted } from '../../shared/quoted.ts';
 import {
   type CommandContext,
   type CommandEntry,
+  type Declaration,
   findCommand,
+  type GroupDeclaration,
   type OutputSchema,
   type OutputSchemas,
 } from '../command-context.ts';
@@ -82,12 +84,18 @@ export async function findSchema(
 }
 
 /** Returns the schemas of a command and its subcommands. */
-async function schemasOf({ load }: CommandEntry): Promise<OutputSchemas> {
-  const [{ schemas }, { schemaParts }] = await Promise.all([
-    load(),
-    import('../output/schema-parts.ts'),
-  ]);
-  return schemas?.(schemaParts) ?? {};
+async function schemasOf({ name, load }: CommandEntry): Promise<OutputSchemas> {
+  const { schemaParts } = await import('../output/schema-parts.ts');
+  const { command, schemas } = await load();
+  const below = (path: string, one: Declaration | GroupDeclaration): [string, OutputSchema][] => {
+    if ('subcommands' in one)
+      return Object.entries(one.subcommands).flatMap(([word, next]) =>
+        below(`${path} ${word}`, next),
+      );
+    const schema = one.schema?.(schemaParts);
+    return schema ? [[path, 'json' in schema ? schema : { json: schema }]] : [];
+  };
+  return command ? Object.fromEntries(below(name, command)) : (schemas?.(schemaParts) ?? {});
 }
 
 /** Converts a schema to JSON Schema. It allows further fields, because later versions may add some. */

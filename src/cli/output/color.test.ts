@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { commandContext } from '../../../test/support/cli/command-run.ts';
+import type { OutputOptions } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { type ColorOptions, colorLevel, paintFor } from './color.ts';
+import { colorLevel, paintFor } from './color.ts';
 
 interface Place extends Partial<Environment> {
   readonly isTerminal: boolean;
 }
 
-it.each<[string, ColorOptions, Place, number]>([
+it.each<[string, OutputOptions, Place, number]>([
   ['a terminal', {}, { isTerminal: true }, 1],
   ['a terminal of 256 colours', {}, { isTerminal: true, term: 'xterm-256color' }, 2],
   ['a terminal of all colours', {}, { isTerminal: true, colorTerm: 'truecolor' }, 3],

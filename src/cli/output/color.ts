@@ -1,13 +1,8 @@
 import type { ChalkInstance, ColorSupportLevel } from 'chalk';
-import type { OutputStream } from '../command-context.ts';
+import type { OutputOptions, OutputStream } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 
 export const colorChoices = ['auto', 'always', 'never'] as const;
-
-export interface ColorOptions {
-  /** Undefined means auto. */
-  readonly color?: (typeof colorChoices)[number];
-}
 
 type ColorVariables = Pick<
   Environment,
@@ -16,7 +11,7 @@ type ColorVariables = Pick<
 
 /** Decides on colour by the flag, then MOKV_NO_COLOR and NO_COLOR, then CLICOLOR_FORCE, then the terminal. */
 export function colorLevel(
-  { color = 'auto' }: ColorOptions,
+  { color = 'auto' }: OutputOptions,
   environment: ColorVariables,
   { isTTY }: OutputStream,
 ): ColorSupportLevel {

@@ -1,17 +1,19 @@
 import { jsonText } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import type { CommandContext, OutputStream } from '../command-context.ts';
-import type { ColorOptions } from './color.ts';
+import {
+  type CommandContext,
+  type LocalRun,
+  type OutputFormat,
+  type OutputOptions,
+  type OutputStream,
+  withOptions,
+} from '../command-context.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
 
-export type OutputFormat = (typeof outputFormats)[number];
-
-export interface OutputOptions extends ColorOptions {
-  /** Undefined: the command chooses, for some commands by whether stdout is a terminal. */
-  readonly output?: OutputFormat;
-  readonly quiet?: boolean;
-}
+// old way {
+export type { OutputFormat, OutputOptions };
+// } old way
 
 /** Resolves when the stream accepts more data, so that a slow reader slows the command down. */
 export async function write(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
@@ -29,31 +31,42 @@ export async function write(stream: OutputStream, chunk: string | Uint8Array): P
   });
 }
 
-/** Prints what a command did: `record` as a line of JSON or, unless --quiet is given, `text`. */
-export async function printResult(
-  context: CommandContext,
-  options: OutputOptions,
-  result: { readonly text: string; readonly record: object },
-): Promise<void> {
-  if (isJson(options.output)) await write(context.stdout, `${jsonText(result.record)}\n`);
-  else if (!options.quiet) await write(context.stdout, `${result.text}\n`);
+/** An answer for people, and the same for programs. */
+export interface Result {
+  readonly text: string;
+  readonly record: object;
+}
+
+/** Prints what a command did. --quiet hides the text, but not the JSON. */
+async function printResultOfRun(run: LocalRun, result: Result): Promise<void> {
+  if (!run.options.quiet || isJson(run.options.output)) await printData(run, result);
+}
+
+/** Prints what a command was asked for, which --quiet does not hide. */
+export function printData(run: LocalRun, { text, record }: Result): Promise<void> {
+  return isJson(run.options.output) ? printJson(run, [record]) : write(run.stdout, `${text}\n`);
+}
+
+/** Prints each record as a line of JSON. */
+export function printJson({ stdout }: CommandContext, records: readonly object[]): Promise<void> {
+  return write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
 }
 
 /** Tells a person on stderr what the result does not. There are no notes under --quiet, and none beside JSON. */
-export async function printNote(
-  { stderr }: Pick<CommandContext, 'stderr'>,
-  { output, quiet }: OutputOptions,
-  note: string,
-  hint?: string,
-): Promise<void> {
-  if (quiet || isJson(output)) return;
+async function printNoteOfRun(run: LocalRun, note: string, hint?: string): Promise<void> {
+  if (!isJson(run.options.output)) await printWarning(run, note, hint);
+}
+
+/** Prints a note that a script with JSON on stdout must hear, too. */
+export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
+  if (run.options.quiet) return;
   const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
-  await write(stderr, `mokv: ${escapeLine(note)}\n${hintLine}`);
+  await write(run.stderr, `mokv: ${escapeLine(warning)}\n${hintLine}`);
 }
 
 /** Tells what of the input was not taken as it stands. A script with JSON on stdout hears it, too. */
 export async function printWarnings(
-  context: Pick<CommandContext, 'stderr'>,
+  context: CommandContext,
   options: OutputOptions,
   warnings: readonly string[],
 ): Promise<void> {
@@ -69,7 +82,7 @@ export function isOutputFormat(text: string): text is OutputFormat {
   return outputFormats.some((format) => format === text);
 }
 
-/** The formats of commands that print a list, for addOutputOptions. */
+/** The formats of commands that print a list. */
 export const listFormats = ['plain', 'table', 'json', 'ndjson', 'name'] as const;
 
 /** Describes a list so that it can be printed in every format. */
@@ -89,12 +102,11 @@ interface Listing<Item> {
 }
 
 /** Prints the list in the format of `-o`. The default is a table on a terminal and tab-separated lines elsewhere. */
-export async function printListing<Item>(
-  { stdout }: CommandContext,
-  { output }: OutputOptions,
+async function printListingOfRun<Item>(
+  { stdout, options }: LocalRun,
   listing: Listing<Item>,
 ): Promise<void> {
-  await write(stdout, await render(listing, output ?? (stdout.isTTY ? 'table' : 'plain')));
+  await write(stdout, await render(listing, options.output ?? (stdout.isTTY ? 'table' : 'plain')));
 }
 
 async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promise<string> {
@@ -146,3 +158,64 @@ export class BufferedOutput {
     await write(this.#stream, bytes);
   }
 }
+
+// old way {
+export function printResult(run: LocalRun, result: Result): Promise<void>;
+export function printResult(
+  context: CommandContext,
+  options: OutputOptions,
+  result: Result,
+): Promise<void>;
+export function printResult(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    printResultOfRun,
+    undefined,
+    isOld
+      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
+      : [context, ...rest],
+  );
+}
+// } old way
+
+// old way {
+export function printNote(run: LocalRun, note: string, hint?: string): Promise<void>;
+export function printNote(
+  context: Pick<CommandContext, 'stderr'>,
+  options: OutputOptions,
+  note: string,
+  hint?: string,
+): Promise<void>;
+export function printNote(context: Pick<CommandContext, 'stderr'>, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = typeof first === 'object';
+  return Reflect.apply(
+    printNoteOfRun,
+    undefined,
+    isOld
+      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
+      : [context, ...rest],
+  );
+}
+// } old way
+
+// old way {
+export function printListing<Item>(run: LocalRun, listing: Listing<Item>): Promise<void>;
+export function printListing<Item>(
+  context: CommandContext,
+  options: OutputOptions,
+  listing: Listing<Item>,
+): Promise<void>;
+export function printListing(context: CommandContext, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    printListingOfRun,
+    undefined,
+    isOld
+      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
+      : [context, ...rest],
+  );
+}
+// } old way

@@ -1,7 +1,12 @@
 import { formatAge, formatBytes } from '../../shared/quantity.ts';
-import type { OutputStream } from '../command-context.ts';
+import {
+  type CommandContext,
+  type LocalRun,
+  type OutputOptions,
+  type OutputStream,
+  withOptions,
+} from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import type { OutputOptions } from './output.ts';
 
 const limits = { redrawMs: 200 } as const;
 
@@ -37,12 +42,11 @@ export function showsProgress(
 }
 
 /** Shows the progress, speed and remaining time of a task if stderr is a terminal. */
-export function createProgress(
-  screen: ProgressScreen,
-  options: OutputOptions,
+function createProgressOfRun(
+  screen: ProgressScreen & { readonly options: OutputOptions },
   task: ProgressTask,
 ): Progress {
-  if (!showsProgress(screen, options)) return { add: () => undefined, end: () => undefined };
+  if (!showsProgress(screen, screen.options)) return { add: () => undefined, end: () => undefined };
   const { stderr } = screen;
   const startedAt = performance.now();
   let done = 0;
@@ -78,3 +82,23 @@ export function progressText(
   if (perSecond === 0) return head;
   return `${head}, ${formatAge((Math.max(total - done, 0) / perSecond) * 1000)} left`;
 }
+
+// old way {
+export function createProgress(run: LocalRun, task: ProgressTask): Progress;
+export function createProgress(
+  context: ProgressScreen,
+  options: OutputOptions,
+  task: ProgressTask,
+): Progress;
+export function createProgress(context: ProgressScreen, ...rest: unknown[]): unknown {
+  const [first] = rest;
+  const isOld = rest.length > 1;
+  return Reflect.apply(
+    createProgressOfRun,
+    undefined,
+    isOld
+      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
+      : [context, ...rest],
+  );
+}
+// } old way

@@ -121,10 +121,15 @@ function nodesSchemas(shape: zod.ZodRawShape) {
       .describe('null: it answered'),
     ...shape,
   });
-  return { json: z.object({ nodes: z.array(node) }), ndjson: node };
+  return listSchemas('nodes', node);
 }
 
-/** What the `schemas` of a command receive. */
+/** A list: one document that has the items under this name, or a line for each item. */
+function listSchemas(name: string, item: zod.ZodType) {
+  return { json: z.object({ [name]: z.array(item) }), ndjson: item };
+}
+
+/** What the `schema` of a command receives. */
 export const schemaParts = {
   z,
   quorumSchema,
@@ -143,6 +148,7 @@ export const schemaParts = {
   changeSchema,
   operationResultShape,
   nodesSchemas,
+  listSchemas,
 };
 
 export type SchemaParts = typeof schemaParts;

@@ -1,198 +1,177 @@
-import { Argument, type Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import type { LeaseInfo } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count, formatTtl } from '../../../shared/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag, parseTtl } from '../../arguments/flags.ts';
+import { type RequestIdOptions, requestIdFlag } from '../../arguments/write-options.ts';
+import type { GroupDeclaration, Run } from '../../command-context.ts';
 import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import { parseTtl } from '../../arguments/flags.ts';
-import {
-  addSubcommand,
-  createGroup,
-  refuseUnknownSubcommand,
-} from '../../arguments/subcommands.ts';
-import { addRequestIdOption, type RequestIdOptions } from '../../arguments/write-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { listFormats, printListing, printNote, printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-
-interface LeaseOptions extends ClientCommandOptions, RequestIdOptions {
-  readonly once?: boolean;
-}
+  listFormats,
+  printData,
+  printListing,
+  printNote,
+  printResult,
+} from '../../output/output.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
 
 const limits = {
   /** A server lists no more leases. */
   listedMax: 10_000,
 } as const;
 
-export function register(program: Command, context: CommandContext): void {
-  const lease = createGroup(program, 'lease', {
-    sentence: 'Let keys end together, unless somebody keeps their lease alive.',
-    examples: [
-      'mokv lease grant 30s',
-      'mokv set nodes/web-1 up --lease 12',
-      'mokv lease keep-alive 12',
-      'mokv lease revoke 12',
-    ],
-    exitCodes: [0, 2, 3, 5, 6, 7],
-  });
-  for (const add of [addGrant, addList, addShow, addKeepAlive, addRevoke]) {
-    addConnectionOptions(add(lease, context));
-  }
-  refuseUnknownSubcommand(lease);
+const leaseArgument = argument('<lease>', 'the id of the lease', (text) => {
+  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("It must be an id that 'mokv lease list' shows.");
+});
+
+export const command: GroupDeclaration = {
+  sentence: 'Let keys end together, unless somebody keeps their lease alive.',
+  examples: [
+    'mokv lease grant 30s',
+    'mokv set nodes/web-1 up --lease 12',
+    'mokv lease keep-alive 12',
+    'mokv lease revoke 12',
+  ],
+  subcommands: {
+    grant: {
+      sentence: 'Create a lease, and print its id.',
+      examples: ['mokv lease grant 30s', 'mokv set nodes/web-1 up --lease $(mokv lease grant 1m)'],
+      exitCodes: [0, 2, 5, 6, 7],
+      arguments: [
+        argument('<duration>', 'how long it stays without a renewal: 1s to 365d', parseTerm),
+      ],
+      flags: [requestIdFlag],
+      schema: termSchema,
+      action: grant,
+    },
+    list: {
+      sentence: 'List your leases, or all if you may observe the cluster.',
+      examples: ['mokv lease list', 'mokv lease list -o name'],
+      exitCodes: [0, 2, 5, 6],
+      alias: 'ls',
+      formats: listFormats,
+      schema: (parts) => parts.listSchemas('leases', leaseSchema(parts)),
+      action: list,
+    },
+    show: {
+      sentence: 'Print how long a lease stays, and its keys.',
+      examples: ['mokv lease show 12', 'mokv lease show 12 -j | jq -r .keys[]'],
+      exitCodes: [0, 2, 3, 5, 6],
+      alias: 'timetolive',
+      arguments: [leaseArgument],
+      schema: (parts) =>
+        leaseSchema(parts).extend({
+          keys: parts.z.array(parts.keySchema).describe('those that you may read, up to 10,000'),
+        }),
+      action: show,
+    },
+    'keep-alive': {
+      sentence: 'Renew a lease until Ctrl-C; it then ends when its time is over.',
+      examples: ['mokv lease keep-alive 12', 'mokv lease keep-alive 12 --once'],
+      exitCodes: [0, 2, 3, 5, 6],
+      arguments: [leaseArgument],
+      flags: [flag('--once', 'renew it once, and end')],
+      schema: termSchema,
+      action: keepAlive,
+    },
+    revoke: {
+      sentence: 'End a lease now, and delete its keys.',
+      examples: ['mokv lease revoke 12'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [leaseArgument],
+      flags: [requestIdFlag],
+      schema: ({ z, revisionSchema }) =>
+        z.object({
+          lease_id: z.string(),
+          deleted: z.number().describe('its keys'),
+          rev: revisionSchema,
+        }),
+      action: revoke,
+    },
+  },
+};
+
+/** etcdctl takes a number of seconds. */
+function parseTerm(text: string): number {
+  return parseTtl(/^\d+$/.test(text) ? `${text}s` : text);
 }
 
-export const schemas: SchemasOf = ({ z, keySchema, revisionSchema, unixMs }) => {
-  const term = z.object({
+function termSchema({ z }: SchemaParts) {
+  return z.object({
     lease_id: z.string(),
     granted_ttl_ms: z.number().describe('how long it stays after each renewal'),
   });
-  const lease = term.extend({
+}
+
+function leaseSchema(parts: SchemaParts) {
+  const { z, unixMs } = parts;
+  return termSchema(parts).extend({
     owner: z.string(),
     ttl_ms: z.number().describe('what is left of that'),
     expires_at_ms: unixMs,
     keys_count: z.number(),
   });
-  return {
-    'lease grant': { json: term },
-    'lease list': { json: z.object({ leases: z.array(lease) }), ndjson: lease },
-    'lease show': {
-      json: lease.extend({
-        keys: z.array(keySchema).describe('those that you may read, up to 10,000'),
-      }),
-    },
-    'lease keep-alive': { json: term },
-    'lease revoke': {
-      json: z.object({
-        lease_id: z.string(),
-        deleted: z.number().describe('its keys'),
-        rev: revisionSchema,
-      }),
-    },
-  };
-};
-
-function addGrant(lease: Command, context: CommandContext): Command {
-  const command = addSubcommand(lease, 'grant', {
-    sentence: 'Create a lease, and print its id.',
-    examples: ['mokv lease grant 30s', 'mokv set nodes/web-1 up --lease $(mokv lease grant 1m)'],
-    exitCodes: [0, 2, 5, 6, 7],
-  });
-  // etcdctl takes a number of seconds.
-  const parse = (text: string): number => parseTtl(/^\d+$/.test(text) ? `${text}s` : text);
-  command.argument('<duration>', 'how long it stays without a renewal: 1s to 365d', parse);
-  addOutputOptions(addRequestIdOption(command));
-  return command.action(async (ttlMs: number, options: LeaseOptions) => {
-    const { id } = await withClient(context, options, (client, call) =>
-      client.grantLease(ttlMs, { ...call, requestId: options.requestId }),
-    );
-    // The id is data, which --quiet does not hide.
-    await printResult(
-      context,
-      { ...options, quiet: false },
-      { text: `${id}`, record: termOf(id, ttlMs) },
-    );
-    if (context.stdout.isTTY) {
-      await printNote(
-        context,
-        options,
-        `lease ${id} ends in ${formatTtl(ttlMs)} unless it is kept alive`,
-      );
-    }
-  });
 }
 
-function addList(lease: Command, context: CommandContext): Command {
-  const command = addSubcommand(lease, 'list', {
-    sentence: 'List your leases, or all if you may observe the cluster.',
-    examples: ['mokv lease list', 'mokv lease list -o name'],
-    exitCodes: [0, 2, 5, 6],
-  });
-  addOutputOptions(command.alias('ls'), listFormats);
-  return command.action(async (options: LeaseOptions) => {
-    const items = await withClient(context, options, (client, call) => client.leases(call));
-    await printListing(context, options, {
-      items,
-      columns: ['ID', 'OWNER', 'GRANTED', 'LEFT', 'KEYS'],
-      cells: ({ id, owner, ttlMs, remainingMs = 0, keysCount }) => [
-        `${id}`,
-        owner,
-        formatTtl(ttlMs),
-        formatTtl(remainingMs),
-        `${keysCount}`,
-      ],
-      name: ({ id }) => `${id}`,
-      record: recordOf,
-      document: (leases) => ({ leases }),
-    });
-    if (items.length >= limits.listedMax) {
-      await printNote(context, options, `these are the first ${items.length}; there may be more`);
-    }
-  });
-}
-
-function addShow(lease: Command, context: CommandContext): Command {
-  const command = addSubcommand(lease, 'show', {
-    sentence: 'Print how long a lease stays, and its keys.',
-    examples: ['mokv lease show 12', 'mokv lease show 12 -j | jq -r .keys[]'],
-    exitCodes: [0, 2, 3, 5, 6],
-  });
-  addOutputOptions(command.alias('timetolive').addArgument(leaseArgument()));
-  return command.action(async (leaseId: number, options: LeaseOptions) => {
-    const leases = await withClient(context, options, (client, call) =>
-      client.leases({ ...call, leaseId }),
-    );
-    for (const one of leases) {
-      const record = { ...recordOf(one), keys: one.keys };
-      await printResult(context, { ...options, quiet: false }, { text: leaseText(one), record });
-    }
-  });
-}
-
-function addKeepAlive(lease: Command, context: CommandContext): Command {
-  const command = addSubcommand(lease, 'keep-alive', {
-    sentence: 'Renew a lease until Ctrl-C; it then ends when its time is over.',
-    examples: ['mokv lease keep-alive 12', 'mokv lease keep-alive 12 --once'],
-    exitCodes: [0, 2, 3, 5, 6],
-  });
-  command.addArgument(leaseArgument()).option('--once', 'renew it once, and end');
-  return addOutputOptions(command).action((id: number, options: LeaseOptions) =>
-    withClient(context, options, async (client, call) => {
-      const ttlMs = await client.keepLease(id, call);
-      const text = `OK lease ${id} ${options.once ? `ends in ${formatTtl(ttlMs)}` : 'is kept alive'}`;
-      await printResult(context, options, { text, record: termOf(id, ttlMs) });
-      if (options.once) return;
-      await client.keepLeaseAlive(id, context.signal);
-      throw new MokvError('CANCELLED', 'interrupted');
-    }),
+async function grant(run: Run<RequestIdOptions>, ttlMs: number): Promise<void> {
+  const { id } = await withClient(run, (client, call) =>
+    client.grantLease(ttlMs, { ...call, requestId: run.options.requestId }),
   );
+  await printData(run, { text: `${id}`, record: termOf(id, ttlMs) });
+  if (run.stdout.isTTY) {
+    await printNote(run, `lease ${id} ends in ${formatTtl(ttlMs)} unless it is kept alive`);
+  }
 }
 
-function addRevoke(lease: Command, context: CommandContext): Command {
-  const command = addSubcommand(lease, 'revoke', {
-    sentence: 'End a lease now, and delete its keys.',
-    examples: ['mokv lease revoke 12'],
-    exitCodes: [0, 2, 3, 5, 6, 7],
+async function list(run: Run): Promise<void> {
+  const items = await withClient(run, (client, call) => client.leases(call));
+  await printListing(run, {
+    items,
+    columns: ['ID', 'OWNER', 'GRANTED', 'LEFT', 'KEYS'],
+    cells: ({ id, owner, ttlMs, remainingMs = 0, keysCount }) => [
+      `${id}`,
+      owner,
+      formatTtl(ttlMs),
+      formatTtl(remainingMs),
+      `${keysCount}`,
+    ],
+    name: ({ id }) => `${id}`,
+    record: recordOf,
+    document: (leases) => ({ leases }),
   });
-  addOutputOptions(addRequestIdOption(command.addArgument(leaseArgument())));
-  return command.action(async (id: number, options: LeaseOptions) => {
-    const { deleted, revision } = await withClient(context, options, (client, call) =>
-      client.revokeLease(id, { ...call, requestId: options.requestId }),
-    );
-    await printResult(context, options, {
-      text: `OK lease ${id} revoked, ${count(deleted, 'key')} deleted, rev ${revision}`,
-      record: { lease_id: `${id}`, deleted, rev: revision },
-    });
+  if (items.length >= limits.listedMax) {
+    await printNote(run, `these are the first ${items.length}; there may be more`);
+  }
+}
+
+async function show(run: Run, leaseId: number): Promise<void> {
+  const leases = await withClient(run, (client, call) => client.leases({ ...call, leaseId }));
+  for (const one of leases) {
+    await printData(run, { text: leaseText(one), record: { ...recordOf(one), keys: one.keys } });
+  }
+}
+
+function keepAlive(run: Run<{ readonly once?: boolean }>, id: number): Promise<void> {
+  const { once } = run.options;
+  return withClient(run, async (client, call) => {
+    const ttlMs = await client.keepLease(id, call);
+    const text = `OK lease ${id} ${once ? `ends in ${formatTtl(ttlMs)}` : 'is kept alive'}`;
+    await printResult(run, { text, record: termOf(id, ttlMs) });
+    if (once) return;
+    await client.keepLeaseAlive(id, run.signal);
+    throw new MokvError('CANCELLED', 'interrupted');
   });
 }
 
-function leaseArgument(): Argument {
-  return new Argument('<lease>', 'the id of the lease').argParser((text) => {
-    if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-    throw new InvalidArgumentError("It must be an id that 'mokv lease list' shows.");
+async function revoke(run: Run<RequestIdOptions>, id: number): Promise<void> {
+  const { deleted, revision } = await withClient(run, (client, call) =>
+    client.revokeLease(id, { ...call, requestId: run.options.requestId }),
+  );
+  await printResult(run, {
+    text: `OK lease ${id} revoked, ${count(deleted, 'key')} deleted, rev ${revision}`,
+    record: { lease_id: `${id}`, deleted, rev: revision },
   });
 }
 

@@ -1,19 +1,20 @@
 import type { Command } from 'commander';
 import { jsonText } from '../../../shared/quoted.ts';
+import { addConnectionOptions, withClient } from '../../arguments/connection-options.ts';
 import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import {
-  addConsistencyOption,
   type ConsistencyOptions,
+  consistencyFlags,
   consistencyOf,
 } from '../../arguments/consistency-option.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import type {
+  CommandContext,
+  ConnectionOptions,
+  OutputOptions,
+  SchemasOf,
+} from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { addHelp } from '../../help/command-help.ts';
-import { isJson, type OutputOptions, printNote, write } from '../../output/output.ts';
+import { isJson, printJson, printNote, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import {
   addSelectionOptions,
@@ -46,7 +47,7 @@ export function register(program: Command, context: CommandContext): void {
     exitCodes: [0, 2, 3, 5, 6],
   });
   addSelectionOptions(command, 'any key that starts with this');
-  addConsistencyOption(command);
+  for (const one of consistencyFlags) command.addOption(one);
   addOutputOptions(command);
   addConnectionOptions(command);
   command.action((keys: string[], options: ExistsOptions) => {
@@ -92,7 +93,7 @@ async function anyExists(
   const exists = await withClient(context, options, (client, call) =>
     hasKey(client, selection, { ...call, ...read }),
   );
-  if (isJson(options.output)) await write(context.stdout, `${jsonText({ exists })}\n`);
+  if (isJson(options.output)) await printJson(context, [{ exists }]);
   if (exists) return;
   const { message, hint } = noneSelected('exists', selection);
   if (hint !== undefined) await printNote(context, options, message, hint);

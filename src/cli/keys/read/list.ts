@@ -1,18 +1,19 @@
 import { type Command, Option } from 'commander';
-import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { addConnectionOptions, withClient } from '../../arguments/connection-options.ts';
 import {
   addConsistencyOption,
   type ConsistencyOptions,
   consistencyOf,
 } from '../../arguments/consistency-option.ts';
 import { parseWholeNumber } from '../../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import {
+  type CommandContext,
+  type ConnectionOptions,
+  type SchemasOf,
+  withOptions,
+} from '../../command-context.ts';
 import { addHelp } from '../../help/command-help.ts';
-import { printNote } from '../../output/output.ts';
+import { printWarning } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { addValueOutputOptions } from '../../output/value-output.ts';
 import {
@@ -118,6 +119,6 @@ async function list(
   if (printed === 0 && !isPage) await noteNone(context, options, noneSelected('list', selection));
   if (printed > 1 && options.output === 'json' && stdout.isTTY) {
     const note = 'each line is a JSON document; jq -s makes an array of them';
-    await printNote(context, { ...options, output: 'plain' }, note);
+    await printWarning(withOptions(context, options), note);
   }
 }

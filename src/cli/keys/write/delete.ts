@@ -4,9 +4,9 @@ import { MokvError } from '../../../shared/errors.ts';
 import { escapePattern, literalPrefix } from '../../../shared/key-pattern.ts';
 import { count } from '../../../shared/quantity.ts';
 import {
-  addConfirmOptions,
   type ConfirmOptions,
   confirm,
+  confirmFlags,
   requireAnswer,
 } from '../../arguments/confirm.ts';
 import { addConnectionOptions, withClient } from '../../arguments/connection-options.ts';
@@ -82,7 +82,7 @@ function addOwnOptions(command: Command): void {
   command.addOption(ifExists.conflicts('mustExist'));
   command.option('--dry-run', 'only say how many keys it would delete');
   addRequestIdOption(command);
-  addConfirmOptions(command);
+  for (const one of confirmFlags) command.addOption(one);
 }
 
 async function run(

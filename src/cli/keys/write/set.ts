@@ -1,31 +1,24 @@
 import { fstatSync } from 'node:fs';
-import { type Command, Option } from 'commander';
 import type { Condition, Item, SetResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import { parseTtl, parseWholeNumber } from '../../arguments/flags.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag, parseTtl, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, checkText } from '../../arguments/key-argument.ts';
 import { readValue } from '../../arguments/read-input.ts';
 import {
-  addRequestIdOption,
-  addRevisionCondition,
   doneText,
+  ifRevFlag,
   type RequestIdOptions,
+  requestIdFlag,
   revisionCondition,
 } from '../../arguments/write-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
+import type { CommandContext, Declaration, Run } from '../../command-context.ts';
 import { isJson, printNote, printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
 import { metaFields, printValue, valueFields } from '../../output/value-output.ts';
 
-interface SetOptions extends ClientCommandOptions, RequestIdOptions {
+interface SetOptions extends RequestIdOptions {
   readonly base64?: boolean;
   readonly ttl?: number;
   readonly keepTtl?: boolean;
@@ -36,38 +29,37 @@ interface SetOptions extends ClientCommandOptions, RequestIdOptions {
   readonly prev?: boolean;
 }
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program
-    .command('set')
-    .argument('<key>', 'key to write')
-    .argument('[value]', 'the value; - or none: stdin, @file: a file, @@x: the text @x')
-    .optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Write a key; done when a majority of the servers has it on disk.',
-    examples: [
-      'mokv set cfg/a 1',
-      'mokv set cfg/logo @logo.png',
-      'mokv set cfg/dump < dump.bin',
-      "mokv set cfg/empty ''",
-      'mokv set cfg/offset -- -5',
-      'mokv set session/7 alice --ttl 30m',
-      'mokv set nodes/web-1 up --lease 12',
-      'mokv set cfg/a 2 --if-rev 48213',
-      'mokv set jobs/42 done --request-id job-42',
-    ],
-    exitCodes: [0, 2, 3, 4, 5, 6, 7],
-  });
-  addOwnOptions(command);
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((key: string, value: string | undefined, options: SetOptions) =>
-    set(context, { key, value }, options),
-  );
-}
-
-export const schemas: SchemasOf = ({ z, keySchema, metaShape, revisionSchema, valueShape }) => ({
-  set: {
-    json: z.object({
+export const command: Declaration = {
+  sentence: 'Write a key; done when a majority of the servers has it on disk.',
+  examples: [
+    'mokv set cfg/a 1',
+    'mokv set cfg/logo @logo.png',
+    'mokv set cfg/dump < dump.bin',
+    "mokv set cfg/empty ''",
+    'mokv set cfg/offset -- -5',
+    'mokv set session/7 alice --ttl 30m',
+    'mokv set nodes/web-1 up --lease 12',
+    'mokv set cfg/a 2 --if-rev 48213',
+    'mokv set jobs/42 done --request-id job-42',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  arguments: [
+    argument('<key>', 'key to write'),
+    argument('[value]', 'the value; - or none: stdin, @file: a file, @@x: the text @x'),
+  ],
+  flags: [
+    flag('--base64', 'the value is given as Base64'),
+    flag('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl),
+    flag('--keep-ttl', 'the key ends when it would have ended').conflicts(['ttl', 'lease']),
+    flag('--lease <lease>', "the key ends with this lease; see 'mokv lease'", parseWholeNumber),
+    flag('--if-absent', 'only when the key does not exist').conflicts(['ifRev', 'ifValue']),
+    ifRevFlag,
+    flag('--if-value <value>', 'only when the key has this value').conflicts('ifRev'),
+    flag('--prev', 'print the value that was there before, byte for byte'),
+    requestIdFlag,
+  ],
+  schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
+    z.object({
       key: keySchema,
       rev: revisionSchema.optional(),
       created: z.boolean().optional().describe('it did not exist before'),
@@ -76,48 +68,21 @@ export const schemas: SchemasOf = ({ z, keySchema, metaShape, revisionSchema, va
         .optional()
         .describe('under --prev, what was there before'),
     }),
-  },
-});
+  action: set,
+};
 
-function addOwnOptions(command: Command): void {
-  command.option('--base64', 'the value is given as Base64');
-  command.option('--ttl <duration>', 'the key ends after this time, e.g. 30s or 7d', parseTtl);
-  const keepTtl = new Option('--keep-ttl', 'the key ends when it would have ended');
-  command.addOption(keepTtl.conflicts(['ttl', 'lease']));
-  command.option(
-    '--lease <lease>',
-    "the key ends with this lease; see 'mokv lease'",
-    parseWholeNumber,
-  );
-  const ifAbsent = new Option('--if-absent', 'only when the key does not exist');
-  command.addOption(ifAbsent.conflicts(['ifRev', 'ifValue']));
-  addRevisionCondition(command);
-  const ifValue = new Option('--if-value <value>', 'only when the key has this value');
-  command.addOption(ifValue.conflicts('ifRev'));
-  command.option('--prev', 'print the value that was there before, byte for byte');
-  addRequestIdOption(command);
-}
-
-interface SetArguments {
-  readonly key: string;
-  readonly value: string | undefined;
-}
-
-async function set(
-  context: CommandContext,
-  { key, value: argument }: SetArguments,
-  options: SetOptions,
-): Promise<void> {
+async function set(run: Run<SetOptions>, key: string, typed: string | undefined): Promise<void> {
+  const { options } = run;
   checkKey(key);
-  if (argument === undefined && isAssignment(key) && context.stdin.isTTY) throw noValue(key);
-  const value = await readValue(context, {
-    argument,
-    isLiteral: isAfterDashes(context.argv),
+  if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValue(key);
+  const value = await readValue(run, {
+    argument: typed,
+    isLiteral: isAfterDashes(run.argv),
     isBase64: options.base64 ?? false,
   });
-  const isEmptyInput = argument === undefined && value.length === 0;
+  const isEmptyInput = typed === undefined && value.length === 0;
   // The stdin of a shell is that of all its commands, and may be used up.
-  const isUnmeant = isAssignment(key) || isDevice(context.stdin) || context.clients !== undefined;
+  const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnmeant) throw noValue(key);
   const setOptions = {
     ...(options.ttl === undefined ? {} : { ttlMs: options.ttl }),
@@ -127,20 +92,15 @@ async function set(
     condition: conditionOf(options),
     requestId: options.requestId,
   };
-  const result = await withClient(context, options, (client, call) =>
+  const result = await withClient(run, (client, call) =>
     client.set(key, value, { ...call, ...setOptions }),
   );
-  await print(context, options, key, result);
+  await print(run, key, result);
   if (isEmptyInput) {
     const hint = `an empty value that is meant: mokv set ${shellWord(key)} '', or - for stdin`;
-    await printNote(context, options, `stdin was empty, and so is ${quoted(key)} now`, hint);
-  } else if (isAssignment(key) && isAssignment(argument ?? '')) {
-    await printNote(
-      context,
-      options,
-      `one key was set, ${quoted(key)}`,
-      "'mokv batch' sets several",
-    );
+    await printNote(run, `stdin was empty, and so is ${quoted(key)} now`, hint);
+  } else if (isAssignment(key) && isAssignment(typed ?? '')) {
+    await printNote(run, `one key was set, ${quoted(key)}`, "'mokv batch' sets several");
   }
 }
 
@@ -169,20 +129,19 @@ function conditionOf({ ifAbsent, ifRev, ifValue }: SetOptions): Condition | unde
 }
 
 async function print(
-  context: CommandContext,
-  options: SetOptions,
+  run: Run<SetOptions>,
   key: string,
   { revision, created, previous }: SetResult,
 ): Promise<void> {
-  const { stdout } = context;
-  if (options.prev && !isJson(options.output)) {
-    if (previous === undefined) return printNote(context, options, `${quoted(key)} is new`);
+  const { stdout } = run;
+  if (run.options.prev && !isJson(run.options.output)) {
+    if (previous === undefined) return printNote(run, `${quoted(key)} is new`);
     // The --base64 of this command is about its input.
-    return printValue(previous.value, { ...options, base64: false }, stdout);
+    return printValue(previous.value, { ...run.options, base64: false }, stdout);
   }
   const known = revision === 0 ? {} : { rev: revision, created };
   const record = { key, ...known, ...previousField(previous) };
-  await printResult(context, options, { text: doneText(revision), record });
+  await printResult(run, { text: doneText(revision), record });
 }
 
 function previousField(previous: Item | undefined): object {
