@@ -4,35 +4,38 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { decodeMessage, encodeMessage } from '../../src/node/gossip/codec/memberlist-codec.ts';
-import { encodePushPull } from '../../src/node/gossip/codec/push-pull-codec.ts';
-import { decodeSerfMessage, encodeSerfMessage } from '../../src/node/gossip/codec/serf-codec.ts';
-import { decodeTags, encodeTags } from '../../src/node/gossip/codec/tags.ts';
+import { decodeMessage, encodeMessage } from '../../src/node/gossip/core/codec/memberlist-codec.ts';
+import { encodePushPull } from '../../src/node/gossip/core/codec/push-pull-codec.ts';
+import {
+  decodeSerfMessage,
+  encodeSerfMessage,
+} from '../../src/node/gossip/core/codec/serf-codec.ts';
+import { decodeTags, encodeTags } from '../../src/node/gossip/core/codec/tags.ts';
 import type {
   IndirectPing,
   MemberlistMessage,
   Ping,
   SerfMessage,
-} from '../../src/node/gossip/messages.ts';
-import { decodeCoordinate, encodeCoordinate } from '../../src/node/gossip/serf/coordinates.ts';
-import { openSerfSnapshot } from '../../src/node/gossip-node/serf-snapshot.ts';
+} from '../../src/node/gossip/core/messages.ts';
+import { decodeCoordinate, encodeCoordinate } from '../../src/node/gossip/core/serf/coordinates.ts';
+import { openSerfSnapshot } from '../../src/node/gossip/serf-snapshot.ts';
 import {
   compress,
   compressLzw,
   decompressor,
   LzwDecoder,
-} from '../../src/node/transport/gossip/compression.ts';
-import { decrypt } from '../../src/node/transport/gossip/encryption.ts';
-import { ipOf } from '../../src/node/transport/gossip/ip-address.ts';
-import { Keyring } from '../../src/node/transport/gossip/keyring.ts';
+} from '../../src/node/gossip/transport/compression.ts';
+import { decrypt } from '../../src/node/gossip/transport/encryption.ts';
+import { ipOf } from '../../src/node/gossip/transport/ip-address.ts';
+import { Keyring } from '../../src/node/gossip/transport/keyring.ts';
 import {
   decodeCompound,
   decodePacket,
   encodeCompound,
   encodePacket,
-} from '../../src/node/transport/gossip/packet.ts';
-import { StreamFramer } from '../../src/node/transport/gossip/stream-framer.ts';
-import { decodeStream, encodeStream } from '../../src/node/transport/gossip/stream-message.ts';
+} from '../../src/node/gossip/transport/packet.ts';
+import { StreamFramer } from '../../src/node/gossip/transport/stream-framer.ts';
+import { decodeStream, encodeStream } from '../../src/node/gossip/transport/stream-message.ts';
 
 interface Vector {
   readonly name: string;

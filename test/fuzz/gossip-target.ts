@@ -1,17 +1,20 @@
 import { readFileSync } from 'node:fs';
-import { decodeMessage, encodeMessage } from '../../src/node/gossip/codec/memberlist-codec.ts';
+import { decodeMessage, encodeMessage } from '../../src/node/gossip/core/codec/memberlist-codec.ts';
 import {
   encodePushPull,
   PushPullDecoder,
   pushPullType,
-} from '../../src/node/gossip/codec/push-pull-codec.ts';
-import { decodeSerfMessage, encodeSerfMessage } from '../../src/node/gossip/codec/serf-codec.ts';
-import { decodeTags } from '../../src/node/gossip/codec/tags.ts';
-import type { SerfMessage } from '../../src/node/gossip/messages.ts';
-import { decodeCoordinate } from '../../src/node/gossip/serf/coordinates.ts';
-import { compressType, decompressor } from '../../src/node/transport/gossip/compression.ts';
-import { decodePacket } from '../../src/node/transport/gossip/packet.ts';
-import { StreamFramer } from '../../src/node/transport/gossip/stream-framer.ts';
+} from '../../src/node/gossip/core/codec/push-pull-codec.ts';
+import {
+  decodeSerfMessage,
+  encodeSerfMessage,
+} from '../../src/node/gossip/core/codec/serf-codec.ts';
+import { decodeTags } from '../../src/node/gossip/core/codec/tags.ts';
+import type { SerfMessage } from '../../src/node/gossip/core/messages.ts';
+import { decodeCoordinate } from '../../src/node/gossip/core/serf/coordinates.ts';
+import { compressType, decompressor } from '../../src/node/gossip/transport/compression.ts';
+import { decodePacket } from '../../src/node/gossip/transport/packet.ts';
+import { StreamFramer } from '../../src/node/gossip/transport/stream-framer.ts';
 import { MokvError } from '../../src/shared/errors.ts';
 import type { Random } from '../../src/shared/random.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { startGossipNode } from '../../src/node/gossip-node/gossip-node.ts';
+import { startGossipNode } from '../../src/node/gossip/gossip-node.ts';
 import { tagsOf } from '../../src/node/membership/reconciler.ts';
 import { CapturedLog } from '../support/captured-log.ts';
 import { until } from '../support/poll.ts';

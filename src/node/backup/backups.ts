@@ -5,7 +5,7 @@ import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { version } from '../../shared/version.ts';
 import type { BackupSettings } from '../config/node-config.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import { gossipTags, isOfOtherCluster } from '../membership/reconcile-steps.ts';
 import type { Journal } from '../observability/journal.ts';
 import { snapshotParts } from '../server/administration/save-snapshot.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { foundersTag, startBootstrap } from './bootstrap.ts';
 

@@ -4,7 +4,7 @@ import type { Logger } from '../../shared/logger.ts';
 import { majorityOf } from '../../shared/majority.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import {
   type Configuration,
   faultOfConfiguration,

@@ -17,15 +17,11 @@ import {
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { Proposed } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
+import { isReachable, okToStop, type StopVerdict } from '../raft/voter-health.ts';
 import { errorOfRefusal } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
-import type {
-  ClusterMembership,
-  NewMember,
-  StopVerdict,
-} from '../server/administration/cluster-service.ts';
+import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
-import { isReachable, okToStop } from './voter-health.ts';
 
 /** The limits on round trips between nodes grow with the election timeout. */
 const limits = {

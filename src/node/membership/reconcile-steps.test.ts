@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Member, MemberStatus } from '../gossip/output.ts';
+import type { Member, MemberStatus } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import { gossipTags, movesTogether, nextStep, type Step } from './reconcile-steps.ts';
 

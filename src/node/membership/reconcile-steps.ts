@@ -1,4 +1,4 @@
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 
 /** The gossip tags of a node. mökv nodes have only the first of them. */

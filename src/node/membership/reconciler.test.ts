@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { until } from '../../../test/support/poll.ts';
 import { nodeInOrder } from '../../../test/support/raft/leader-status.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import type { AuditObject } from '../server/audit.ts';

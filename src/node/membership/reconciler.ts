@@ -4,10 +4,11 @@ import type { Logger } from '../../shared/logger.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import { commit, version } from '../../shared/version.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { isBootstrapPending } from './bootstrap.ts';
+import { findDeadServer } from './dead-server.ts';
 import type { Membership } from './membership.ts';
 import {
   gossipTags,
@@ -19,7 +20,6 @@ import {
   nextStep,
   type Step,
 } from './reconcile-steps.ts';
-import { findDeadServer } from './voter-health.ts';
 
 const limits = {
   pollMs: 250,

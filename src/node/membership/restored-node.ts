@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Member } from '../gossip/output.ts';
+import type { Member } from '../gossip/core/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { writeFileAtomically } from '../storage/directory.ts';
 import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';

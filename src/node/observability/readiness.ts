@@ -1,11 +1,17 @@
 import type { Logger } from '../../shared/logger.ts';
-import type { LocalNode, NodeStatus } from '../server/local-node.ts';
+import type { RaftStatus } from '../raft/status.ts';
 import { lagText } from './progress-alarms.ts';
 
 const limits = {
   pollMs: 250,
   intervalMs: 1000,
 } as const;
+
+interface ServingNode {
+  readonly isOutvoted: boolean;
+  status(): { readonly raft: RaftStatus; readonly appliedIndex: number };
+  readBarrier(): Promise<void>;
+}
 
 export type ReadinessState =
   | { readonly type: 'ready' }
@@ -18,7 +24,7 @@ export type ReadinessState =
  *   starting --leader known, read barrier passed--> ready <--current / not current--> no leader, or behind
  */
 export class Readiness {
-  readonly #node: LocalNode;
+  readonly #node: ServingNode;
   readonly #changed = new Set<() => void>();
   readonly #timer: NodeJS.Timeout;
   #caughtUp = false;
@@ -27,7 +33,7 @@ export class Readiness {
   #retired = false;
   #last: ReadinessState['type'] = 'notReady';
 
-  constructor(node: LocalNode, pollMs: number = limits.pollMs) {
+  constructor(node: ServingNode, pollMs: number = limits.pollMs) {
     this.#node = node;
     this.#timer = setInterval(() => this.look(), pollMs).unref();
   }
@@ -112,9 +118,7 @@ export class Readiness {
 
 interface CatchUp {
   readonly log: Logger;
-  status(): Pick<NodeStatus, 'appliedIndex'> & {
-    readonly raft: Pick<NodeStatus['raft'], 'commitIndex'>;
-  };
+  status(): { readonly raft: Pick<RaftStatus, 'commitIndex'>; readonly appliedIndex: number };
   /** Whether the node has applied everything that was acknowledged before it started. */
   isOver(): boolean;
 }

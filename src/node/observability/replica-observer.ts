@@ -3,7 +3,6 @@ import type { Store } from '../kv/store.ts';
 import { type Configuration, type Server, serverOf } from '../raft/membership/configuration.ts';
 import type { RaftEvent, RoleName } from '../raft/output.ts';
 import type { ReplicaObserver } from '../replica/ports.ts';
-import type { ChangeFeed } from '../start/local-node.ts';
 import type { Journal } from './journal.ts';
 import type { ElectionCause, Metrics } from './metrics.ts';
 
@@ -18,7 +17,7 @@ export interface ReplicaObserverOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly journal: Journal;
-  readonly changes: ChangeFeed;
+  readonly changes: Pick<ReplicaObserver, 'changed' | 'storeReplaced'>;
   onApplied(store: Store): void;
   onLeaderKnown(): void;
   /** Called when the leader of another cluster has this node as a member, while this node is alone in its own. */

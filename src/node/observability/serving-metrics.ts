@@ -3,8 +3,6 @@ import { statfs } from 'node:fs/promises';
 import { getHeapStatistics } from 'node:v8';
 import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { Authorization } from '../server/access/authorization.ts';
-import type { RpcListener } from '../server/grpc/rpc-listener.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
@@ -19,8 +17,8 @@ export interface ServingNode {
   readonly logger: Pick<NodeLogger, 'droppedLines'>;
   readonly config: Pick<NodeConfig, 'dataDir' | 'limits'>;
   readonly statistics: { totals(): readonly OperationTotals[] };
-  readonly authorization: Pick<Authorization, 'inForce'>;
-  readonly listener: Pick<RpcListener, 'connections'>;
+  readonly authorization: { readonly inForce: { readonly refusal: unknown } };
+  readonly listener: { connections(): readonly { limit: string; open: number; max: number }[] };
   readonly alarms: Pick<Alarms, 'counts'>;
 }
 

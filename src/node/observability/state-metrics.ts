@@ -1,7 +1,6 @@
-import { isReachable, okToStop } from '../membership/voter-health.ts';
 import type { RoleName } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
-import type { LocalNode } from '../server/local-node.ts';
+import { isReachable, okToStop } from '../raft/voter-health.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 
 const limits = {
@@ -9,8 +8,16 @@ const limits = {
   hashDigits: 12,
 } as const;
 
+interface NodeState {
+  readonly raft: RaftStatus;
+  readonly appliedIndex: number;
+  readonly revision: number;
+  readonly keys: number;
+  readonly storeBytes: number;
+}
+
 export interface ObservedNode {
-  readonly node: LocalNode;
+  readonly node: { status(): NodeState };
   /** When the server's certificate expires, in Unix milliseconds; undefined for a node without TLS. */
   readonly certificateExpiryMs: (() => number) | undefined;
   /**

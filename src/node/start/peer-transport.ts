@@ -2,6 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { Logger } from '../../shared/logger.ts';
+import type { Shutdown } from '../../shared/shutdown.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
 import type { Store } from '../kv/store.ts';
@@ -17,7 +18,6 @@ import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
 import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
 import type { ReceivedStores } from './replica-disk.ts';
-import type { Shutdown } from './shutdown.ts';
 
 export interface PeerTransportOptions {
   readonly config: NodeConfig;

@@ -11,13 +11,13 @@ import type { ConfigKeyName } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
-import { advertisedEndpoint } from '../gossip-node/addresses.ts';
-import { checkGossipKey } from '../gossip-node/start-gossip.ts';
+import { advertisedEndpoint } from '../gossip/addresses.ts';
 import { policyCopyIn, readRules } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { refuseForeignData } from '../storage/node-file.ts';
 import { Revocations } from '../tls/revocations.ts';
+import { checkGossipKey } from './start-gossip.ts';
 
 const limits = { backupDirectoryMs: 3000 } as const;
 

@@ -1,3 +1,4 @@
+import type { Shutdown } from '../../shared/shutdown.ts';
 import { registerBackupMetrics } from '../backup/backup-metrics.ts';
 import { readRecord } from '../backup/backup-record.ts';
 import { type BackupPool, Backups, type BackupsOptions } from '../backup/backups.ts';
@@ -5,7 +6,6 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { watchRestoredNode } from '../membership/restored-node.ts';
 import type { Metrics } from '../observability/metrics.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { Shutdown } from './shutdown.ts';
 
 interface OpenBackupsOptions extends Omit<BackupsOptions, 'settings' | 'dataDir' | 'record'> {
   readonly config: NodeConfig;

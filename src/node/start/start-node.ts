@@ -5,13 +5,13 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { sha256Of } from '../../shared/sha256.ts';
+import { Shutdown } from '../../shared/shutdown.ts';
 import { buildText } from '../../shared/version.ts';
 import { openAudit } from '../audit/open-audit.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { heapShortage } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
-import { GossipAccess } from '../gossip-node/gossip-access.ts';
-import { checkGossipKey, startGossip } from '../gossip-node/start-gossip.ts';
+import { GossipAccess } from '../membership/gossip-access.ts';
 import { Membership } from '../membership/membership.ts';
 import { retire } from '../membership/retire.ts';
 import type { Alarms } from '../observability/alarms.ts';
@@ -51,8 +51,8 @@ import {
   type ReceivedStores,
   replicaDisk,
 } from './replica-disk.ts';
-import { Shutdown } from './shutdown.ts';
 import { openBackups, startBackups } from './start-backups.ts';
+import { checkGossipKey, startGossip } from './start-gossip.ts';
 import { type StartServicesOptions, startServices } from './start-services.ts';
 import { openComparison, startVerification } from './start-verification.ts';
 

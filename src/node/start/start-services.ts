@@ -2,11 +2,11 @@ import type { Socket } from 'node:net';
 import type { mokv } from '../../api/gen/messages.js';
 import { notAfterOf } from '../../shared/certificate-validity.ts';
 import type { Logger } from '../../shared/logger.ts';
+import type { Shutdown } from '../../shared/shutdown.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
-import { accessLog, denialJournal } from '../observability/access-log.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { NodeLogger } from '../observability/logger.ts';
@@ -33,6 +33,7 @@ import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
+import { accessLog, denialJournal } from '../server/grpc/access-log.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
 import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grpc/grpc-server.ts';
 import { healthRpcs } from '../server/grpc/health.ts';
@@ -46,7 +47,6 @@ import { registerTlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
 import type { Revocations } from '../tls/revocations.ts';
-import type { Shutdown } from './shutdown.ts';
 
 const limits = {
   /** Calls may continue for this time when the node stops. Then they are cancelled. */

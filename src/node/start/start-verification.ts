@@ -1,4 +1,5 @@
 import type { Logger } from '../../shared/logger.ts';
+import type { Shutdown } from '../../shared/shutdown.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
@@ -12,7 +13,6 @@ import {
 } from '../verification/contents-comparison.ts';
 import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';
-import type { Shutdown } from './shutdown.ts';
 
 interface ComparisonOptions {
   readonly config: NodeConfig;

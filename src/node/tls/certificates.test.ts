@@ -17,9 +17,9 @@ import {
   type NewAuthority,
 } from '../../pki/authority.ts';
 import { builtInProfiles } from '../../pki/profiles.ts';
+import { Shutdown } from '../../shared/shutdown.ts';
 import { loadConfig } from '../config/load-config.ts';
 import { listenRpc } from '../server/grpc/rpc-listener.ts';
-import { Shutdown } from '../start/shutdown.ts';
 import { certificateInfos } from './certificate-reports.ts';
 import { type Certificates, followCertificates } from './certificates.ts';
 import { startTlsGrpcServer } from './client-tls.ts';

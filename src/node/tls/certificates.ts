@@ -5,13 +5,13 @@ import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-valid
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type Logger, rateLimitedWarning } from '../../shared/logger.ts';
+import type { Shutdown } from '../../shared/shutdown.ts';
 import { trustedPemOf } from '../../shared/trusted-authorities.ts';
 import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
 import { type FollowedFiles, followFiles } from '../server/access/file-watcher.ts';
-import type { Shutdown } from '../start/shutdown.ts';
 import { OpenConnections } from './open-connections.ts';
 
 const limits = {

@@ -6,13 +6,13 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Logger } from '../../shared/logger.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { sha256Of } from '../../shared/sha256.ts';
+import type { Shutdown } from '../../shared/shutdown.ts';
 import { lacksRoot } from '../../shared/trusted-authorities.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { readAuthorities } from '../config/read-tls-files.ts';
 import type { Journal } from '../observability/journal.ts';
 import { followFiles } from '../server/access/file-watcher.ts';
-import type { Shutdown } from '../start/shutdown.ts';
 
 const limits = { reminderMs: 60 * 60 * 1000 } as const;
 

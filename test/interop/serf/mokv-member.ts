@@ -3,9 +3,9 @@
 import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import type { GossipEvent } from '../../../src/node/gossip/output.ts';
-import { type GossipNode, startGossipNode } from '../../../src/node/gossip-node/gossip-node.ts';
-import { endpointText } from '../../../src/node/transport/gossip/ip-address.ts';
+import type { GossipEvent } from '../../../src/node/gossip/core/output.ts';
+import { type GossipNode, startGossipNode } from '../../../src/node/gossip/gossip-node.ts';
+import { endpointText } from '../../../src/node/gossip/transport/ip-address.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../../src/shared/host-port.ts';
 import type { Logger } from '../../../src/shared/logger.ts';

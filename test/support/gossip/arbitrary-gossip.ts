@@ -1,14 +1,14 @@
 import fc from 'fast-check';
-import { encodeMessage } from '../../../src/node/gossip/codec/memberlist-codec.ts';
-import { encodeSerfMessage } from '../../../src/node/gossip/codec/serf-codec.ts';
-import { encodeTags } from '../../../src/node/gossip/codec/tags.ts';
+import { encodeMessage } from '../../../src/node/gossip/core/codec/memberlist-codec.ts';
+import { encodeSerfMessage } from '../../../src/node/gossip/core/codec/serf-codec.ts';
+import { encodeTags } from '../../../src/node/gossip/core/codec/tags.ts';
 import type {
   Endpoint,
   MemberlistMessage,
   PushPull,
   SerfMessage,
   UserState,
-} from '../../../src/node/gossip/messages.ts';
+} from '../../../src/node/gossip/core/messages.ts';
 import { saneVsn, selfName } from './gossip-core.ts';
 
 /** The values from which messages are made. */

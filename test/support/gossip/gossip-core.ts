@@ -1,8 +1,14 @@
-import { decodeMessage, encodeMessage } from '../../../src/node/gossip/codec/memberlist-codec.ts';
-import { decodeSerfMessage, encodeSerfMessage } from '../../../src/node/gossip/codec/serf-codec.ts';
-import { encodeTags } from '../../../src/node/gossip/codec/tags.ts';
-import { Gossip } from '../../../src/node/gossip/gossip.ts';
-import type { GossipOptions } from '../../../src/node/gossip/initial-state.ts';
+import {
+  decodeMessage,
+  encodeMessage,
+} from '../../../src/node/gossip/core/codec/memberlist-codec.ts';
+import {
+  decodeSerfMessage,
+  encodeSerfMessage,
+} from '../../../src/node/gossip/core/codec/serf-codec.ts';
+import { encodeTags } from '../../../src/node/gossip/core/codec/tags.ts';
+import { Gossip } from '../../../src/node/gossip/core/gossip.ts';
+import type { GossipOptions } from '../../../src/node/gossip/core/initial-state.ts';
 import type {
   Alive,
   Dead,
@@ -13,14 +19,14 @@ import type {
   SerfMessage,
   Suspect,
   UserState,
-} from '../../../src/node/gossip/messages.ts';
+} from '../../../src/node/gossip/core/messages.ts';
 import type {
   Exchange,
   GossipEvent,
   GossipOutput,
   MemberStatus,
   SnapshotRecord,
-} from '../../../src/node/gossip/output.ts';
+} from '../../../src/node/gossip/core/output.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
 import { lanSettings } from './gossip-pool.ts';
 

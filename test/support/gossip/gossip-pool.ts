@@ -1,6 +1,9 @@
-import { encodePushPull, PushPullDecoder } from '../../../src/node/gossip/codec/push-pull-codec.ts';
-import { Gossip } from '../../../src/node/gossip/gossip.ts';
-import type { Endpoint, PushPull } from '../../../src/node/gossip/messages.ts';
+import {
+  encodePushPull,
+  PushPullDecoder,
+} from '../../../src/node/gossip/core/codec/push-pull-codec.ts';
+import { Gossip } from '../../../src/node/gossip/core/gossip.ts';
+import type { Endpoint, PushPull } from '../../../src/node/gossip/core/messages.ts';
 import type {
   Exchange,
   ExchangeAnswer,
@@ -9,8 +12,8 @@ import type {
   MemberStatus,
   RestoredGossip,
   SnapshotRecord,
-} from '../../../src/node/gossip/output.ts';
-import { type GossipSettings, lanProfile } from '../../../src/node/gossip/settings.ts';
+} from '../../../src/node/gossip/core/output.ts';
+import { type GossipSettings, lanProfile } from '../../../src/node/gossip/core/settings.ts';
 import { type Random, seededRandom } from '../../../src/shared/random.ts';
 
 const limits = {

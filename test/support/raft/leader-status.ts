@@ -1,4 +1,4 @@
-import type { Member } from '../../../src/node/gossip/output.ts';
+import type { Member } from '../../../src/node/gossip/core/output.ts';
 import type { PeerStatus, RaftStatus } from '../../../src/node/raft/status.ts';
 
 export const clusterId = '0123456789abcdef';

@@ -1,10 +1,10 @@
+import type { StopVerdict } from '../../../src/node/raft/voter-health.ts';
 import { KeyScope } from '../../../src/node/server/access/key-bounds.ts';
 import type {
   ClusterMembership,
   NewMember,
   NodeAdministration,
   NodeFacts,
-  StopVerdict,
 } from '../../../src/node/server/administration/cluster-service.ts';
 import type {
   GossipOperations,

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
-import { accessLog } from '../../../src/node/observability/access-log.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
@@ -24,6 +23,7 @@ import { observationRpcs } from '../../../src/node/server/administration/observa
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
 import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
+import { accessLog } from '../../../src/node/server/grpc/access-log.ts';
 import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-context.ts';
 import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';

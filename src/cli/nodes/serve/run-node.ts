@@ -16,6 +16,7 @@ import {
   type StartNodeOptions,
   startNode,
 } from '../../../node/start/start-node.ts';
+import { keepHeapSteady } from '../../../node/start/steady-heap.ts';
 import { ownerOfData } from '../../../node/storage/node-file.ts';
 import { Reserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
@@ -25,10 +26,10 @@ import { formatHostPort } from '../../../shared/host-port.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { commit, version } from '../../../shared/version.ts';
 import { wantsJson } from '../../arguments/argv.ts';
+import { flagChange } from '../../bundle/flag-change.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { configVariables } from '../../environment.ts';
 import { errorReport } from '../../report-error.ts';
-import { keepHeapSteady } from '../steady-heap.ts';
 import { noteStorage } from './leave-threads.ts';
 import { tellNextSteps } from './next-steps.ts';
 import { SystemdNotifier } from './systemd.ts';
@@ -99,6 +100,7 @@ async function runUntilEnd(
   let node: RunningNode | undefined;
   process.on('uncaughtException', (error) => (node?.fail ?? failure.reject)(error));
   process.umask(privateFiles);
+  flagChange.publish(undefined);
   keepHeapSteady();
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();

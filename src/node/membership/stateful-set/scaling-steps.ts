@@ -1,9 +1,9 @@
 import { majorityOf } from '../../../shared/majority.ts';
-import type { Member } from '../../gossip/output.ts';
+import type { Member } from '../../gossip/core/output.ts';
 import { isVoter, type ServerId, votersOf } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
+import { okToStop } from '../../raft/voter-health.ts';
 import { gossipTags, joinTokenOf, knowsCluster } from '../reconcile-steps.ts';
-import { okToStop } from '../voter-health.ts';
 import { isSurplus, isWanted, type Scale } from './stateful-set.ts';
 
 /** What this node knows of the cluster. */

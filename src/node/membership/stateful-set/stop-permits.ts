@@ -1,6 +1,6 @@
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
-import { okToStop } from '../voter-health.ts';
+import { okToStop } from '../../raft/voter-health.ts';
 
 const limits = {
   /**

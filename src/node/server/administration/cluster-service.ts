@@ -10,6 +10,7 @@ import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import type { Currency, PeerStatus } from '../../raft/status.ts';
+import type { StopVerdict } from '../../raft/voter-health.ts';
 import type { Authorization } from '../access/authorization.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
@@ -333,16 +334,6 @@ export interface ClusterMembership {
   stepDown(): Promise<void>;
   /** Whether the cluster keeps working when these nodes stop, as far as the leader can see now. @throws NOT_FOUND */
   okToStop(ids: readonly string[]): StopVerdict;
-}
-
-export interface StopVerdict {
-  readonly ok: boolean;
-  /** The calculation in one line. */
-  readonly reason: string;
-  readonly voters: number;
-  /** The number of healthy voters that would remain. */
-  readonly healthy: number;
-  readonly quorum: number;
 }
 
 export interface NewMember {

@@ -219,7 +219,7 @@ function checkKeys(operation: string, key: Uint8Array): PoolKeyOperation {
 }
 
 /**
- * The gossip pool as the services use it, implemented in gossip-node/gossip-access.ts. All methods throw or reject
+ * The gossip pool as the services use it, implemented in membership/gossip-access.ts. All methods throw or reject
  * with UNAVAILABLE until the node takes part in the pool, which is some milliseconds after it began to listen.
  */
 export interface GossipOperations {

@@ -1,0 +1,15 @@
+// Fails when a source in src/ imports what its layer may not, or when folders import each other. Tests are exempt.
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { importFaults } from './imports/import-faults.ts';
+
+const src = join(import.meta.dirname, '../src');
+const files = globSync('**/*.{ts,tsx}', {
+  cwd: src,
+  exclude: ['**/*.test.*', 'api/gen/**'],
+}).toSorted();
+const faults = importFaults(
+  new Map(files.map((file) => [file, readFileSync(join(src, file), 'utf8')])),
+);
+for (const fault of faults) process.stderr.write(`${fault}\n`);
+if (faults.length > 0) process.exitCode = 1;

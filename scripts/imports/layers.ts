@@ -1,0 +1,90 @@
+/** What every part of server/ may use. It sees the rest of the node only through the interfaces that it declares. */
+const belowServer = [
+  'node/{kv,observability,pacer}/**',
+  'node/raft/{output,status,voter-health}.ts',
+  'node/config/node-config.ts',
+];
+
+/**
+ * What the sources in a folder of src/ may import, besides that folder itself. The longest path that fits a file
+ * decides. The patterns are globs for files below src/, modules of Node (`node:`) and packages (`npm:`).
+ */
+export const layers: Readonly<Record<string, readonly string[]>> = {
+  'shared/': ['node:*', 'npm:{fastest-levenshtein,yaml}'],
+  'shared/version.ts': ['../package.json'],
+  'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
+  'pki/': ['shared/**', 'node:*', 'npm:{@peculiar/x509,reflect-metadata}'],
+  'client/': ['{shared,api}/**', 'node:*', 'npm:{yaml,zod}'],
+  'grpc-js/': ['{shared,api}/**', 'npm:@grpc/grpc-js'],
+
+  // The dashboard and the command line reach a cluster only through client/. The dashboard gets the shell as a
+  // terminal/command-shell.ts. Only `serve` starts a node, and only `data` reads its files.
+  'terminal/': ['{shared,api,client}/**', 'node:*', 'npm:{*,*/*}'],
+  'tui/': ['{shared,api,client,terminal}/**', 'node:*', 'npm:{*,*/*}'],
+  'cli/': ['{shared,api,client,grpc-js,pki,terminal,tui}/**', 'node:*', 'npm:{*,*/*}'],
+  'cli/nodes/serve.ts': ['**'],
+  'cli/nodes/serve/': ['**'],
+  'cli/nodes/data/': ['**'],
+
+  // The pure cores. biome.json keeps clocks, timers and promises out of them.
+  'node/raft/': ['shared/**'],
+  'node/kv/': ['{shared,api}/**', 'node:buffer', 'npm:sorted-btree'],
+  'node/gossip/core/': ['shared/**', 'node:buffer', 'npm:re2js'],
+  'node/http2/': ['shared/churning-map.ts'],
+  'node/http2/http2-socket.ts': ['shared/**', 'node/http2/**', 'node:*'],
+
+  'node/': ['{shared,api,client,pki}/**', 'node:*', 'npm:{*,*/*}'],
+  'node/pacer/': ['shared/**', 'node:*'],
+  'node/storage/': ['shared/**', 'node/raft/**', 'node:*', 'npm:level'],
+  'node/transport/': ['shared/**', 'node/raft/**', 'node:*'],
+  'node/gossip/transport/': [
+    'shared/**',
+    'node/gossip/core/**',
+    'node/transport/{byte-queue,transport-event}.ts',
+    'node:*',
+  ],
+  'node/server/': [
+    'shared/**',
+    ...belowServer,
+    '{api,node/http2}/**',
+    'pki/default-acl.ts',
+    'node:*',
+    'npm:{casbin,prom-client,protobufjs}',
+  ],
+
+  // The store service and the watch engine know no API.
+  'node/server/store/': [
+    'shared/**',
+    ...belowServer,
+    'node/server/{*,access/**,watch/**}',
+    'node:*',
+  ],
+  'node/server/watch/': ['shared/**', 'node/{kv,pacer}/**', 'node/server/{*,access/key-bounds.ts}'],
+
+  // These know nothing of Raft or the state machine.
+  'node/audit/': [
+    'shared/**',
+    'node/{observability,server}/**',
+    'node/config/node-config.ts',
+    'node/storage/{directory,reserve}.ts',
+    'node:*',
+    'npm:zod',
+  ],
+  'node/tls/': [
+    '{shared,api,pki}/**',
+    'node/{audit,config,observability,server,transport}/**',
+    'node:*',
+    'npm:prom-client',
+  ],
+  'node/backup/': [
+    '{shared,api}/**',
+    'node/{membership,observability,server,storage}/**',
+    'node/config/node-config.ts',
+    'node/gossip/core/output.ts',
+    'node:*',
+    'npm:{prom-client,zod}',
+  ],
+};
+
+/** Circles among the folders directly inside these are still to be ended. */
+export const toleratedCircles: readonly string[] = ['cli', 'client', 'node/server'];

@@ -1,0 +1,190 @@
+import { copyBytes, copyEndpoint, isSameBytes, isSameEndpoint } from '../endpoint.ts';
+import type { Alive, Dead, Suspect } from '../messages.ts';
+import type { GossipState } from '../state.ts';
+import { broadcastAbout, send } from './broadcast.ts';
+import { isGone, type NodeState } from './node-table.ts';
+import { refute, repeatRefutation } from './refute.ts';
+import { confirm, expiresAt, startSuspicion } from './suspicion.ts';
+import { versionsOf } from './versions.ts';
+
+// What the three messages about the state of a node do (serf-wire §4).
+
+const limits = {
+  /** A correct node does not get so far ahead of the incarnation that is known (serf-wire §7.5). */
+  incarnationJumpMax: 1 << 20,
+  /** Between two answers to outdated alive messages of one node. */
+  staleAliveAnswerMs: 1000,
+} as const;
+
+/** A node announces that it is alive, or somebody passes that on. */
+export function onAlive(state: GossipState, message: Alive): void {
+  if (versionsOf(message.vsn) === undefined) return;
+  const isSelf = message.node === state.name;
+  if (isSelf && state.lifeCycle.type !== 'running') return;
+  const node = state.nodes.get(message.node) ?? addNode(state, message);
+  if (node === undefined) return;
+  const hasMoved = !isSameEndpoint(node.endpoint, message);
+  if (hasMoved && !mayMove(node, message)) {
+    if (isGone(node)) answerStaleAlive(state, node, message);
+    else state.delegate.nameClaimed(state, node, message);
+  } else if (isSelf) {
+    onAliveAboutSelf(state, message);
+  } else if (hasMoved || isNewer(node, message)) {
+    setAlive(state, node, message);
+  } else {
+    answerStaleAlive(state, node, message);
+  }
+}
+
+/** A node got no answer from another one. */
+export function onSuspect(state: GossipState, message: Suspect): void {
+  const node = subjectOf(state, message);
+  if (node === undefined) return;
+  const { from, incarnation } = message;
+  if (node.status.type === 'suspect') {
+    if (confirm(node.status.suspicion, from)) broadcastAbout(state, node.name, message);
+    return;
+  }
+  if (isGone(node)) {
+    raiseKnownIncarnation(node, incarnation);
+    return;
+  }
+  if (node === state.nodes.self) {
+    refute(state, incarnation, from);
+    return;
+  }
+  broadcastAbout(state, node.name, message);
+  node.incarnation = incarnation;
+  const { settings, now, nodes } = state;
+  const suspicion = startSuspicion({ settings, nodes: nodes.size, from, now });
+  nodes.setStatus(node, { type: 'suspect', suspicion }, now);
+  state.outbox.report({ type: 'memberSuspected', name: node.name, from });
+}
+
+/** A suspicion has expired at some node, or the node itself announces that it goes. */
+export function onDead(state: GossipState, message: Dead): void {
+  const node = subjectOf(state, message);
+  if (node === undefined) return;
+  const { from, incarnation } = message;
+  if (isGone(node)) {
+    raiseKnownIncarnation(node, incarnation);
+    return;
+  }
+  const isSelf = node === state.nodes.self;
+  if (isSelf && state.lifeCycle.type === 'running') {
+    refute(state, incarnation, from);
+    return;
+  }
+  broadcastAbout(state, node.name, message);
+  node.incarnation = incarnation;
+  const hasLeft = node.name === from;
+  state.nodes.setStatus(node, { type: hasLeft ? 'left' : 'dead' }, state.now);
+  state.delegate.memberGone(state, node);
+}
+
+/** A node that has not refuted its suspicion in time is dead (serf-wire §4.1). */
+export function expireSuspicions(state: GossipState): void {
+  for (const node of state.nodes.suspects()) {
+    const { status, name, incarnation } = node;
+    if (status.type === 'suspect' && state.now >= expiresAt(status.suspicion)) {
+      onDead(state, { type: 'dead', incarnation, node: name, from: state.name });
+    }
+  }
+}
+
+/** The message that a suspect, dead or left node must receive in order to refute it. */
+export function suspectOrDeadMessage(state: GossipState, node: NodeState): Suspect | Dead {
+  const { name, incarnation, status } = node;
+  const type = status.type === 'suspect' ? 'suspect' : 'dead';
+  const from = status.type === 'left' ? name : state.name;
+  return { type, incarnation, node: name, from };
+}
+
+/** The message repeats what this node announced, now or before it was restarted. */
+function onAliveAboutSelf(state: GossipState, { incarnation, meta, vsn, node }: Alive): void {
+  const { self } = state.nodes;
+  if (incarnation < self.incarnation || isAbsurdJump(self, incarnation)) return;
+  const isCurrent = isSameBytes(meta, self.meta) && isSameBytes(vsn, self.vsn);
+  if (incarnation === self.incarnation && isCurrent) return;
+  refute(state, incarnation, node);
+}
+
+/**
+ * A node that counts as dead announces itself with an old incarnation: it has restarted and does not know that it
+ * counts as dead (serf-wire §7.7). When it learns that, it raises its incarnation, which nobody else may do.
+ */
+function answerStaleAlive(state: GossipState, node: NodeState, claimed: Alive): void {
+  if (!isGone(node) || claimed.incarnation > node.incarnation) return;
+  if (state.now - node.staleAliveAnsweredAt < limits.staleAliveAnswerMs) return;
+  node.staleAliveAnsweredAt = state.now;
+  // The answer goes to the address in the message, because the node may have moved.
+  send(state, copyEndpoint(claimed), suspectOrDeadMessage(state, node));
+}
+
+function isNewer(node: NodeState, { incarnation }: Alive): boolean {
+  return incarnation > node.incarnation && !isAbsurdJump(node, incarnation);
+}
+
+function isAbsurdJump(node: NodeState, incarnation: number): boolean {
+  return incarnation > node.incarnation + limits.incarnationJumpMax;
+}
+
+/** A name may get a new address when its node has left or is dead, because machines do (serf-wire §7.8). */
+function mayMove(node: NodeState, message: Alive): boolean {
+  const { status } = node;
+  return status.type === 'left' || (status.type === 'dead' && isNewer(node, message));
+}
+
+/** The new node starts as dead with the incarnation before, so that the alive message is newer in any case. */
+function addNode(state: GossipState, message: Alive): NodeState | undefined {
+  if (message.incarnation === 0) return undefined;
+  if (state.nodes.isFull) {
+    state.outbox.dropped += 1;
+    return undefined;
+  }
+  const { node: name, incarnation } = message;
+  const node: NodeState = {
+    name,
+    endpoint: copyEndpoint(message),
+    meta: copyBytes(message.meta),
+    vsn: copyBytes(message.vsn),
+    incarnation: incarnation - 1,
+    status: { type: 'dead' },
+    changedAt: state.now,
+    staleAliveAnsweredAt: Number.NEGATIVE_INFINITY,
+  };
+  state.nodes.add(node);
+  return node;
+}
+
+function setAlive(state: GossipState, node: NodeState, message: Alive): void {
+  const wasGone = isGone(node);
+  const isUpdate = !isSameBytes(node.meta, message.meta);
+  broadcastAbout(state, node.name, message);
+  node.incarnation = message.incarnation;
+  node.endpoint = copyEndpoint(message);
+  node.meta = copyBytes(message.meta);
+  node.vsn = copyBytes(message.vsn);
+  state.nodes.setStatus(node, { type: 'alive' }, state.now);
+  if (wasGone) state.delegate.memberJoined(state, node);
+  else if (isUpdate) state.delegate.memberUpdated(state, node);
+}
+
+/** The node that the message is about; undefined when the message is outdated or cannot be true. */
+function subjectOf(
+  state: GossipState,
+  { node, incarnation }: Suspect | Dead,
+): NodeState | undefined {
+  const known = state.nodes.get(node);
+  if (known === undefined) return undefined;
+  if (incarnation < known.incarnation) {
+    if (known === state.nodes.self) repeatRefutation(state);
+    return undefined;
+  }
+  return isAbsurdJump(known, incarnation) ? undefined : known;
+}
+
+/** An alive message that is older than this one must not bring the dead node back (serf-wire §7.6). */
+function raiseKnownIncarnation(node: NodeState, incarnation: number): void {
+  node.incarnation = Math.max(node.incarnation, incarnation);
+}

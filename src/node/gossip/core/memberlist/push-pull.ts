@@ -1,0 +1,119 @@
+import { invariant } from '../../../../shared/invariant.ts';
+import { copyEndpoint, isSameEndpoint } from '../endpoint.ts';
+import type { Endpoint, PushPull, PushPullNode } from '../messages.ts';
+import { pushPullInterval } from '../settings.ts';
+import type { GossipState, PendingExchange, PushPullPurpose } from '../state.ts';
+import { onAlive, onDead, onSuspect } from './alive-suspect-dead.ts';
+import { isGone, type NodeState } from './node-table.ts';
+import { firstIncompatible, type NodeVersions, versionsOf } from './versions.ts';
+
+const limits = {
+  /** TCP exchanges under way at once. memberlist serves as many (serf-wire §3.2). */
+  exchangesMax: 128,
+} as const;
+
+/** Exchanges everything that the two nodes know of the pool (serf-wire §3.2). */
+export function startPushPull(state: GossipState, to: Endpoint, purpose: PushPullPurpose): void {
+  const isJoin = purpose === 'join' || purpose === 'rejoin';
+  const id = openExchange(state, { type: 'pushPull', to: copyEndpoint(to), purpose });
+  if (id === undefined) return;
+  const request = localState(state, isJoin);
+  const { tcpTimeoutMs: timeoutMs } = state.settings;
+  state.outbox.begin({ type: 'pushPull', id, to, request, timeoutMs });
+}
+
+/** Repairs what gossip has missed, with one random node that is alive (serf-wire §4.4). */
+export function startPeriodicPushPull(state: GossipState): void {
+  const isAlive = ({ status }: NodeState): boolean => status.type === 'alive';
+  const [partner] = state.nodes.pick(1, isAlive);
+  if (partner !== undefined) startPushPull(state, partner.endpoint, 'periodic');
+}
+
+export function pushPullIntervalMs({ settings, nodes }: GossipState): number {
+  return pushPullInterval(settings.pushPullIntervalMs, nodes.size);
+}
+
+/** What this node sends in a push/pull. */
+export function localState(state: GossipState, isJoin: boolean): PushPull {
+  const nodes = Array.from(state.nodes.all(), pushPullNodeOf);
+  return { type: 'pushPull', isJoin, nodes, userState: state.delegate.localUserState(state) };
+}
+
+/**
+ * Merges what another node has sent (serf-wire §4). Returns false when all of it was refused. Nodes with versions that
+ * no correct node has are left out, so that one of them cannot stop all exchanges (serf-wire §7.2). `hasJoined` says
+ * that this node has just joined the pool through the other one.
+ */
+export function mergeRemoteState(
+  state: GossipState,
+  remote: PushPull,
+  { hasJoined }: { readonly hasJoined: boolean },
+): boolean {
+  const nodes = remote.nodes.filter(({ vsn }) => versionsOf(vsn) !== undefined);
+  const incompatible = incompatibleNode(state, nodes);
+  if (incompatible !== undefined) {
+    const reason = `${incompatible} speaks other protocol versions than this pool`;
+    state.outbox.report({ type: 'mergeRefused', reason });
+    return false;
+  }
+  for (const node of nodes) mergeNode(state, node);
+  const { userState } = remote;
+  if (userState !== undefined) state.delegate.mergeUserState(state, userState, { hasJoined });
+  return true;
+}
+
+/** Returns the id of the exchange, or undefined when too many are under way. */
+export function openExchange(state: GossipState, pending: PendingExchange): number | undefined {
+  if (state.exchanges.size >= limits.exchangesMax) return undefined;
+  const id = state.nextExchangeId;
+  state.nextExchangeId += 1;
+  state.exchanges.set(id, pending);
+  return id;
+}
+
+export function closeExchange(state: GossipState, id: number): PendingExchange {
+  const pending = state.exchanges.get(id);
+  invariant(pending !== undefined, `exchange ${id} is not under way`);
+  state.exchanges.delete(id);
+  return pending;
+}
+
+function pushPullNodeOf(node: NodeState): PushPullNode {
+  const { name, endpoint, meta, incarnation, status, vsn } = node;
+  return { name, ...endpoint, meta, incarnation, state: status.type, vsn };
+}
+
+function incompatibleNode(state: GossipState, nodes: readonly PushPullNode[]): string | undefined {
+  const remote = nodes.flatMap((node) => nodeVersions(node.name, node.state === 'alive', node.vsn));
+  const local = Array.from(state.nodes.all(), (node) =>
+    nodeVersions(node.name, !isGone(node), node.vsn),
+  ).flat();
+  return firstIncompatible(remote, local);
+}
+
+function nodeVersions(name: string, isAlive: boolean, vsn: Uint8Array): NodeVersions[] {
+  const versions = versionsOf(vsn);
+  return versions === undefined ? [] : [{ name, isAlive, versions }];
+}
+
+function mergeNode(state: GossipState, node: PushPullNode): void {
+  const { name, incarnation, address, port, meta, vsn } = node;
+  switch (node.state) {
+    case 'alive':
+      onAlive(state, { type: 'alive', node: name, incarnation, address, port, meta, vsn });
+      break;
+    case 'left':
+      onDead(state, { type: 'dead', incarnation, node: name, from: name });
+      break;
+    case 'suspect':
+    case 'dead':
+      // A node that is dead for the other one is only suspect here, so that it can still refute that.
+      onSuspect(state, { type: 'suspect', incarnation, node: name, from: state.name });
+  }
+  // This node has moved, and its old address is suspect. The others refuse the new one until that suspicion has
+  // expired, and tell only the old address when it has.
+  const isElsewhere = name === state.name && !isSameEndpoint(node, state.nodes.self.endpoint);
+  if (isElsewhere && node.state === 'suspect' && state.lifeCycle.type === 'running') {
+    state.delegate.contestName(state, node);
+  }
+}

@@ -1,0 +1,79 @@
+import type { UserState } from '../messages.ts';
+import type { Delegate, GossipState } from '../state.ts';
+import { decodeCoordinate, encodeCoordinate } from './coordinates.ts';
+import { announceJoin, onJoinIntent, onLeaveIntent } from './intents.ts';
+import { memberGone, memberJoined, memberUpdated } from './members.ts';
+import { contestName, nameClaimed } from './name-conflict.ts';
+import { onUserEvent, recentEvents } from './user-events.ts';
+
+/** What Serf makes of memberlist's news, and what it adds to memberlist's acks and push/pulls. */
+export const serfDelegate: Delegate = {
+  memberJoined,
+  memberUpdated,
+  memberGone,
+  nameClaimed,
+  contestName,
+  localUserState,
+  mergeUserState,
+  ackPayload: ({ coordinates }) => encodeCoordinate(coordinates.own),
+  pingCompleted: ({ coordinates }, name, payload, rttMs) =>
+    coordinates.observe(name, decodeCoordinate(payload), rttMs),
+};
+
+function localUserState(state: GossipState): UserState {
+  const members = [...state.members.values()];
+  return {
+    type: 'userState',
+    ltime: state.clocks.member.time,
+    statusLTimes: new Map(members.map(({ name, statusLTime }) => [name, statusLTime])),
+    leftMembers: members.filter(({ status }) => status === 'left').map(({ name }) => name),
+    eventLTime: state.clocks.event.time,
+    events: recentEvents(state),
+    queryLTime: state.clocks.query.time,
+  };
+}
+
+function mergeUserState(
+  state: GossipState,
+  remote: UserState,
+  { hasJoined }: { readonly hasJoined: boolean },
+): void {
+  mergeClocks(state, remote);
+  mergeIntents(state, remote);
+  // Events from before it joined do not concern this node (serf-wire §7.12).
+  if (hasJoined) state.eventBuffer.ignoreBefore(remote.eventLTime);
+  mergeEvents(state, remote);
+}
+
+/** The time of a remote clock is the next one to be used, so that the last one used is the time before it. */
+function mergeClocks({ clocks }: GossipState, remote: UserState): void {
+  if (remote.ltime > 0) clocks.member.witness(remote.ltime - 1);
+  if (remote.eventLTime > 0) clocks.event.witness(remote.eventLTime - 1);
+  if (remote.queryLTime > 0) clocks.query.witness(remote.queryLTime - 1);
+}
+
+/** Members that have left come first, because their intents must be newer than any join intent (serf-wire §6.3). */
+function mergeIntents(state: GossipState, { statusLTimes, leftMembers }: UserState): void {
+  const left = new Set(leftMembers);
+  for (const node of left) {
+    const ltime = Math.min((statusLTimes.get(node) ?? 0) + 1, Number.MAX_SAFE_INTEGER);
+    onLeaveIntent(state, { type: 'leaveIntent', ltime, node, prune: false });
+  }
+  for (const [node, ltime] of statusLTimes) {
+    if (!left.has(node) && node !== state.name) {
+      onJoinIntent(state, { type: 'joinIntent', ltime, node });
+    }
+  }
+  const remoteLTime = statusLTimes.get(state.name) ?? 0;
+  const ownLTime = state.members.get(state.name)?.statusLTime ?? 0;
+  // The other node knows a leave intent of this one from before it was restarted (serf-wire §7.10).
+  if (remoteLTime > ownLTime && state.lifeCycle.type === 'running') announceJoin(state);
+}
+
+function mergeEvents(state: GossipState, remote: UserState): void {
+  for (const { ltime, events } of remote.events) {
+    for (const { name, payload } of events) {
+      onUserEvent(state, { type: 'userEvent', ltime, name, payload, coalesce: false });
+    }
+  }
+}

@@ -1,0 +1,346 @@
+import { setImmediate } from 'node:timers/promises';
+import { MokvError } from '../../shared/errors.ts';
+import type { HostPort } from '../../shared/host-port.ts';
+import type { Logger } from '../../shared/logger.ts';
+import { advertisedEndpoint, endpointOf, endpointsOf } from './addresses.ts';
+import { limits as clockLimits } from './core/clock.ts';
+import { encodeMessage } from './core/codec/memberlist-codec.ts';
+import { Gossip } from './core/gossip.ts';
+import type { Endpoint, UserEvent } from './core/messages.ts';
+import type {
+  Exchange,
+  GossipEvent,
+  GossipOutput,
+  GossipStatus,
+  KeyOperation,
+  KeyQuery,
+  Member,
+} from './core/output.ts';
+import type { QueryRequest } from './core/serf/queries.ts';
+import { lanProfile } from './core/settings.ts';
+import { GossipLog } from './gossip-log.ts';
+import { readKeyFile } from './key-file.ts';
+import {
+  type KeyResponses,
+  KeyService,
+  SentKeyQueries,
+  type StoredKeyring,
+} from './key-queries.ts';
+import { followSeed } from './seeds.ts';
+import { type OpenedSnapshot, openSerfSnapshot } from './serf-snapshot.ts';
+import {
+  bindGossipSockets,
+  type GossipSockets,
+  GossipTransport,
+  type GossipTransportStats,
+} from './transport/gossip-transport.ts';
+import { packetOverheadBytes } from './transport/packet.ts';
+
+const limits = {
+  /** All steps of a leave take less (serf-wire §5). */
+  leaveMs: 15_000,
+} as const;
+
+const profile = lanProfile;
+
+export interface GossipNodeOptions {
+  /** For UDP and TCP. Port 0 means any port that is free for both. */
+  readonly bindAddress: HostPort;
+  /** The address that is sent to the other members. By default it is the bound one. */
+  readonly advertisedAddress?: HostPort;
+  readonly name: string;
+  readonly tags: ReadonlyMap<string, string>;
+  /** The keys of an encrypted pool; undefined: plaintext. */
+  readonly keyFile: string | undefined;
+  /** Members to join. While this node is alone it tries them again and again. */
+  readonly seeds: readonly HostPort[];
+  /** The time for the answer to a probe, and for a suspect to object, follow it. By default it is that of a LAN. */
+  readonly probeIntervalMs?: number;
+  /** The file that keeps the members for the next start, if there is to be one. */
+  readonly snapshotFile: string | undefined;
+  readonly log: Logger;
+  onEvent(event: GossipEvent): void;
+  /** An invariant is broken, and the node must stop. */
+  onFailure(error: unknown): void;
+}
+
+/**
+ * Starts a member of a Serf pool; it joins in the background. Rejects with CONFIG, FILE_PERMISSION or
+ * DISK for an unusable key file, snapshot file or address.
+ */
+export async function startGossipNode(options: GossipNodeOptions): Promise<GossipNode> {
+  const { keyFile, log } = options;
+  const stored =
+    keyFile === undefined ? undefined : { path: keyFile, keyring: await readKeyFile(keyFile) };
+  if (stored === undefined) log.warn({}, 'gossip is not encrypted: anybody may join and evict');
+  const opened = await openSnapshot(options);
+  let sockets: GossipSockets | undefined;
+  try {
+    // This may take long, and nobody would read from the sockets meanwhile.
+    const advertised = await advertisedEndpoint(options);
+    sockets = await bindGossipSockets(options.bindAddress);
+    const endpoint = { ...endpointOf(sockets.address), ...advertised };
+    return new GossipNode(options, { stored, opened, sockets, endpoint });
+  } catch (error) {
+    sockets?.udp.close();
+    sockets?.server.close();
+    await opened?.snapshot.close();
+    throw error;
+  }
+}
+
+async function openSnapshot(options: GossipNodeOptions): Promise<OpenedSnapshot | undefined> {
+  const { snapshotFile: path, name: ownName, log } = options;
+  if (path === undefined) return undefined;
+  const onFailure = (error: MokvError): void =>
+    log.warn({ error }, 'the gossip snapshot could not be written');
+  return openSerfSnapshot({ path, ownName, onFailure });
+}
+
+interface GossipNodeParts {
+  readonly stored: StoredKeyring | undefined;
+  readonly opened: OpenedSnapshot | undefined;
+  readonly sockets: GossipSockets;
+  readonly endpoint: Endpoint;
+}
+
+/** Runs the gossip core with its sockets, its timer and its files. */
+export class GossipNode {
+  /** The bound address. */
+  readonly address: HostPort;
+  readonly #options: GossipNodeOptions;
+  readonly #log: GossipLog;
+  readonly #gossip: Gossip;
+  readonly #transport: GossipTransport;
+  readonly #opened: OpenedSnapshot | undefined;
+  readonly #keyService: KeyService;
+  readonly #sentKeyQueries = new SentKeyQueries();
+  readonly #ticking: NodeJS.Timeout;
+  readonly #endsOfSeeds: readonly (() => void)[];
+  readonly #left = Promise.withResolvers<void>();
+  readonly #isEncrypted: boolean;
+  readonly #singleTags = new Map<string, string>();
+  #tags: ReadonlyMap<string, string>;
+  #isStopped = false;
+
+  constructor(options: GossipNodeOptions, { stored, opened, sockets, endpoint }: GossipNodeParts) {
+    const keyring = stored?.keyring;
+    const { probeIntervalMs = profile.probeIntervalMs } = options;
+    this.#options = options;
+    this.#log = new GossipLog(options.log);
+    this.#opened = opened;
+    this.#tags = options.tags;
+    this.#keyService = new KeyService(stored);
+    this.#isEncrypted = stored !== undefined;
+    this.address = sockets.address;
+    this.#gossip = new Gossip({
+      name: options.name,
+      endpoint,
+      tags: options.tags,
+      settings: {
+        ...profile,
+        probeIntervalMs,
+        probeTimeoutMs: probeIntervalMs / 2,
+        packetOverheadBytes: packetOverheadBytes(keyring),
+      },
+      random: Math.random,
+      now: performance.now(),
+      ...(opened === undefined ? {} : { restored: opened.restored }),
+    });
+    // Nothing is read from the sockets before this constructor returns (serf-wire §7.12).
+    this.#transport = new GossipTransport(
+      {
+        keyring,
+        tcpTimeoutMs: profile.tcpTimeoutMs,
+        receiver: {
+          messagesReceived: (from, messages) => this.#messagesReceived(from, messages),
+          pushPullReceived: (request) =>
+            this.#input((now) => this.#gossip.servePushPull(request, now)),
+          pingReceived: (ping) => this.#gossip.serveTcpPing(ping),
+          userReceived: (user, from) => this.#messagesReceived(from, [encodeMessage(user)]),
+        },
+        onEvent: (event) => this.#log.transportEvent(event),
+      },
+      sockets,
+    );
+    this.#ticking = setInterval(
+      () => this.#react((now) => this.#gossip.tick(now)),
+      clockLimits.tickIntervalMs,
+    );
+    // The core has output already: this node's own join, and the first member of the snapshot to try.
+    queueMicrotask(() => this.#react(() => undefined));
+    this.#endsOfSeeds = options.seeds.map((seed) => this.#follow(seed));
+  }
+
+  /** All members, this node included. */
+  members(): readonly Member[] {
+    return this.#gossip.members();
+  }
+
+  status(): GossipStatus {
+    return this.#gossip.status();
+  }
+
+  transportStats(): GossipTransportStats {
+    return this.#transport.stats();
+  }
+
+  get isEncrypted(): boolean {
+    return this.#isEncrypted;
+  }
+
+  /** Round-trip time between two members in milliseconds; undefined when it cannot be known. */
+  estimatedRttMs(from: string, to: string): number | undefined {
+    return this.#gossip.estimatedRttMs(from, to);
+  }
+
+  /**
+   * Joins the member at this address. A `joined` or `joinFailed` event follows for each of the returned endpoints.
+   * Rejects with UNAVAILABLE when the host name is unknown.
+   */
+  async join(seed: HostPort): Promise<readonly Endpoint[]> {
+    const endpoints = await endpointsOf(seed, this.address.host);
+    this.#react((now) => this.#gossip.join(endpoints, now));
+    return endpoints;
+  }
+
+  /** Like `join`, for a member that should be in the pool: the address is tried once, and not remembered. */
+  async reconnect(address: HostPort): Promise<void> {
+    const endpoints = await endpointsOf(address, this.address.host);
+    this.#react((now) => this.#gossip.reconnect(endpoints, now));
+  }
+
+  /** Replaces all tags but those of `setTag`. Throws INVALID_ARGUMENT when they need more than 512 bytes. */
+  setTags(tags: ReadonlyMap<string, string>): void {
+    this.#input((now) => this.#gossip.setTags(new Map([...tags, ...this.#singleTags]), now));
+    this.#tags = tags;
+  }
+
+  /** Sets one tag, for a part of the node that knows nothing of the others. Sends nothing if it has this value. */
+  setTag(name: string, value: string): void {
+    if (this.#singleTags.get(name) === value) return;
+    this.#singleTags.set(name, value);
+    this.setTags(this.#tags);
+  }
+
+  /** Makes a failed member left. With `prune` it is also forgotten at once. */
+  forceLeave(name: string, prune: boolean): void {
+    this.#input((now) => this.#gossip.forceLeave(name, { prune }, now));
+  }
+
+  /** Sends an event to all members, this one included. Throws INVALID_ARGUMENT when it is too long. */
+  userEvent(event: Omit<UserEvent, 'type' | 'ltime'>): void {
+    this.#input((now) => this.#gossip.userEvent(event, now));
+  }
+
+  /** Sends a query to the members. `onEvent` gets the answers, with the returned id. See startQuery. */
+  query(request: QueryRequest): number {
+    return this.#input((now) => this.#gossip.query(request, now));
+  }
+
+  /** Answers a `query` event, if that is still possible. */
+  respond(queryId: number, payload: Uint8Array): 'sent' | 'tooLate' | 'tooLong' {
+    return this.#input((now) => this.#gossip.respond(queryId, payload, now));
+  }
+
+  /** Has all members change or list their keys. Resolves when all have answered or the time is over. */
+  queryKeys(operation: KeyOperation, key: Uint8Array): Promise<KeyResponses> {
+    const { alive } = this.#gossip.status().members;
+    // No answer can come in this turn of the event loop, because members answer key queries asynchronously.
+    const id = this.#input((now) => this.#gossip.queryKeys(operation, key, now));
+    return this.#sentKeyQueries.responsesTo(id, alive);
+  }
+
+  /** Leaves the pool for good. A node that only stops stays a member, and fails. */
+  async leave(): Promise<void> {
+    this.#input((now) => this.#gossip.leave(now));
+    const deadline = setTimeout(() => this.#left.resolve(), limits.leaveMs);
+    await this.#left.promise;
+    clearTimeout(deadline);
+  }
+
+  /** Closes the sockets and the snapshot. The others see this node fail unless it has left. */
+  async stop(): Promise<void> {
+    if (this.#isStopped) return;
+    this.#input((now) => this.#gossip.stopping(now));
+    this.#isStopped = true;
+    clearInterval(this.#ticking);
+    for (const end of this.#endsOfSeeds) end();
+    this.#sentKeyQueries.close();
+    // The last packets leave only after this turn of the event loop.
+    await setImmediate();
+    await this.#transport.close();
+    await this.#opened?.snapshot.close();
+  }
+
+  #follow(seed: HostPort): () => void {
+    return followSeed(seed, {
+      ...{ bound: this.address, log: this.#options.log },
+      resolve: (name) => endpointsOf(name, this.address.host),
+      isAlone: () => this.#gossip.status().members.alive <= 1,
+      join: (endpoints) => this.#react((now) => this.#gossip.join(endpoints, now)),
+    });
+  }
+
+  #messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void {
+    this.#react((now) => {
+      for (const message of messages) this.#gossip.receive(from, message, now);
+    });
+  }
+
+  /** For inputs of the network and the clock, whose errors nobody else would catch. */
+  #react(work: (now: number) => void): void {
+    if (this.#isStopped) return;
+    try {
+      this.#input(work);
+    } catch (error) {
+      this.#options.onFailure(error);
+    }
+  }
+
+  /** Gives an input to the core and carries out the output at once. */
+  #input<T>(work: (now: number) => T): T {
+    const result = work(performance.now());
+    this.#carryOut(this.#gossip.takeOutput());
+    return result;
+  }
+
+  #carryOut({ packets, exchanges, events, records }: GossipOutput): void {
+    for (const packet of packets) this.#transport.send(packet);
+    for (const exchange of exchanges) void this.#exchange(exchange);
+    if (records.length > 0) this.#opened?.snapshot.append(records);
+    for (const event of events) this.#report(event);
+  }
+
+  async #exchange(exchange: Exchange): Promise<void> {
+    const { id } = exchange;
+    const done = await this.#transport.exchange(exchange).then(
+      (answer) => (now: number) => this.#gossip.exchangeAnswered(id, answer, now),
+      (error: unknown) => (now: number) => {
+        if (!(error instanceof MokvError)) throw error;
+        this.#gossip.exchangeFailed(id, error.message, now);
+      },
+    );
+    this.#react(done);
+  }
+
+  #report(event: GossipEvent): void {
+    this.#log.gossipEvent(event);
+    if (event.type === 'leaveFinished') this.#left.resolve();
+    // Two nodes with one name would refute each other without end, so that the loser of the vote stops (serf-wire
+    // §6.7).
+    if (event.type === 'nameLost') void this.stop();
+    if (event.type === 'keyQuery') void this.#serveKeys(event);
+    else this.#sentKeyQueries.onEvent(event);
+    this.#options.onEvent(event);
+  }
+
+  async #serveKeys(query: KeyQuery): Promise<void> {
+    const { operation, sourceNode } = query;
+    const response = await this.#keyService.serve(query);
+    const { result, message } = response;
+    const facts = { operation, by: sourceNode, result, message };
+    this.#options.log.info(facts, 'gossip keys asked for or changed');
+    this.#react((now) => this.#gossip.respondKeys(query.queryId, response, now));
+  }
+}

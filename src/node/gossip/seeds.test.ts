@@ -1,0 +1,60 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { CapturedLog } from '../../../test/support/captured-log.ts';
+import { endpointOf } from './addresses.ts';
+import { followSeed } from './seeds.ts';
+import { endpointText } from './transport/ip-address.ts';
+
+let addresses: readonly string[];
+let joined: string[];
+let log: CapturedLog;
+let end: () => void;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  [addresses, joined, log] = [[], [], new CapturedLog()];
+  end = followSeed(
+    { host: 'nodes', port: 8401 },
+    {
+      ...{ bound: { host: '0.0.0.0', port: 8401 }, log },
+      resolve: async ({ port }) => {
+        if (addresses.length === 0) throw new Error('ENOTFOUND');
+        return addresses.map((host) => endpointOf({ host, port }));
+      },
+      isAlone: () => joined.length === 0,
+      join: (endpoints) => joined.push(...endpoints.map(endpointText)),
+    },
+  );
+});
+
+afterEach(() => {
+  end();
+  vi.useRealTimers();
+});
+
+it('warns once of a name without an address, and joins soon after it gets one', async () => {
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(log.lines).toHaveLength(1);
+  addresses = ['10.0.0.2'];
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(joined).toEqual(['10.0.0.2:8401']);
+});
+
+it('joins each address that a name gets later once, although the node is not alone', async () => {
+  for (addresses of [['10.0.0.2'], ['10.0.0.2', '10.0.0.3'], ['10.0.0.9', '10.0.0.3']]) {
+    await vi.advanceTimersByTimeAsync(60_000);
+  }
+  expect(joined).toEqual(['10.0.0.2:8401', '10.0.0.3:8401', '10.0.0.9:8401']);
+});
+
+it('does not join itself at the address that Debian gives the name of the machine', async () => {
+  addresses = ['127.0.1.1', '10.0.0.2'];
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(joined).toEqual(['10.0.0.2:8401']);
+});
+
+it('looks up nothing after its end', async () => {
+  end();
+  addresses = ['10.0.0.2'];
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(joined).toEqual([]);
+});

@@ -1,0 +1,59 @@
+import { isIP } from 'node:net';
+import { formatHostPort, type HostPort, isLoopback } from '../../shared/host-port.ts';
+import type { Logger } from '../../shared/logger.ts';
+import { debianOwnAddress } from '../config/advertised-addresses.ts';
+import type { Endpoint } from './core/messages.ts';
+import { endpointText, ipOf } from './transport/ip-address.ts';
+
+const limits = {
+  /** Between two look-ups of a name while the node has found nobody. */
+  aloneMs: 1000,
+  joinedMs: 10_000,
+} as const;
+
+export interface SeedOptions {
+  /** The address on which this node's gossip listens. */
+  readonly bound: HostPort;
+  readonly log: Logger;
+  /** Rejects if the name has no address. */
+  resolve(seed: HostPort): Promise<readonly Endpoint[]>;
+  isAlone(): boolean;
+  /** The gossip core remembers these, and tries them again by itself. */
+  join(endpoints: readonly Endpoint[]): void;
+}
+
+/**
+ * Joins every address that a seed has or gets. A name is looked up for as long as the node runs: the addresses of a
+ * headless service come one by one, and nodes that found only each other at first would stay a pool of their own.
+ * @returns a function that ends this.
+ */
+export function followSeed(seed: HostPort, options: SeedOptions): () => void {
+  const { bound, log, resolve, isAlone, join } = options;
+  let known = new Set<string>();
+  let hasWarned = false;
+  let isEnded = false;
+  let timer: NodeJS.Timeout | undefined;
+  const lookUp = async (): Promise<void> => {
+    const found = await resolve(seed).catch(() => []);
+    if (isEnded) return;
+    if (found.length === 0 && !hasWarned) {
+      log.warn({ seeds: [formatHostPort(seed)] }, 'host names of the gossip pool are unknown');
+    }
+    hasWarned = found.length === 0;
+    const added = found.filter((one) => !known.has(endpointText(one)) && !isOwnPort(one, bound));
+    known = new Set(found.map(endpointText));
+    if (added.length > 0) join(added);
+    if (isIP(seed.host) !== 0) return;
+    timer = setTimeout(lookUp, isAlone() ? limits.aloneMs : limits.joinedMs);
+  };
+  void lookUp();
+  return () => {
+    isEnded = true;
+    clearTimeout(timer);
+  };
+}
+
+/** All nodes may have one list of seeds, in which Debian resolves the machine's own name to 127.0.1.1. */
+function isOwnPort({ address, port }: Endpoint, bound: HostPort): boolean {
+  return port === bound.port && ipOf(address) === debianOwnAddress && !isLoopback(bound.host);
+}

@@ -1,0 +1,257 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import { MokvError } from '../../shared/errors.ts';
+import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
+import { parseHostPort } from '../../shared/host-port.ts';
+import { readSmallText } from '../../shared/small-file.ts';
+import type { Endpoint } from './core/messages.ts';
+import type { RestoredGossip, SnapshotRecord } from './core/output.ts';
+import { privateMode, replaceFile } from './replace-file.ts';
+import { bytesOfIp, endpointText } from './transport/ip-address.ts';
+
+const limits = {
+  flushMs: 500,
+  /** A file that is longer than this, and than twice what its members need, is rewritten (serf-wire §6.9). */
+  rewriteBytesMin: 128 * 1024,
+  bytesPerMember: 128,
+  /** A longer file is no snapshot. */
+  readBytesMax: 64 * 1024 * 1024,
+} as const;
+
+export interface OpenedSnapshot {
+  readonly snapshot: SerfSnapshot;
+  readonly restored: RestoredGossip;
+}
+
+interface SnapshotOptions {
+  readonly path: string;
+  /** The name of this node, which does not join itself. */
+  readonly ownName: string;
+  /** The file could not be written. The next write replaces all of it. */
+  onFailure(error: MokvError): void;
+}
+
+/**
+ * Opens the file from which a node finds its pool again after a restart (serf-wire §6.9): members and clocks, appended
+ * line by line. A node without it only has to join again, so that failed writes are reported and do not stop the node.
+ * Rejects with CONFIG, FILE_PERMISSION or DISK when the file exists and cannot be read.
+ */
+export async function openSerfSnapshot(options: SnapshotOptions): Promise<OpenedSnapshot> {
+  const text = await textOf(options.path);
+  const state = new SnapshotState();
+  for (const line of text.split('\n')) state.replay(line);
+  const restored = state.restored(options.ownName);
+  return { snapshot: new SerfSnapshot(options, state, text), restored };
+}
+
+async function textOf(path: string): Promise<string> {
+  try {
+    return await readSmallText(path, { bytesMax: limits.readBytesMax });
+  } catch (error) {
+    if (isMissingFile(error)) return '';
+    throw error;
+  }
+}
+
+export class SerfSnapshot {
+  readonly #options: SnapshotOptions;
+  readonly #state: SnapshotState;
+  readonly #timer: NodeJS.Timeout;
+  #buffered = '';
+  /** The length of the file. Undefined when its content is unknown or ends in the middle of a line. */
+  #fileBytes: number | undefined;
+  #file: FileHandle | undefined;
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor(options: SnapshotOptions, state: SnapshotState, text: string) {
+    this.#options = options;
+    this.#state = state;
+    this.#fileBytes = text === '' || text.endsWith('\n') ? Buffer.byteLength(text) : undefined;
+    this.#timer = setInterval(() => this.#flush(), limits.flushMs);
+    this.#timer.unref();
+  }
+
+  /** Appends lines, which are written within half a second. */
+  append(records: readonly SnapshotRecord[]): void {
+    for (const record of records) {
+      this.#state.apply(record);
+      this.#buffered += lineOf(record);
+    }
+  }
+
+  /** Writes the remaining lines. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#flush();
+    await this.#writing;
+    await this.#file?.close();
+  }
+
+  #flush(): void {
+    if (this.#buffered === '') return;
+    this.#writing = this.#writing.then(() => this.#write());
+  }
+
+  async #write(): Promise<void> {
+    const lines = this.#buffered;
+    this.#buffered = '';
+    const bytes = (this.#fileBytes ?? Number.POSITIVE_INFINITY) + Buffer.byteLength(lines);
+    const members = this.#state.memberCount;
+    const bytesMax = Math.max(limits.rewriteBytesMin, 2 * limits.bytesPerMember * members);
+    try {
+      if (bytes > bytesMax) await this.#rewrite();
+      else await this.#appendToFile(lines);
+    } catch (error) {
+      this.#fileBytes = undefined;
+      this.#options.onFailure(
+        error instanceof MokvError ? error : fileErrorOf(error, 'write', this.#options.path),
+      );
+    }
+  }
+
+  async #appendToFile(lines: string): Promise<void> {
+    this.#file ??= await open(this.#options.path, 'a', privateMode);
+    await this.#file.appendFile(lines);
+    this.#fileBytes = (this.#fileBytes ?? 0) + Buffer.byteLength(lines);
+  }
+
+  /** Replaces the file with the lines that still matter. */
+  async #rewrite(): Promise<void> {
+    await this.#file?.close();
+    this.#file = undefined;
+    const text = this.#state.records().map(lineOf).join('');
+    await replaceFile(this.#options.path, text);
+    this.#fileBytes = Buffer.byteLength(text);
+  }
+}
+
+/** Serf agents take such a line for a comment. */
+const incarnationPrefix = '# incarnation: ';
+
+/** The line of a record. It is empty for a name with a line break, which could forge other lines. */
+function lineOf(record: SnapshotRecord): string {
+  switch (record.type) {
+    case 'alive':
+      if (!isLineText(record.name)) return '';
+      return `alive: ${record.name} ${endpointText(record.endpoint)}\n`;
+    case 'notAlive':
+      return isLineText(record.name) ? `not-alive: ${record.name}\n` : '';
+    case 'clock':
+      return `clock: ${record.ltime}\n`;
+    case 'eventClock':
+      return `event-clock: ${record.ltime}\n`;
+    case 'queryClock':
+      return `query-clock: ${record.ltime}\n`;
+    case 'incarnation':
+      return `${incarnationPrefix}${record.incarnation}\n`;
+    case 'leave':
+      return 'leave\n';
+  }
+}
+
+/** The members and clocks that the lines of a snapshot file describe. */
+class SnapshotState {
+  readonly #alive = new Map<string, Endpoint>();
+  #incarnation = 0;
+  #clock = 0;
+  #eventClock = 0;
+  #queryClock = 0;
+
+  get memberCount(): number {
+    return this.#alive.size;
+  }
+
+  apply(record: SnapshotRecord): void {
+    switch (record.type) {
+      case 'alive':
+        this.#alive.set(record.name, record.endpoint);
+        return;
+      case 'notAlive':
+        this.#alive.delete(record.name);
+        return;
+      case 'clock':
+        this.#clock = record.ltime;
+        return;
+      case 'eventClock':
+        this.#eventClock = record.ltime;
+        return;
+      case 'queryClock':
+        this.#queryClock = record.ltime;
+        return;
+      case 'incarnation':
+        this.#incarnation = record.incarnation;
+        return;
+      case 'leave':
+        // The incarnation stays, because the others remember it and this node must come back with a higher one.
+        this.#alive.clear();
+        this.#clock = 0;
+        this.#eventClock = 0;
+        this.#queryClock = 0;
+    }
+  }
+
+  /** Applies a line of the file. A damaged or unknown line has no effect. */
+  replay(line: string): void {
+    const record = recordOf(line);
+    if (record !== undefined) this.apply(record);
+  }
+
+  /** The fewest lines with the same effect. */
+  records(): SnapshotRecord[] {
+    const members = [...this.#alive].map(
+      ([name, endpoint]) => ({ type: 'alive', name, endpoint }) as const,
+    );
+    return [
+      ...members,
+      { type: 'clock', ltime: this.#clock },
+      { type: 'eventClock', ltime: this.#eventClock },
+      { type: 'queryClock', ltime: this.#queryClock },
+      { type: 'incarnation', incarnation: this.#incarnation },
+    ];
+  }
+
+  restored(ownName: string): RestoredGossip {
+    const members = [...this.#alive].map(([name, endpoint]) => ({ name, endpoint }));
+    return {
+      incarnation: this.#incarnation,
+      clock: this.#clock,
+      eventClock: this.#eventClock,
+      queryClock: this.#queryClock,
+      previous: members.filter(({ name }) => name !== ownName),
+    };
+  }
+}
+
+function recordOf(line: string): SnapshotRecord | undefined {
+  if (line === 'leave') return { type: 'leave' };
+  const [, key = '', value = ''] = /^((?:# )?[a-z-]+): (.*)$/.exec(line) ?? [];
+  if (key === 'alive') return aliveOf(value);
+  if (key === 'not-alive') return { type: 'notAlive', name: value };
+  if (!/^\d{1,16}$/.test(value)) return undefined;
+  const number = Math.min(Number(value), Number.MAX_SAFE_INTEGER);
+  switch (key) {
+    case 'clock':
+      return { type: 'clock', ltime: number };
+    case 'event-clock':
+      return { type: 'eventClock', ltime: number };
+    case 'query-clock':
+      return { type: 'queryClock', ltime: number };
+    case '# incarnation':
+      return { type: 'incarnation', incarnation: Math.min(number, 0xffff_ffff) };
+    default:
+      return undefined;
+  }
+}
+
+/** The last space ends the name, which may have spaces itself. */
+function aliveOf(value: string): SnapshotRecord | undefined {
+  const space = value.lastIndexOf(' ');
+  const hostPort = parseHostPort(value.slice(space + 1));
+  const address = hostPort === undefined ? undefined : bytesOfIp(hostPort.host);
+  if (space < 1 || hostPort === undefined || address === undefined) return undefined;
+  const endpoint = { address, port: hostPort.port };
+  return { type: 'alive', name: value.slice(0, space), endpoint };
+}
+
+function isLineText(name: string): boolean {
+  return !/[\r\n]/.test(name);
+}

@@ -1,0 +1,280 @@
+import { invariant } from '../../../shared/invariant.ts';
+import { bytes, decode, encode, struct, uint } from '../../../shared/msgpack/codec.ts';
+import { malformed } from '../core/codec/fields.ts';
+
+const limits = {
+  /** A longer message is sent uncompressed, because compressing it would block the event loop. */
+  inputBytesMax: 256 * 1024,
+  /** The encoder's table has so many slots, as powers of two: four for each code, and fewer for short inputs. */
+  slotBitsMin: 6,
+  slotBitsMax: 14,
+  /** One step decodes so many bytes, which takes less than two milliseconds. */
+  stepBytes: 256 * 1024,
+  /** The first output buffer has this many bytes for each byte of input. */
+  outputRatio: 4,
+} as const;
+
+export const compressType = 9;
+const lzwAlgorithm = 0;
+
+/** LZW as Go's compress/lzw writes it, with the least significant bit first (serf-wire §1.3). */
+const lzw = {
+  /** Clears the table. */
+  clear: 256,
+  /** Ends the data. */
+  end: 257,
+  firstFree: 258,
+  /** The least and the greatest length of a code in bits. */
+  widthMin: 9,
+  widthMax: 12,
+  /** So many codes have 12 bits or fewer. */
+  tableSize: 4096,
+} as const;
+
+const record = struct({ Algo: uint, Buf: bytes });
+
+/** The message as `09 | msgpack {Algo, Buf}` (serf-wire §1.3), or unchanged when that is shorter. */
+export function compress(message: Uint8Array): Uint8Array {
+  invariant(message.length > 0, 'an empty message crashes old agents');
+  if (message.length > limits.inputBytesMax) return message;
+  const body = encode(record, { Algo: lzwAlgorithm, Buf: compressLzw(message) });
+  return body.length + 1 < message.length
+    ? Buffer.concat([Buffer.of(compressType), body])
+    : message;
+}
+
+/** A decoder for a compressed message. Like its steps it throws CORRUPT. */
+export function decompressor(frame: Uint8Array, outputMax: number): LzwDecoder {
+  const { Algo, Buf } = decode(record, frame.subarray(1));
+  if (Algo !== lzwAlgorithm) throw malformed(`compression algorithm ${Algo}`);
+  return new LzwDecoder(Buf ?? Buffer.alloc(0), outputMax);
+}
+
+/** Spreads keys over the slots (Knuth, multiplicative hashing). */
+const hashFactor = 0x9e37_79b1;
+
+/** The output is the same as that of Go's encoder, byte for byte. */
+export function compressLzw(input: Uint8Array): Buffer {
+  const bits = new BitWriter(input.length);
+  const table = new CodeTable(input.length);
+  bits.write(lzw.clear, table.width);
+  let [prefix] = input;
+  if (prefix === undefined) return bits.finish(table.width);
+  for (let offset = 1; offset < input.length; offset += 1) {
+    const byte = input[offset] ?? 0;
+    const code = table.find(prefix, byte);
+    if (code !== undefined) {
+      prefix = code;
+      continue;
+    }
+    bits.write(prefix, table.width);
+    if (table.advance()) table.insert(prefix, byte);
+    else restart(bits, table);
+    prefix = byte;
+  }
+  bits.write(prefix, table.width);
+  if (!table.advance()) restart(bits, table);
+  return bits.finish(table.width);
+}
+
+function restart(bits: BitWriter, table: CodeTable): void {
+  bits.write(lzw.clear, table.width);
+  table.clear();
+}
+
+/** Finds the code for the text of another code with one more byte. It is an open hash table. */
+class CodeTable {
+  readonly #slotBits: number;
+  readonly #keys: Int32Array;
+  readonly #codes: Uint16Array;
+  #last: number = lzw.end;
+  #width: number = lzw.widthMin;
+
+  /** Each byte of the input adds at most one code. */
+  constructor(inputBytes: number) {
+    const bits = Math.ceil(Math.log2(inputBytes + 1)) + 1;
+    this.#slotBits = Math.min(limits.slotBitsMax, Math.max(limits.slotBitsMin, bits));
+    this.#keys = new Int32Array(1 << this.#slotBits).fill(-1);
+    this.#codes = new Uint16Array(1 << this.#slotBits);
+  }
+
+  get width(): number {
+    return this.#width;
+  }
+
+  /** Goes on to the next code. Returns false when none is left. Go never uses the last one. */
+  advance(): boolean {
+    this.#last += 1;
+    if (this.#last === 1 << this.#width) this.#width += 1;
+    return this.#last < lzw.tableSize - 1;
+  }
+
+  find(prefix: number, byte: number): number | undefined {
+    const slot = this.#slotOf((prefix << 8) | byte);
+    return this.#keys[slot] === -1 ? undefined : this.#codes[slot];
+  }
+
+  /** Defines the current code. */
+  insert(prefix: number, byte: number): void {
+    const key = (prefix << 8) | byte;
+    const slot = this.#slotOf(key);
+    this.#keys[slot] = key;
+    this.#codes[slot] = this.#last;
+  }
+
+  clear(): void {
+    this.#keys.fill(-1);
+    this.#last = lzw.end;
+    this.#width = lzw.widthMin;
+  }
+
+  /** The slot of the key, or the free slot for it. At most half of the slots are in use. */
+  #slotOf(key: number): number {
+    const slotMask = this.#keys.length - 1;
+    let slot = Math.imul(key, hashFactor) >>> (32 - this.#slotBits);
+    while (this.#keys[slot] !== -1 && this.#keys[slot] !== key) slot = (slot + 1) & slotMask;
+    return slot;
+  }
+}
+
+/** Packs codes into bytes, the least significant bit first. */
+class BitWriter {
+  readonly #bytes: Buffer;
+  #length = 0;
+  #pending = 0;
+  #pendingBits = 0;
+
+  constructor(inputBytes: number) {
+    // At worst each byte becomes a code of 12 bits, and each full table adds a clear code.
+    this.#bytes = Buffer.allocUnsafe(Math.ceil(inputBytes * 1.51) + 8);
+  }
+
+  write(code: number, width: number): void {
+    this.#pending |= code << this.#pendingBits;
+    this.#pendingBits += width;
+    while (this.#pendingBits >= 8) {
+      this.#bytes[this.#length] = this.#pending & 0xff;
+      this.#length += 1;
+      this.#pending >>>= 8;
+      this.#pendingBits -= 8;
+    }
+  }
+
+  finish(width: number): Buffer {
+    this.write(lzw.end, width);
+    if (this.#pendingBits > 0) this.write(0, 8 - this.#pendingBits);
+    return this.#bytes.subarray(0, this.#length);
+  }
+}
+
+/** Decodes in steps, so that a large push/pull does not block the event loop. */
+export class LzwDecoder {
+  readonly #input: Uint8Array;
+  readonly #outputMax: number;
+  #offset = 0;
+  #pending = 0;
+  #pendingBits = 0;
+  #output: Buffer;
+  #length = 0;
+  /** The text of a code is that of its prefix and one more byte. Its first byte and its length are stored, too. */
+  readonly #prefixes: Uint16Array;
+  readonly #suffixes: Uint8Array;
+  readonly #firsts: Uint8Array;
+  readonly #lengths: Uint32Array;
+  #next: number = lzw.firstFree;
+  #width: number = lzw.widthMin;
+  #previous: number | undefined;
+
+  /** Refuses more than `outputMax` bytes of output before it reserves memory for them. */
+  constructor(input: Uint8Array, outputMax: number) {
+    this.#input = input;
+    this.#outputMax = outputMax;
+    this.#output = Buffer.allocUnsafe(Math.min(outputMax, input.length * limits.outputRatio));
+    // A packet needs few codes. Whole tables would take longer to clear than the packet to decode.
+    const codesMax = Math.ceil((input.length * 8) / lzw.widthMin);
+    const tableSize = Math.min(lzw.tableSize, lzw.firstFree + codesMax);
+    this.#prefixes = new Uint16Array(tableSize);
+    this.#suffixes = new Uint8Array(tableSize);
+    this.#firsts = new Uint8Array(tableSize);
+    this.#lengths = new Uint32Array(tableSize).fill(1, 0, lzw.clear);
+    for (let byte = 0; byte < lzw.clear; byte += 1) this.#firsts[byte] = byte;
+  }
+
+  /** Returns the whole output, or undefined when another step is needed. Throws CORRUPT. */
+  step(): Buffer | undefined {
+    const until = this.#length + limits.stepBytes;
+    for (let codes = 0; codes < limits.stepBytes && this.#length < until; codes += 1) {
+      const code = this.#readCode();
+      if (code === lzw.end) return this.#output.subarray(0, this.#length);
+      if (code === lzw.clear) this.#clear();
+      else this.#expand(code);
+    }
+    return undefined;
+  }
+
+  #readCode(): number {
+    while (this.#pendingBits < this.#width) {
+      const byte = this.#input[this.#offset];
+      if (byte === undefined) throw malformed('compressed data without its end');
+      this.#offset += 1;
+      this.#pending |= byte << this.#pendingBits;
+      this.#pendingBits += 8;
+    }
+    const code = this.#pending & ((1 << this.#width) - 1);
+    this.#pending >>>= this.#width;
+    this.#pendingBits -= this.#width;
+    return code;
+  }
+
+  #clear(): void {
+    this.#next = lzw.firstFree;
+    this.#width = lzw.widthMin;
+    this.#previous = undefined;
+  }
+
+  #expand(code: number): void {
+    const previous = this.#previous;
+    const isKnown = code < this.#next || (code === this.#next && previous !== undefined);
+    if (!isKnown) throw malformed('compressed data with a code that has no meaning');
+    // A code can be used in the moment in which it is defined. It then begins with the same byte as the previous code.
+    if (previous !== undefined && this.#next < lzw.tableSize) {
+      this.#define(previous, code < this.#next ? code : previous);
+    }
+    this.#append(code);
+    this.#previous = code;
+  }
+
+  /** Defines the next code as the text of `prefix` and the first byte of `follower`. */
+  #define(prefix: number, follower: number): void {
+    this.#prefixes[this.#next] = prefix;
+    this.#suffixes[this.#next] = this.#firsts[follower] ?? 0;
+    this.#firsts[this.#next] = this.#firsts[prefix] ?? 0;
+    this.#lengths[this.#next] = (this.#lengths[prefix] ?? 0) + 1;
+    this.#next += 1;
+    if (this.#next === 1 << this.#width && this.#width < lzw.widthMax) this.#width += 1;
+  }
+
+  #append(code: number): void {
+    const end = this.#length + (this.#lengths[code] ?? 0);
+    if (end > this.#output.length) this.#grow(end);
+    this.#length = end;
+    let at = end - 1;
+    let rest = code;
+    for (; rest >= lzw.firstFree; rest = this.#prefixes[rest] ?? 0) {
+      this.#output[at] = this.#suffixes[rest] ?? 0;
+      at -= 1;
+    }
+    this.#output[at] = rest;
+  }
+
+  #grow(needed: number): void {
+    if (needed > this.#outputMax) {
+      throw malformed(`more than ${this.#outputMax} bytes in compressed form`);
+    }
+    const grown = Buffer.allocUnsafe(
+      Math.min(this.#outputMax, Math.max(needed, this.#output.length * 2)),
+    );
+    this.#output.copy(grown, 0, 0, this.#length);
+    this.#output = grown;
+  }
+}

@@ -1,0 +1,246 @@
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
+import { createServer, isIPv4, isIPv6, type Server } from 'node:net';
+import { messageOf } from '../../../shared/errors.ts';
+import { errnoCodeOf } from '../../../shared/file-error.ts';
+import type { HostPort } from '../../../shared/host-port.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { listenError, listenOn } from '../../../shared/listen.ts';
+import { EventLimiter } from '../../transport/transport-event.ts';
+import type { Endpoint } from '../core/messages.ts';
+import type { Exchange, ExchangeAnswer, GossipPacket } from '../core/output.ts';
+import { bytesOfIp, endpointText, ipOf } from './ip-address.ts';
+import type { Keyring } from './keyring.ts';
+import { decodePacket, encodePacket, type PacketRefusal } from './packet.ts';
+import { dialExchange } from './stream-client.ts';
+import { type StreamReceiver, StreamServer } from './stream-server.ts';
+
+const limits = {
+  /** The largest pools send a hundredth of this to one member. More would keep the event loop from Raft. */
+  packetsPerWindow: 500,
+  windowMs: 100,
+  sendQueueBytesMax: 4 * 1024 * 1024,
+  /** Packets that arrive while the event loop is busy wait in this buffer. */
+  receiveBufferBytes: 2 * 1024 * 1024,
+  /** With port 0 the system chooses a port for TCP, which may be in use for UDP. */
+  bindAttempts: 16,
+} as const;
+
+const wildcards: readonly string[] = ['0.0.0.0', '::'];
+
+export interface GossipTransportOptions {
+  /** The keys of an encrypted pool. */
+  readonly keyring: Keyring | undefined;
+  /** For exchanges that other members begin. */
+  readonly tcpTimeoutMs: number;
+  readonly receiver: GossipReceiver;
+  onEvent(event: GossipTransportEvent): void;
+}
+
+export interface GossipReceiver extends StreamReceiver {
+  /** The messages of one packet, as plain bytes. */
+  messagesReceived(from: Endpoint, messages: readonly Uint8Array[]): void;
+}
+
+/**
+ * The gossip port: packets on UDP, exchanges on TCP. It puts the layers of serf-wire §1 around messages and takes them
+ * off. Neither a received packet nor a failure to send makes it throw.
+ */
+export class GossipTransport {
+  /** The bound IP address and port. */
+  readonly address: HostPort;
+  readonly #options: GossipTransportOptions;
+  readonly #udp: Socket;
+  readonly #server: Server;
+  readonly #streams: StreamServer;
+  readonly #events = new EventLimiter();
+  readonly #dropped = new Map<DropReason, number>();
+  readonly #counts = { packetsReceived: 0, packetsSent: 0, bytesReceived: 0, bytesSent: 0 };
+  readonly #closing = new AbortController();
+  #windowStart = 0;
+  #packetsInWindow = 0;
+
+  constructor(options: GossipTransportOptions, { address, udp, server }: GossipSockets) {
+    this.address = address;
+    this.#options = options;
+    this.#udp = udp;
+    this.#server = server;
+    this.#streams = new StreamServer({
+      keyring: options.keyring,
+      timeoutMs: options.tcpTimeoutMs,
+      receiver: options.receiver,
+      onRefused: (remote, reason) => this.#drop('streamRefused', remote, reason),
+      onBroken: (remote, reason) => this.#drop('streamBroken', remote, reason),
+    });
+    udp.on('message', (packet, remote) => this.#receive(packet, remote));
+    udp.on('error', (error) => this.#report('listenerFailed', 'UDP', messageOf(error)));
+    server.on('connection', (socket) => this.#streams.accept(socket));
+    server.on('error', (error) => this.#report('listenerFailed', 'TCP', messageOf(error)));
+  }
+
+  send({ to, parts }: GossipPacket): void {
+    if (this.#closing.signal.aborted) return;
+    const remote = endpointText(to);
+    if (this.#udp.getSendQueueSize() > limits.sendQueueBytesMax) {
+      this.#drop('sendQueue', remote, 'the system takes packets too slowly');
+      return;
+    }
+    const bytes = encodePacket(parts, this.#options.keyring);
+    this.#udp.send(bytes, to.port, this.#hostOf(to), (error) => {
+      if (error === null) {
+        this.#counts.packetsSent += 1;
+        this.#counts.bytesSent += bytes.length;
+      } else this.#drop('sendFailed', remote, errnoCodeOf(error) ?? messageOf(error));
+    });
+  }
+
+  /** Rejects with UNAVAILABLE or CORRUPT. */
+  exchange(exchange: Exchange): Promise<ExchangeAnswer> {
+    const { host } = this.address;
+    return dialExchange(exchange, {
+      keyring: this.#options.keyring,
+      localAddress: wildcards.includes(host) ? undefined : host,
+      signal: this.#closing.signal,
+    });
+  }
+
+  stats(): GossipTransportStats {
+    return {
+      ...this.#counts,
+      streamsOpen: this.#streams.openStreams,
+      dropped: new Map(this.#dropped),
+    };
+  }
+
+  /** Ends all exchanges and closes the port. */
+  async close(): Promise<void> {
+    if (this.#closing.signal.aborted) return;
+    this.#closing.abort();
+    this.#streams.close();
+    await Promise.all([
+      new Promise<void>((resolve) => this.#udp.close(() => resolve())),
+      new Promise<void>((resolve) => this.#server.close(() => resolve())),
+    ]);
+  }
+
+  #receive(packet: Buffer, { address, port }: RemoteInfo): void {
+    this.#counts.packetsReceived += 1;
+    this.#counts.bytesReceived += packet.length;
+    const remote = `${address}:${port}`;
+    if (this.#isFlood()) {
+      this.#drop('flood', remote, 'more packets than this node handles');
+      return;
+    }
+    const { messages, refusal } = decodePacket(packet, this.#options.keyring);
+    if (refusal !== undefined) this.#drop(refusal, remote, `a packet of ${packet.length} bytes`);
+    const source = bytesOfIp(address);
+    if (messages.length > 0 && source !== undefined) {
+      this.#options.receiver.messagesReceived({ address: source, port }, messages);
+    }
+  }
+
+  /** An IPv6 socket sends to an IPv4 address in its mapped form. */
+  #hostOf({ address }: Endpoint): string {
+    const ip = ipOf(address);
+    return isIPv6(this.address.host) && isIPv4(ip) ? `::ffff:${ip}` : ip;
+  }
+
+  #isFlood(): boolean {
+    const now = performance.now();
+    if (now - this.#windowStart >= limits.windowMs) {
+      this.#windowStart = now;
+      this.#packetsInWindow = 0;
+    }
+    this.#packetsInWindow += 1;
+    return this.#packetsInWindow > limits.packetsPerWindow;
+  }
+
+  #drop(reason: DropReason, remote: string, detail: string): void {
+    if (this.#closing.signal.aborted) return;
+    this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + 1);
+    this.#report(reason, remote, detail);
+  }
+
+  /** Reports events of one type only now and then: anybody can cause them, and would fill the log. */
+  #report(type: GossipTransportEvent['type'], remote: string, detail: string): void {
+    const suppressed = this.#events.admit(type, performance.now());
+    if (suppressed === undefined) return;
+    this.#options.onEvent({ type, remote, detail, suppressed });
+  }
+}
+
+/** Why something was dropped on its way in or out. Each reason is counted for the metrics. */
+export type DropReason =
+  | PacketRefusal
+  /** More packets arrive than this node handles. */
+  | 'flood'
+  | 'sendFailed'
+  /** The system accepts packets more slowly than this node sends them. */
+  | 'sendQueue'
+  | 'streamRefused'
+  | 'streamBroken';
+
+/** An event for the log. `suppressed` events of the same type came before it and were not reported. */
+export interface GossipTransportEvent {
+  readonly type: DropReason | 'listenerFailed';
+  readonly remote: string;
+  readonly detail: string;
+  readonly suppressed: number;
+}
+
+/** Counts since the start. */
+export interface GossipTransportStats {
+  readonly packetsReceived: number;
+  readonly packetsSent: number;
+  readonly bytesReceived: number;
+  readonly bytesSent: number;
+  readonly streamsOpen: number;
+  readonly dropped: ReadonlyMap<DropReason, number>;
+}
+
+export interface GossipSockets {
+  readonly server: Server;
+  readonly udp: Socket;
+  /** The bound IP address and the port, the same for TCP and UDP. */
+  readonly address: HostPort;
+}
+
+/**
+ * Binds TCP and UDP on the same address and port. Packets are sent from the UDP socket, too, so that their source port
+ * is the gossip port (serf-wire §1). Rejects as `listenOn` does.
+ */
+export async function bindGossipSockets(at: HostPort): Promise<GossipSockets> {
+  for (let attempt = 1; ; attempt += 1) {
+    const server = createServer({ allowHalfOpen: true, noDelay: true });
+    await listenOn(server, at);
+    const address = addressOf(server);
+    try {
+      return { server, udp: await boundUdp(address), address };
+    } catch (error) {
+      server.close();
+      if (at.port !== 0 || attempt >= limits.bindAttempts) throw error;
+    }
+  }
+}
+
+function addressOf(server: Server): HostPort {
+  const address = server.address();
+  invariant(typeof address === 'object' && address !== null, 'a listening server has an address');
+  return { host: address.address, port: address.port };
+}
+
+function boundUdp(at: HostPort): Promise<Socket> {
+  const udp = createSocket({
+    type: isIPv6(at.host) ? 'udp6' : 'udp4',
+    recvBufferSize: limits.receiveBufferBytes,
+  });
+  return new Promise((resolve, reject) => {
+    udp.once('error', (cause) => {
+      udp.close();
+      reject(listenError(at, cause));
+    });
+    udp.bind({ address: at.host, port: at.port }, () => {
+      udp.removeAllListeners('error');
+      resolve(udp);
+    });
+  });
+}

@@ -1,0 +1,183 @@
+import type { Socket } from 'node:net';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { decodePrefix, struct, uint } from '../../../shared/msgpack/codec.ts';
+import { ValueScanner } from '../../../shared/msgpack/value-scanner.ts';
+import { ByteQueue } from '../../transport/byte-queue.ts';
+import { malformed } from '../core/codec/fields.ts';
+import { decodePushPullHeader, pushPullType } from '../core/codec/push-pull-codec.ts';
+import { compressType } from './compression.ts';
+
+const limits = {
+  /** One direction of a stream (serf-wire §3.2). */
+  frameBytesMax: 20 * 1024 * 1024,
+  /** A message that is a single msgpack value: ping, ack or error. */
+  messageBytesMax: 64 * 1024,
+} as const;
+
+/** The types of messages in streams, besides push/pull and compressed messages (serf-wire §1.1). */
+export const streamTypes = {
+  ping: 0,
+  ackResp: 2,
+  user: 8,
+  encrypt: 10,
+  errResp: 13,
+  label: 0xf4,
+} as const;
+
+/** The type byte and the length before an encrypted frame. */
+export const encryptionHeaderBytes = 5;
+
+export const userHeader = struct({ UserMsgLen: uint });
+
+interface FramerOptions {
+  /** Whether the pool is encrypted. Plaintext is then refused, and otherwise an encrypted frame. */
+  readonly isEncrypted: boolean;
+}
+
+/**
+ * Finds the end of the one message that a stream carries in each direction. Only an encrypted frame begins with its
+ * length, so that the message is parsed while it arrives. No byte is parsed twice, and memory is reserved only for what
+ * has arrived (serf-wire §3.2, §7.17).
+ */
+export class StreamFramer {
+  readonly #options: FramerOptions;
+  readonly #queue = new ByteQueue();
+  readonly #parsing: Generator<void, void, void>;
+  #offset = 0;
+
+  constructor(options: FramerOptions) {
+    this.#options = options;
+    this.#parsing = this.#parse();
+  }
+
+  get bufferedBytes(): number {
+    return this.#queue.length;
+  }
+
+  /**
+   * Returns the whole message when it has arrived. Bytes after it are ignored. Throws CORRUPT.
+   */
+  push(chunk: Uint8Array): Buffer | undefined {
+    this.#queue.push(chunk);
+    if (this.#parsing.next().done !== true) return undefined;
+    return this.#queue.take(this.#offset);
+  }
+
+  *#parse(): Generator<void, void, void> {
+    const { isEncrypted } = this.#options;
+    yield* this.#await(1);
+    const type = this.#queue.view()[0] ?? 0;
+    if (type === streamTypes.label) {
+      throw new MokvError('CORRUPT', 'The stream has another label than this pool');
+    }
+    if (isEncrypted && type !== streamTypes.encrypt) {
+      throw new MokvError('CORRUPT', 'Encryption is configured but remote state is not encrypted');
+    }
+    if (!isEncrypted && type === streamTypes.encrypt) {
+      throw new MokvError('CORRUPT', 'Remote state is encrypted and encryption is not configured');
+    }
+    this.#offset = 1;
+    yield* this.#body(type);
+  }
+
+  #body(type: number): Generator<void, void, void> {
+    switch (type) {
+      case streamTypes.encrypt:
+        return this.#encrypted();
+      case compressType:
+        return this.#value(limits.frameBytesMax);
+      case pushPullType:
+        return this.#pushPull();
+      case streamTypes.user:
+        return this.#user();
+      case streamTypes.ping:
+      case streamTypes.ackResp:
+      case streamTypes.errResp:
+        return this.#value(limits.messageBytesMax);
+      default:
+        throw malformed(`stream message type ${type}`);
+    }
+  }
+
+  *#encrypted(): Generator<void, void, void> {
+    yield* this.#await(encryptionHeaderBytes);
+    const length = this.#queue.view().readUInt32BE(1);
+    yield* this.#raw(encryptionHeaderBytes - this.#offset + length);
+  }
+
+  *#pushPull(): Generator<void, void, void> {
+    const start = this.#offset;
+    yield* this.#value(limits.messageBytesMax);
+    const header = decodePushPullHeader(this.#queue.view().subarray(start));
+    for (let node = 0; node < header.nodes; node += 1) yield* this.#value(limits.messageBytesMax);
+    yield* this.#raw(header.userStateBytes);
+  }
+
+  *#user(): Generator<void, void, void> {
+    const start = this.#offset;
+    yield* this.#value(limits.messageBytesMax);
+    const { value } = decodePrefix(userHeader, this.#queue.view().subarray(start));
+    yield* this.#raw(value.UserMsgLen);
+  }
+
+  /** Passes over one msgpack value. */
+  *#value(bytesMax: number): Generator<void, void, void> {
+    const scanner = new ValueScanner(Math.min(bytesMax, limits.frameBytesMax - this.#offset));
+    let scanned = this.#offset;
+    for (;;) {
+      yield* this.#await(scanned + 1);
+      const view = this.#queue.view();
+      const end = scanner.scan(view, scanned);
+      if (end !== undefined) {
+        this.#offset = end;
+        return;
+      }
+      scanned = view.length;
+    }
+  }
+
+  *#raw(count: number): Generator<void, void, void> {
+    if (this.#offset + count > limits.frameBytesMax) throw malformed('a stream longer than 20 MiB');
+    yield* this.#await(this.#offset + count);
+    this.#offset += count;
+  }
+
+  *#await(count: number): Generator<void, void, void> {
+    while (this.#queue.length < count) yield;
+  }
+}
+
+/**
+ * Receives the message that a peer sends on a stream. Rejects with CORRUPT when it is malformed, and with UNAVAILABLE
+ * when the stream ends too early. `onBytes` is called after each chunk with the number of buffered bytes, and may throw
+ * to end this.
+ */
+export function receiveFrame(
+  socket: Socket,
+  framer: StreamFramer,
+  onBytes: (buffered: number) => void = () => undefined,
+): Promise<Buffer> {
+  const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+  const take = (chunk: Buffer): void => {
+    try {
+      const frame = framer.push(chunk);
+      onBytes(framer.bufferedBytes);
+      if (frame !== undefined) finish(() => resolve(frame));
+    } catch (error) {
+      finish(() => reject(error));
+    }
+  };
+  const fail = (error?: Error): void => {
+    const reason = error === undefined ? 'it ended in the middle of a message' : messageOf(error);
+    finish(() => reject(new MokvError('UNAVAILABLE', reason, { cause: error })));
+  };
+  const finish = (settle: () => void): void => {
+    socket.off('data', take).off('end', fail).off('close', fail).off('error', fail);
+    // Without reading on, the end of the stream would not be noticed.
+    socket.on('error', () => undefined).resume();
+    settle();
+  };
+  socket.on('data', take).on('end', fail).on('error', fail);
+  socket.on('close', fail);
+  return promise;
+}
