@@ -1,4 +1,3 @@
-// biome-ignore lint/style/noRestrictedImports: the version stands once, where npm reads it.
 import packageJson from '../../package.json' with { type: 'json' };
 
 /** The bundler puts the value in (scripts/build/commit.ts). */
