@@ -1,9 +1,11 @@
 // Measures one search for damage: node test/bench/verification.ts [KEYS]. A key has a value of 100 bytes.
+
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { encodeSnapshot } from '../../src/node/kv/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
 import { Alarms } from '../../src/node/observability/alarms.ts';
 import { Journal } from '../../src/node/observability/journal.ts';
+import { Pacer } from '../../src/node/pacer/pacer.ts';
 import { saveSnapshot } from '../../src/node/start/replica-disk.ts';
 import { reportOn } from '../../src/node/verification/contents-report.ts';
 import { FileScrub } from '../../src/node/verification/file-scrub.ts';
@@ -52,7 +54,7 @@ const scrub = new FileScrub({
 // The pauses of the scrub keep no process alive.
 const alive = setInterval(() => {}, 1000);
 await measure(`contents, ${keys} keys`, () =>
-  reportOn(store.state(), new AbortController().signal),
+  reportOn(store.state(), new Pacer(), new AbortController().signal),
 );
 await measure(`files, ${await storage.snapshotSize(meta)} bytes`, () => scrub.pass());
 clearInterval(alive);

@@ -5,6 +5,7 @@ import { FakeAudit } from '../../../test/support/server/fake-ports.ts';
 import { frameOf } from '../../api/message-frame.ts';
 import { kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
 import type { AuditedCaller } from '../server/audit.ts';
@@ -155,6 +156,7 @@ function write(node: TestNode, timeoutMs = 10_000) {
 }
 
 class TestNode {
+  readonly pacer = new Pacer();
   readonly isHeldUp = false;
   readonly electionTimeoutMs = 1000;
   readonly status = () => expect.fail('no call requires a leader');

@@ -2,14 +2,11 @@ import { invariant } from '../../shared/invariant.ts';
 import type { CommandOutcome } from '../kv/command.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';
 import type { Store } from '../kv/store.ts';
+import { pacing } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { ReplicaPorts } from './ports.ts';
 
 const limits = {
-  /** The bytes of the entries that are applied in one turn: a few milliseconds of work. */
-  turnBytesMax: 256 * 1024,
-  /** A few bytes can be much work, as those of an expiry are. So no entry is begun after this time. */
-  turnMs: 4,
   /** The work to apply an entry, and each command in it, beside their data, as bytes. */
   entryBytes: 64,
   commandBytes: 128,
@@ -68,16 +65,17 @@ export class Applier {
     if (!isLoading) this.#load(meta);
   }
 
-  /** Applies the part of one turn. A node that starts has a whole log to apply, and must answer others meanwhile. */
+  /** Applies one slice. A node that starts has a whole log to apply, and must answer others meanwhile. */
   applySome(): void {
-    const end = this.#ports.now() + limits.turnMs;
+    // A few bytes can be much work, as those of an expiry are.
+    const end = this.#ports.now() + pacing.sliceMs;
     let bytes = 0;
     let count = 0;
     for (const entry of this.#waiting) {
       const commands = this.#apply(entry);
       bytes += entry.data.length + limits.entryBytes + commands * limits.commandBytes;
       count += 1;
-      if (bytes >= limits.turnBytesMax || this.#ports.now() >= end) break;
+      if (bytes >= pacing.bulkBytesMax || this.#ports.now() >= end) break;
     }
     this.#waiting = this.#waiting.slice(count);
   }

@@ -32,7 +32,7 @@ describe('the time of batches', () => {
 });
 
 describe('many expired keys', () => {
-  it('go in small commands, which grow while writers replace the keys', () => {
+  it('go a thousand at a time', () => {
     const harness = new ReplicaHarness(['n1']);
     const write = (prefix: string, count: number, ttlMs: number) => {
       for (let at = 0; at < count; at += 1) {
@@ -47,12 +47,8 @@ describe('many expired keys', () => {
       return harness.changes.at(-1)?.events.length;
     };
     expiredAtTick();
-    write('short', 1000, 1);
-    expect(expiredAtTick()).toBe(100);
-    write('long', 100, 60_000);
-    expect(expiredAtTick()).toBe(200);
-    write('longer', 200, 60_000);
-    expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([400, 200, 100]);
+    write('short', 2300, 1);
+    expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([1000, 1000, 300]);
   });
 });
 

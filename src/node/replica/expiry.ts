@@ -2,9 +2,7 @@ import type { Command } from '../kv/command.ts';
 import type { Store } from '../kv/store.ts';
 
 const limits = {
-  /** How many keys one command deletes. In a large store that takes 2 to 4 ms. */
-  keysMin: 100,
-  /** While writers replace half of what expires, each command deletes twice as many as the last, up to this. */
+  /** How many keys one command deletes: about as many as writers can add in one entry. */
   keysMax: 1000,
   /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
   checkpointMs: 2000,
@@ -21,8 +19,6 @@ interface Leading {
 export class Expiry {
   /** The term of the command under way. One of an earlier term may stay open until the log is as long again. */
   #proposedIn: number | undefined;
-  /** The size of the last command, and the keys of the store before it; undefined when nothing was due since. */
-  #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
    * The command to propose if something has expired at the time of the next batch. The caller calls `settled` when
@@ -34,25 +30,13 @@ export class Expiry {
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
       (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
-    if (!isDue) this.#last = undefined;
     if (this.#proposedIn === term || !isDue) return undefined;
-    const keysMax = this.#nextSize(store.keys);
-    this.#last = { keysMax, keys: store.keys };
     this.#proposedIn = term;
-    return { type: 'expire', keysMax };
+    return { type: 'expire', keysMax: limits.keysMax };
   }
 
   settled(term: number): void {
     if (this.#proposedIn === term) this.#proposedIn = undefined;
-  }
-
-  #nextSize(keys: number): number {
-    const last = this.#last;
-    if (last === undefined) return limits.keysMin;
-    const gainsGround = keys <= last.keys - last.keysMax / 2;
-    return gainsGround
-      ? Math.max(Math.floor(last.keysMax / 2), limits.keysMin)
-      : Math.min(2 * last.keysMax, limits.keysMax);
   }
 }
 

@@ -4,7 +4,7 @@ import { byteStringOfText } from '../../shared/byte-string.ts';
 
 const large = 1024 * 1024;
 let harness: ReplicaHarness;
-/** The keys in the order of their answers, with `!` behind one that was refused. */
+/** The keys in the order of their answers, with `!` after one that was refused. */
 let answered: string;
 
 beforeEach(() => {
@@ -20,6 +20,7 @@ function set(keys: string, bytes = 0): void {
       key: byteStringOfText(key),
       value: Buffer.alloc(bytes),
     } as const;
+    harness.replica.pacer.noteCall(bytes);
     harness.replica.propose(command, (error) => {
       answered += error === undefined ? key : `${key}!`;
     });
@@ -44,7 +45,7 @@ it('pause twice as long as one has taken while others write, who pass all but th
 });
 
 it('pause while others read, but not for long', () => {
-  harness.replica.readBarrier(() => undefined);
+  harness.replica.pacer.noteCall(0);
   pass(1);
   set('ab', large);
   expect([pass(90), pass(29), pass(1)]).toEqual(['a', 'a', 'ab']);

@@ -1,5 +1,6 @@
 import type { RevisionChange } from '../kv/history.ts';
 import type { Store } from '../kv/store.ts';
+import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { RaftMessage } from '../raft/messages.ts';
@@ -22,6 +23,7 @@ export interface ReplicaPorts {
   defer(work: () => void): void;
   /** Runs the work after the delay, or somewhat later. */
   later(delayMs: number, work: () => void): void;
+  readonly pacer: Pacer;
   readonly disk: ReplicaDisk;
   send(message: RaftMessage): void;
   /** Whether this peer is known to read batches (command format 2). */

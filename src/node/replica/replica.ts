@@ -2,6 +2,7 @@ import type { Command, CommandOutcome } from '../kv/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
+import type { Pacer } from '../pacer/pacer.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import { type Configuration, type ServerId, serverOf } from '../raft/membership/configuration.ts';
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
@@ -28,8 +29,6 @@ const limits = {
   commitDelayMs: 3,
   /** A read round that takes this long, or at most twice as long, is sent to all voters. */
   hedgeDelayMs: 2,
-  /** Between two commands that delete expired keys. The next tick would end a longer pause anyway. */
-  expiryPauseMsMax: 20,
   /** Keys of ended leases whose memory is freed in one tick, which takes a millisecond or two. */
   sweptPerTick: 64,
 } as const;
@@ -52,7 +51,7 @@ export class Replica {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals = new Proposals();
-  readonly #largeWrites = new LargeWrites();
+  readonly #largeWrites: LargeWrites;
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
   readonly #clock = new BatchClock();
@@ -71,6 +70,7 @@ export class Replica {
   constructor({ id, raft, store, ports, snapshotLimits }: ReplicaOptions) {
     this.#raft = raft;
     this.#ports = ports;
+    this.#largeWrites = new LargeWrites(ports.pacer);
     this.#formats = new CommandFormats(
       raft,
       (server) => server === id || ports.readsBatches(server),
@@ -92,6 +92,10 @@ export class Replica {
 
   get store(): Store {
     return this.#applier.store;
+  }
+
+  get pacer(): Pacer {
+    return this.#ports.pacer;
   }
 
   get clusterId(): string | undefined {
@@ -315,7 +319,6 @@ export class Replica {
     const readId = this.#reads.submitWaiting();
     if (readId !== undefined) {
       if (this.#raft.isLeader) this.#leaderClock.readTimeMs = this.timeMs;
-      this.#largeWrites.noteCall(now);
       this.#raft.readIndex(readId, now);
     }
     this.#pump();
@@ -372,8 +375,8 @@ export class Replica {
     this.propose(command, (error) => {
       this.#expiry.settled(term);
       if (error !== undefined) return;
-      // As much time is left to others, also on the peers, which apply the command only now.
-      const pauseMs = Math.min(this.#ports.now() - started, limits.expiryPauseMsMax);
+      // The next tick may end the pause earlier, so that expiry keeps up with writers.
+      const pauseMs = this.pacer.pauseMs('background', this.#ports.now() - started);
       this.#ports.later(pauseMs, () => this.#guard(() => this.#expire()));
     });
   }

@@ -5,6 +5,7 @@ import type { History, RevisionChange } from '../kv/history.ts';
 import type { Item } from '../kv/items.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { StoreView } from '../kv/store-state.ts';
+import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
 
@@ -17,6 +18,7 @@ export interface StoreClock {
 /** What the services need of the node; start/local-node.ts has the real one. */
 export interface LocalNode extends StoreClock {
   readonly id: string;
+  readonly pacer: Pacer;
   /** Of the cluster that it belongs to; undefined while that has none, or this node does not know it yet. */
   readonly clusterId: string | undefined;
   /** May be this node. Undefined while none is known. */

@@ -6,7 +6,6 @@ import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ChangeListener, LocalNode } from '../server/local-node.ts';
-import { inSlices } from '../server/time-slices.ts';
 
 interface Surroundings {
   readonly clientAddressOf: LocalNode['clientAddressOf'];
@@ -28,6 +27,7 @@ export function localNodeOf(
   };
   return {
     id,
+    pacer: replica.pacer,
     clientAddressOf,
     get isOutvoted() {
       return isOutvoted();
@@ -83,7 +83,7 @@ export function localNodeOf(
     get: (key) => replica.store.get(key),
     hasOverdue: (start, end, timeMs) => replica.store.hasOverdue(start, end, timeMs),
     view: () => replica.store.view(),
-    viewAt: (revision) => inSlices(replica.store.stepsToViewAt(revision)),
+    viewAt: (revision) => replica.pacer.run(replica.store.stepsToViewAt(revision)),
     followChanges: (listener) => changes.follow(listener),
     query: (query) => replica.store.query(query),
     lease: (name) => replica.store.lease(name),

@@ -8,6 +8,7 @@ import {
   snapshotMeta,
 } from '../../../test/support/data-directory.ts';
 import { Store } from '../kv/store.ts';
+import { Pacer } from '../pacer/pacer.ts';
 import { loadingLog, replicaDisk } from './replica-disk.ts';
 
 afterEach(removeDataDirectories);
@@ -17,7 +18,7 @@ it('takes the store of a received snapshot once, without reading its file', asyn
   const meta = snapshotMeta(5, 1);
   const store = new Store();
   const load = promisify(
-    replicaDisk(storage, undefined, new WeakMap([[meta, store]])).loadSnapshot,
+    replicaDisk(storage, new Pacer(), undefined, new WeakMap([[meta, store]])).loadSnapshot,
   );
   expect(await load(meta)).toBe(store);
   await expect(load(meta)).rejects.toMatchObject({ code: 'NOT_FOUND' });

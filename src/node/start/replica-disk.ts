@@ -3,9 +3,9 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
 import { Store } from '../kv/store.ts';
 import type { NodeLogger } from '../observability/logger.ts';
+import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Done, ReplicaDisk } from '../replica/ports.ts';
-import { TimeSlices } from '../server/time-slices.ts';
 import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -64,13 +64,14 @@ export type ReceivedStores = WeakMap<SnapshotMeta, Store>;
 /** The storage with callbacks instead of promises, as the replica needs it. */
 export function replicaDisk(
   storage: Storage,
+  pacer: Pacer,
   note: NoteProgress = ignored,
   received?: ReceivedStores,
 ): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
     saveSnapshot: (meta, chunks, done) =>
-      settle(saveSnapshot(storage, meta, withPauses(chunks, storage)), done),
+      settle(saveSnapshot(storage, meta, withPauses(chunks, storage, pacer)), done),
     loadSnapshot: (meta, done) => {
       const store = received?.get(meta);
       received?.delete(meta);
@@ -115,15 +116,16 @@ export async function saveSnapshot(
   }
 }
 
-/** The nodes of a cluster save at about the same time, and a follower does not see who waits for it. */
+/** A node that stops waits for the snapshot, which then pauses no more. */
 async function* withPauses(
   chunks: Iterable<Uint8Array>,
   storage: Storage,
+  pacer: Pacer,
 ): AsyncGenerator<Uint8Array> {
-  const slices = new TimeSlices();
+  const slices = pacer.slices('background');
   for (const chunk of chunks) {
     yield chunk;
-    await slices.giveWay(!storage.isClosed);
+    await slices.next(storage.isClosed ? 'call' : 'background');
   }
 }
 

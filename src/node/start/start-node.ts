@@ -22,6 +22,7 @@ import { Statistics } from '../observability/operation-statistics.ts';
 import { watchProgress } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
 import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
+import { Pacer } from '../pacer/pacer.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
 import { defaultRaftSettings, withElectionTimeout } from '../raft/settings.ts';
@@ -213,6 +214,7 @@ interface ReplicaParts extends Pick<ReplicaPorts, 'observer'> {
 
 async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Replica> {
   const { config, log, storage, durable, received, transport, observer, failure, reserve } = parts;
+  const pacer = new Pacer();
   const replica: Replica = new Replica({
     id: config.nodeName,
     store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
@@ -224,7 +226,8 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
       wallClock: Date.now,
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
-      disk: replicaDisk(storage, loadingLog(log, monotonicMs), received),
+      pacer,
+      disk: replicaDisk(storage, pacer, loadingLog(log, monotonicMs), received),
       send: (message) => transport.send(message),
       readsBatches: (peer) => hasOnlyMokvNodes(replica) || transport.speaksMokv(peer),
       observer,

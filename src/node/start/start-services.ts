@@ -14,10 +14,10 @@ import type { Metrics } from '../observability/metrics.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
 import type { Readiness } from '../observability/readiness.ts';
-import { accessRpcs } from '../server/access/access-service.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import type { Authorization } from '../server/access/authorization.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
+import { accessRpcs } from '../server/administration/access-service.ts';
 import {
   administrationRpcs,
   type ClusterMembership,
@@ -32,6 +32,7 @@ import {
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
 import { snapshotRpcs } from '../server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../server/etcd/services.ts';
+import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../server/gateway/probes.ts';
 import { accessLog, denialJournal } from '../server/grpc/access-log.ts';
 import type { CallRecord, Gate } from '../server/grpc/call-context.ts';
@@ -39,10 +40,10 @@ import { type PlainGrpcServerOptions, startPlainGrpcServer } from '../server/grp
 import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
-import { roundRpcs } from '../server/keys/forwarded-operations.ts';
-import { keyContextOf } from '../server/keys/key-context.ts';
-import { keysRpcs, kvRpcs } from '../server/keys/keys-service.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import { roundRpcs } from '../server/mokv/batches/forwarded-operations.ts';
+import { keysRpcs, kvRpcs } from '../server/mokv/keys-service.ts';
+import { keyContextOf } from '../server/store/store-service.ts';
 import { registerTlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
@@ -133,6 +134,7 @@ export async function startServices(
       ...gossipRpcs(gossip),
     ],
     probes: probeRpcs({ ...options, ...keys, limits: config.limits }),
+    gateway: lazyGateway(log),
     gate: gates.ofClients,
     limits: config.limits,
     log,

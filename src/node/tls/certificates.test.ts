@@ -19,6 +19,7 @@ import {
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { Shutdown } from '../../shared/shutdown.ts';
 import { loadConfig } from '../config/load-config.ts';
+import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { listenRpc } from '../server/grpc/rpc-listener.ts';
 import { certificateInfos } from './certificate-reports.ts';
 import { type Certificates, followCertificates } from './certificates.ts';
@@ -164,7 +165,13 @@ it('ends the connection of a client when an intermediate CA that it has sent exp
   const { server } = await follow(log);
   await using parts = await TestServer.start({ policy: 'p, bob, *, consume\n' });
   const { accept } = startTlsGrpcServer(
-    { rpcs: [], gate: parts.gate, limits: parts.limits, log },
+    {
+      rpcs: [],
+      gateway: lazyGateway(new CapturedLog()),
+      gate: parts.gate,
+      limits: parts.limits,
+      log,
+    },
     server,
     undefined,
   );

@@ -10,6 +10,7 @@ import { encodeBatch } from '../kv/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import { Alarms } from '../observability/alarms.ts';
 import { Journal } from '../observability/journal.ts';
+import { Pacer } from '../pacer/pacer.ts';
 import { exists } from '../storage/directory.ts';
 import { ContentsComparison } from './contents-comparison.ts';
 
@@ -37,7 +38,13 @@ async function clusterOf(names: readonly string[]) {
       const dataDir = await newDataDirectory();
       await mkdir(dataDir);
       const replica = {
-        ...{ store: new Store(), timeMs: 0, clusterId, transferLeadership: vi.fn() },
+        ...{
+          store: new Store(),
+          timeMs: 0,
+          clusterId,
+          pacer: new Pacer(),
+          transferLeadership: vi.fn(),
+        },
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };
       const options = { self: name, dataDir, everyMs, alarms, log, replica };

@@ -32,7 +32,7 @@ export interface ComparisonOptions {
   readonly log: Logger;
   readonly replica: Pick<
     Replica,
-    'store' | 'timeMs' | 'clusterId' | 'status' | 'transferLeadership'
+    'store' | 'pacer' | 'timeMs' | 'clusterId' | 'status' | 'transferLeadership'
   >;
 }
 
@@ -129,7 +129,7 @@ export class ContentsComparison {
       this.#due = undefined;
       const startedMs = performance.now();
       try {
-        this.#own = await reportOn(state, signal);
+        this.#own = await reportOn(state, this.#options.replica.pacer, signal);
         log.debug(
           { ...this.#own, ms: Math.round(performance.now() - startedMs) },
           'contents hashed',

@@ -7,9 +7,10 @@ import { encodeBatch } from '../kv/command-codec.ts';
 import { type Item, pack } from '../kv/packed-item.ts';
 import { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';
+import { Pacer } from '../pacer/pacer.ts';
 import { reportOf, reportOn, tagOf } from './contents-report.ts';
 
-const report = (state: StateView) => reportOn(state, new AbortController().signal);
+const report = (state: StateView) => reportOn(state, new Pacer(), new AbortController().signal);
 
 it('is the same on a node that sweeps and starts from snapshots, whatever was applied', async () => {
   await fc.assert(

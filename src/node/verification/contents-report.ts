@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { contentFieldsOf, unpack } from '../kv/packed-item.ts';
 import type { StateView } from '../kv/store-state.ts';
-import { TimeSlices } from '../server/time-slices.ts';
+import type { Pacer } from '../pacer/pacer.ts';
 
 const limits = {
   /** Hashed at once: a call for each item would take twice as long. */
@@ -22,13 +22,16 @@ export interface ContentsReport {
 }
 
 /** Reads every item, with pauses for other work. What it hashes, and how, belongs to the format of the tag. */
-export async function reportOn(state: StateView, signal: AbortSignal): Promise<ContentsReport> {
+export async function reportOn(
+  state: StateView,
+  pacer: Pacer,
+  signal: AbortSignal,
+): Promise<ContentsReport> {
   const values = new ChunkedHash();
   const metadata = new ChunkedHash();
-  const slices = new TimeSlices();
+  const slices = pacer.slices('background');
   const pause = async (): Promise<void> => {
-    // All nodes do this at the same time, and a follower does not see who waits for it.
-    await slices.giveWay(true);
+    await slices.next();
     signal.throwIfAborted();
   };
   for (const packed of state.items.allPacked()) {

@@ -1,5 +1,6 @@
 // A mokv node without gRPC: Raft, the loop, the storage, the state machine and the transport, steered
 // like the Go node beside it. It keeps so little of its log that a test can make snapshots necessary.
+
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
@@ -8,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import type { Store } from '../../../src/node/kv/store.ts';
 import { Membership } from '../../../src/node/membership/membership.ts';
+import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
@@ -112,6 +114,7 @@ async function startNode(options: Options) {
     onFailed: (to, rpcId) => replica.rpcFailed(to, rpcId),
     log,
   });
+  const pacer = new Pacer();
   const replica = new Replica({
     id,
     raft,
@@ -126,7 +129,8 @@ async function startNode(options: Options) {
       wallClock: Date.now,
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
-      disk: replicaDisk(storage),
+      pacer,
+      disk: replicaDisk(storage, pacer),
       send: (message) => transport.send(message),
       readsBatches: (peer) => transport.speaksMokv(peer),
       observer: {

@@ -5,7 +5,7 @@ import { keysService } from '../../../src/api/services.ts';
 import { compilePolicy } from '../../../src/node/server/access/policy.ts';
 import { UserMemory } from '../../../src/node/server/grpc/per-user-limits.ts';
 import { ResponseStream } from '../../../src/node/server/grpc/response-stream.ts';
-import { WatchCall } from '../../../src/node/server/keys/watch-rpc.ts';
+import { WatchCall } from '../../../src/node/server/mokv/watch-rpc.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { ChangeStream } from '../checkers/change-stream.ts';

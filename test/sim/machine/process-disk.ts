@@ -1,5 +1,6 @@
 import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
+import type { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import type { Done, ReplicaDisk } from '../../../src/node/replica/ports.ts';
@@ -24,11 +25,11 @@ export class ProcessDisk implements SnapshotReceivingDisk {
   #writingSinceMs: number | undefined;
   #lastWriteMs = 0;
 
-  constructor(process: RunningProcess, storage: Storage, world: World) {
+  constructor(process: RunningProcess, storage: Storage, pacer: Pacer, world: World) {
     this.#process = process;
     this.#world = world;
     this.#storage = storage;
-    this.#disk = replicaDisk(storage, undefined, this.#received);
+    this.#disk = replicaDisk(storage, pacer, undefined, this.#received);
   }
 
   get writeMs(): number {

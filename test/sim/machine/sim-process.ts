@@ -1,4 +1,5 @@
 import { Readiness } from '../../../src/node/observability/readiness.ts';
+import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import {
   isRequest,
   type RaftMessage,
@@ -10,8 +11,8 @@ import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { KeyBounds } from '../../../src/node/server/access/key-bounds.ts';
-import { StoreReads } from '../../../src/node/server/keys/store-reads.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
+import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
 import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
 import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
@@ -49,6 +50,7 @@ export class SimProcess implements RunningProcess {
   #state: 'running' | 'paused' | 'dead' = 'running';
   #held: (() => void)[] = [];
   #tickDue = false;
+  readonly #pacer = new Pacer(() => this.machine.clock.now());
   readonly #world: World;
   readonly #system: ProcessSystem;
   readonly #readiness: Readiness;
@@ -61,7 +63,7 @@ export class SimProcess implements RunningProcess {
     this.#system.process = this;
     this.#world = world;
     const { profile, dice } = world;
-    this.disk = new ProcessDisk(this, opened.storage, world);
+    this.disk = new ProcessDisk(this, opened.storage, this.#pacer, world);
     this.raft = new ObservedRaft(this, world, {
       id: machine.id,
       address: machine.address,
@@ -180,6 +182,8 @@ export class SimProcess implements RunningProcess {
 
   /** The scheduler must know that the replica settles a promise. */
   #readBarrier(): Promise<void> {
+    // As the gate does, so that large writes give way here, too.
+    this.#pacer.noteCall(0);
     return new Promise((resolve, reject) => {
       this.replica.readBarrier((error) => {
         this.#system.enter(() => (error === undefined ? resolve() : reject(error)));
@@ -202,6 +206,7 @@ export class SimProcess implements RunningProcess {
         const delay = delayMs / clock.rate + this.machine.lateTimersMs();
         scheduler.after(delay, () => this.run(work));
       },
+      pacer: this.#pacer,
       disk: this.disk,
       send: (message) => {
         if (!this.isAlive) return;

@@ -231,7 +231,7 @@ export const mutants: readonly Mutant[] = [
     'return lacksHead ? frames.slice(0, -1) : frames;': 'return frames;',
     ' && !frame.awaitsHead) return;': ') return;',
   }),
-  one('a read joins a barrier that is under way', 'src/node/server/keys/store-reads.ts', {
+  one('a read joins a barrier that is under way', 'src/node/server/store/store-reads.ts', {
     '      this.#next = undefined;\n': '',
     '      this.#waits.end(wait);\n':
       '      this.#waits.end(wait);\n      this.#next = undefined;\n',
@@ -310,9 +310,13 @@ export const mutants: readonly Mutant[] = [
     'if (isGiven(revision)) return item?.modRevision === revision;':
       'if (isGiven(revision)) return item !== undefined && item.modRevision >= revision;',
   }),
-  one('the age of a stale answer is that of the last look', 'src/node/server/keys/store-reads.ts', {
-    'return Math.max(leaderContactMs, lagMs);': 'return Math.min(5, leaderContactMs);',
-  }),
+  one(
+    'the age of a stale answer is that of the last look',
+    'src/node/server/store/store-reads.ts',
+    {
+      'return Math.max(leaderContactMs, lagMs);': 'return Math.min(5, leaderContactMs);',
+    },
+  ),
   one('a split leaf is parted by its second key', `${kv}/tree-node.ts`, {
     'return [keyOf(itemAt(right, 0)), right];': 'return [keyOf(itemAt(right, 1)), right];',
   }),

@@ -3,7 +3,7 @@ import { type Mutant, one } from './mutant.ts';
 const applier = 'src/node/replica/applier.ts';
 const status = 'src/node/raft/status.ts';
 const watch = 'src/node/server/watch';
-const watchRpc = 'src/node/server/keys/watch-rpc.ts';
+const watchRpc = 'src/node/server/mokv/watch-rpc.ts';
 
 export const watchMutants: readonly Mutant[] = [
   one('watchers are not told of a restored snapshot', applier, {

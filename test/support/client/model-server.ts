@@ -9,14 +9,15 @@ import {
   allowAll,
   anonymousAuthentication,
 } from '../../../src/node/server/access/insecure-access.ts';
+import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import type { CallServer, Handler } from '../../../src/node/server/grpc/call-server.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
 import type { MessageCodec, StreamingCall } from '../../../src/node/server/grpc/streaming-call.ts';
-import { keyContextOf } from '../../../src/node/server/keys/key-context.ts';
-import { keysRpcs, kvRpcs } from '../../../src/node/server/keys/keys-service.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
+import { keysRpcs, kvRpcs } from '../../../src/node/server/mokv/keys-service.ts';
+import { keyContextOf } from '../../../src/node/server/store/store-service.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { FakeAudit } from '../server/fake-ports.ts';
@@ -131,6 +132,7 @@ export class ModelServer {
       credentials: (await readTlsFiles(files, protocol)).credentials,
       rpcs: rpcs.map((rpc) => this.#withFate(rpc)),
       limits,
+      gateway: lazyGateway(log),
       gate: {
         startedMs: 0,
         ...{ node, authorization, audit, authentication: anonymousAuthentication },

@@ -1,8 +1,8 @@
 import type { History } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
 import { boundsOf } from '../../../src/node/server/access/key-bounds.ts';
-import { RequestKeys } from '../../../src/node/server/keys/command-of-request.ts';
-import { entriesOf } from '../../../src/node/server/keys/range-keys.ts';
+import { RequestKeys } from '../../../src/node/server/mokv/command-of-request.ts';
+import { entriesOf } from '../../../src/node/server/mokv/range-keys.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
 import { FakeNode } from '../server/fake-node.ts';
 

@@ -1,6 +1,7 @@
 import type { RevisionChange } from '../../../src/node/kv/history.ts';
 import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
 import { Store } from '../../../src/node/kv/store.ts';
+import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import type { Server } from '../../../src/node/raft/membership/configuration.ts';
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
@@ -133,6 +134,7 @@ export class ReplicaHarness {
   #ports(): ReplicaPorts {
     return {
       now: () => this.now,
+      pacer: new Pacer(() => this.now),
       wallClock: () => this.wallOriginMs + this.now,
       defer: (work) => this.#deferred.push(work),
       later: (delayMs, work) => this.#timers.push({ dueAt: this.now + delayMs, work }),

@@ -7,10 +7,10 @@ import type { Item } from '../../../src/node/kv/items.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../../../src/node/raft/status.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
-import { inSlices } from '../../../src/node/server/time-slices.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
@@ -19,6 +19,7 @@ import { nodeInOrder } from '../raft/leader-status.ts';
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
+  readonly pacer = new Pacer();
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;
@@ -155,7 +156,7 @@ export class FakeNode implements LocalNode {
   }
 
   viewAt(revision: number): Promise<StoreView | undefined> {
-    return inSlices(this.#store.stepsToViewAt(revision));
+    return this.pacer.run(this.#store.stepsToViewAt(revision));
   }
 
   followChanges(listener: ChangeListener): () => void {

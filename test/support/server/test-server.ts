@@ -8,12 +8,12 @@ import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
-import { accessRpcs } from '../../../src/node/server/access/access-service.ts';
 import { Authentication } from '../../../src/node/server/access/authentication.ts';
 import {
   type Authorization,
   openAuthorization,
 } from '../../../src/node/server/access/authorization.ts';
+import { accessRpcs } from '../../../src/node/server/administration/access-service.ts';
 import {
   administrationRpcs,
   clusterRpcs,
@@ -22,6 +22,7 @@ import { gossipRpcs } from '../../../src/node/server/administration/gossip-servi
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { snapshotRpcs } from '../../../src/node/server/administration/snapshot-service.ts';
 import { etcdRpcs } from '../../../src/node/server/etcd/services.ts';
+import { lazyGateway } from '../../../src/node/server/gateway/lazy-gateway.ts';
 import { probeRpcs } from '../../../src/node/server/gateway/probes.ts';
 import { accessLog } from '../../../src/node/server/grpc/access-log.ts';
 import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-context.ts';
@@ -31,8 +32,8 @@ import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
 import type { ServiceLimits } from '../../../src/node/server/grpc/per-user-limits.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
-import { keyContextOf } from '../../../src/node/server/keys/key-context.ts';
-import { keysRpcs, kvRpcs } from '../../../src/node/server/keys/keys-service.ts';
+import { keysRpcs, kvRpcs } from '../../../src/node/server/mokv/keys-service.ts';
+import { keyContextOf } from '../../../src/node/server/store/store-service.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
@@ -281,6 +282,7 @@ export class TestServer {
       credentials: await this.authority.server(),
       rpcs: this.rpcs,
       probes: this.probes,
+      gateway: lazyGateway(log),
       gate,
       limits: this.limits,
       log,

@@ -1,13 +1,13 @@
 import { modelText } from '../../../pki/default-acl.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Gate } from '../grpc/call-context.ts';
+import type { Authentication } from './authentication.ts';
 import type { Authorization } from './authorization.ts';
 import { compilePolicy } from './policy.ts';
 
 /** The user of every call on a node without TLS, where no certificate names one. */
 const everybody = 'anonymous';
 
-export const anonymousAuthentication: Gate['authentication'] = { userOf: () => everybody };
+export const anonymousAuthentication: Pick<Authentication, 'userOf'> = { userOf: () => everybody };
 
 /** Access control of a node without TLS. Its only user may do everything, and this cannot be changed. */
 export async function allowAll(): Promise<Authorization> {

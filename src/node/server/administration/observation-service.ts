@@ -7,11 +7,11 @@ import { commit, version } from '../../../shared/version.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { Journal, JournalEvent } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { TimeSlices } from '../time-slices.ts';
 import type { ClusterMembership, NodeAdministration } from './cluster-service.ts';
 
 const limits = {
@@ -140,16 +140,16 @@ async function hash(
     revision: view.revision,
     appliedHash: applied.toString(16).padStart(14, '0'),
     ...(contents
-      ? { contentsHash: await contentsHash(view), contentsIndex: view.appliedIndex }
+      ? { contentsHash: await contentsHash(view, node.pacer), contentsIndex: view.appliedIndex }
       : {}),
   };
 }
 
 /** Hashes the length and the bytes of each key and value, with pauses in which other calls are served. */
-async function contentsHash(view: StoreView): Promise<string> {
+async function contentsHash(view: StoreView, pacer: Pacer): Promise<string> {
   const digest = createHash('sha256');
   const lengths = Buffer.alloc(8);
-  const slices = new TimeSlices();
+  const slices = pacer.slices('call');
   for (const [key, { value }] of view.entries()) {
     lengths.writeUInt32BE(key.length, 0);
     lengths.writeUInt32BE(value.length, 4);

@@ -7,7 +7,6 @@ import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents } from '../refusals.ts';
-import { TimeSlices } from '../time-slices.ts';
 
 /** Sends a view of all keys, no faster than the client reads it. */
 export async function saveSnapshot(
@@ -18,11 +17,11 @@ export async function saveSnapshot(
   checkContents(node);
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
-  const slices = new TimeSlices();
+  const slices = node.pacer.slices('bulk');
   for (const part of snapshotParts(node.view(), source)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();
-    if (part.data) await slices.giveWay();
+    if (part.data) await slices.next();
   }
 }
 

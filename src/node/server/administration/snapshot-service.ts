@@ -10,15 +10,13 @@ import type { StagedKey } from '../../kv/command.ts';
 import { faultOfFormat } from '../../kv/snapshot-writer.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
+import { pacing, type Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
 import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
 const limits = {
-  /** The size of the keys and values in one command, which others wait for. */
-  batchBytes: 256 * 1024,
   /** A message is read in pieces of this size, after each of which a command may be full. */
   pieceBytes: 4096,
 } as const;
@@ -86,7 +84,7 @@ class Restore {
   readonly #splitter = new RecordSplitter((bytes, start, end) =>
     this.#acceptRecord(bytes.subarray(start, end)),
   );
-  readonly #slices = new TimeSlices();
+  readonly #slices: Slices;
   #isDryRun: boolean | undefined;
   #expectedDigest: Buffer | undefined;
   #header: mokv.v1.ISnapshotHeader | undefined;
@@ -98,6 +96,7 @@ class Restore {
   /** `beginDryRun` is called if the caller only wants to see what would happen. */
   constructor(node: LocalNode, step: RestoreStep, beginDryRun: () => void) {
     this.#node = node;
+    this.#slices = node.pacer.slices('bulk');
     this.#step = step;
     this.#beginDryRun = beginDryRun;
   }
@@ -110,7 +109,7 @@ class Restore {
       return;
     }
     if (this.#isDryRun === undefined) throw malformed('it does not begin with its start');
-    if (this.#expectedDigest !== undefined) throw malformed('it goes on behind its digest');
+    if (this.#expectedDigest !== undefined) throw malformed('it goes on after its digest');
     if (digest) this.#expectedDigest = Buffer.from(digest);
     else if (data) await this.#takeData(data);
     else throw malformed('it has a part of no known kind');
@@ -155,9 +154,10 @@ class Restore {
   async #takeData(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; at += limits.pieceBytes) {
       this.#takePiece(data.subarray(at, at + limits.pieceBytes));
-      if (this.#batchBytes < limits.batchBytes && this.#batch.length < bulkKeysMax()) continue;
+      if (this.#batchBytes < pacing.bulkBytesMax && this.#batch.length < pacing.bulkKeysMax)
+        continue;
       await this.#stage();
-      await this.#slices.giveWay();
+      await this.#slices.next();
     }
   }
 

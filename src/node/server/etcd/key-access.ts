@@ -7,9 +7,9 @@ import type { KeyAction } from '../access/policy-file.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
 import type { UserRequirement } from '../grpc/call-context.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
-import { type Rights, rangeDenied } from '../keys/check-rights.ts';
-import { type KeyAct, keyAuditor, outcomeOf } from '../keys/key-audit.ts';
-import type { KeyContext } from '../keys/key-context.ts';
+import { type Rights, rangeDenied } from '../mokv/check-rights.ts';
+import { type KeyAct, keyAuditor, outcomeOf } from '../store/key-audit.ts';
+import type { KeyContext } from '../store/store-service.ts';
 
 /** What an operation does to a key or a range. It decides on the rights and on the record in the audit log. */
 export interface KeyUse {

@@ -7,8 +7,7 @@ import { operationsOf } from '../../kv/transaction.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { outcomeOf } from '../keys/key-audit.ts';
-import { TimeSlices } from '../time-slices.ts';
+import { outcomeOf } from '../store/key-audit.ts';
 import { accepted } from './errors.ts';
 import { auditorOf, boundsOfCompare, checkUse, usesKeys, usesOf } from './key-access.ts';
 import { keyValueOf } from './key-values.ts';
@@ -104,7 +103,7 @@ async function answer(
   const result = await execute(context, call, request, operation);
   using room = new ResponseRoom(context.largeResponses, call);
   try {
-    return await new ResponseEncoder(room).encode(
+    return await new ResponseEncoder(room, context.node.pacer).encode(
       request,
       result,
       context.member.header(result.revision),
@@ -128,7 +127,7 @@ async function streamRange(
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
-  const slices = new TimeSlices();
+  const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
   const { entries, more, count } = await select(request, result.entries, slices, (held) => {
@@ -143,7 +142,7 @@ async function streamRange(
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.
     stream.write({ rangeResponse: left === 0 ? { ...summary, kvs } : { kvs } }, bytes);
     await stream.drained();
-    await slices.giveWay();
+    await slices.next();
     if (stream.cancelled) return;
   }
 }

@@ -13,8 +13,8 @@ import {
   revocationAudit,
   revokeLease,
   visibleLeases,
-} from '../keys/lease-rpcs.ts';
-import { leaseNotFound } from '../keys/response-of-outcome.ts';
+} from '../mokv/lease-rpcs.ts';
+import { leaseNotFound } from '../mokv/response-of-outcome.ts';
 import { accepted, etcdError } from './errors.ts';
 import { type EtcdContext, timeToLiveMethod } from './member.ts';
 import { etcdMethod } from './method.ts';

@@ -4,12 +4,12 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import { permissionDenied } from '../access/authorization.ts';
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { TimeSlices } from '../time-slices.ts';
 import { type ClusterContext, serverOfMember } from './cluster-service.ts';
 import { etcdError, noRevision } from './errors.ts';
 import { memberIdOf } from './member.ts';
@@ -186,18 +186,18 @@ async function hashAt(
     header: member.header(),
     compactRevision: node.history.compaction || -1,
     hashRevision: view.revision,
-    hash: await hashOf(view, call),
+    hash: await hashOf(view, node.pacer, call),
   };
 }
 
 /** Covers the keys of one revision, and not their past, so that it does not depend on compactions. */
-async function hashOf(view: StoreView, call: ServedCall): Promise<number> {
-  const slices = new TimeSlices();
+async function hashOf(view: StoreView, pacer: Pacer, call: ServedCall): Promise<number> {
+  const slices = pacer.slices('bulk');
   let hash = crc32(`${view.revision}`);
   for (const [key, { value, createRevision, modRevision, version, leaseId }] of view.entries()) {
     const numbers = [key.length, value.length, createRevision, modRevision, version, leaseId];
     hash = crc32(`${numbers} ${key}${value}`, hash);
-    if (slices.isOver()) await slices.giveWay();
+    if (slices.isOver()) await slices.next();
     if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }
   return hash;

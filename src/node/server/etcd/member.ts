@@ -9,7 +9,7 @@ import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
-import type { KeyContext } from '../keys/key-context.ts';
+import type { KeyContext } from '../store/store-service.ts';
 import type { LargeResponses } from './large-responses.ts';
 import { etcdMethod } from './method.ts';
 

@@ -1,7 +1,7 @@
 import { type MessageType, type Method, method } from '../../../api/services.ts';
 import { bufferOf } from '../../../shared/byte-string.ts';
+import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
-import { ofType, withBoundedRequest } from '../keys/bounded-decoding.ts';
 import { etcdError, translate } from './errors.ts';
 
 export const messageLimits = {

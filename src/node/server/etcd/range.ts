@@ -1,7 +1,7 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
-import type { TimeSlices } from '../time-slices.ts';
+import type { Slices } from '../../pacer/pacer.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 
@@ -22,7 +22,7 @@ export interface Selection {
 export async function select(
   request: pb.IRangeRequest,
   range: Iterable<ItemEntry>,
-  slices: TimeSlices,
+  slices: Slices,
   paused: (held: number) => Promise<void> | void,
 ): Promise<Selection> {
   const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
@@ -32,7 +32,7 @@ export async function select(
   let passed = 0;
   for (const entry of range) {
     count += 1;
-    if (slices.isOver()) await Promise.all([slices.next(), paused(entries.length)]);
+    if (slices.isOver()) await Promise.all([slices.next('call'), paused(entries.length)]);
     if (!passes(request, entry[1])) continue;
     passed += 1;
     if (order !== undefined || passed <= limit) entries.push(entry);

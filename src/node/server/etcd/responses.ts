@@ -3,7 +3,7 @@ import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
-import { TimeSlices } from '../time-slices.ts';
+import type { Pacer, Slices } from '../../pacer/pacer.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
 import type { ResponseRoom } from './large-responses.ts';
 import { type Selection, select } from './range.ts';
@@ -62,9 +62,10 @@ export function* partsOf(
 /** Encodes the response to one call of the service KV. */
 export class ResponseEncoder {
   readonly #room: ResponseRoom;
-  readonly #slices = new TimeSlices();
+  readonly #slices: Slices;
 
-  constructor(room: ResponseRoom) {
+  constructor(room: ResponseRoom, pacer: Pacer) {
+    this.#slices = pacer.slices('call');
     this.#room = room;
   }
 

@@ -4,7 +4,6 @@ import { snapshotHead } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
 import { encodeKeys } from '../../kv/snapshot-writer.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
-import { TimeSlices } from '../time-slices.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';
 
@@ -31,12 +30,12 @@ export async function sendSnapshot(
     timeMs: Date.now(),
     version,
   };
-  const slices = new TimeSlices();
+  const slices = node.pacer.slices('bulk');
   let sizeBytes = snapshotHead(origin).length;
   for (const data of encodeKeys(view)) {
     if (stream.cancelled) return;
     sizeBytes += data.length;
-    await slices.giveWay();
+    await slices.next();
   }
   let remainingBytes = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
   const digest = createHash('sha256');
@@ -45,7 +44,7 @@ export async function sendSnapshot(
     remainingBytes -= blob.length;
     stream.write({ blob, remainingBytes, version: etcdVersion }, blob.length);
     await stream.drained();
-    await slices.giveWay();
+    await slices.next();
   };
   await send(snapshotHead(origin, remainingBytes - sizeBytes));
   for (const data of encodeKeys(view)) {

@@ -3,9 +3,9 @@ import { statusCodes } from '../../../api/status.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CallServer } from '../grpc/call-server.ts';
 import { FileDescriptors } from '../grpc/file-descriptors.ts';
+import type { HttpExchange, RequestHead } from '../grpc/http-exchange.ts';
 import type { Connection } from '../grpc/transport-call.ts';
 import { HttpCall, type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
-import type { HttpExchange, RequestHead } from './http-exchange.ts';
 import { jsonOfMessage } from './json-of-message.ts';
 import { messageOfJson } from './message-of-json.ts';
 import { probeForm, probeMethodAt } from './probes.ts';
@@ -20,10 +20,10 @@ interface Route {
 
 /** etcd's API as JSON over HTTP. It makes a call of each request, which then goes the way of all calls. */
 export class Gateway {
-  readonly #server: Pick<CallServer, 'open'>;
+  readonly #server: Pick<CallServer, 'open' | 'pacer'>;
   readonly #routes = new Map<string, Route>();
 
-  constructor(server: Pick<CallServer, 'open'>) {
+  constructor(server: Pick<CallServer, 'open' | 'pacer'>) {
     this.#server = server;
     const { root } = new FileDescriptors();
     for (const [service, methods] of Object.entries(routes)) {
@@ -45,7 +45,11 @@ export class Gateway {
         clusterId: undefined,
         asksToForward: false,
       };
-      this.#server.open(new HttpCall(exchange, body, route.form), head, connection);
+      this.#server.open(
+        new HttpCall(exchange, body, route.form, this.#server.pacer),
+        head,
+        connection,
+      );
     } else {
       body.drop();
       refuse(exchange, route);

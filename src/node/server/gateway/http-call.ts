@@ -1,10 +1,10 @@
 import { frameOf, MessageSplitter } from '../../../api/message-frame.ts';
 import { statusCodes } from '../../../api/status.ts';
 import type { CallStatus } from '../../../api/status-of-error.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import type { CallStream } from '../grpc/call-stream.ts';
+import type { HttpExchange } from '../grpc/http-exchange.ts';
 import { errorOf, type RequestReader } from '../grpc/request-reader.ts';
-import { TimeSlices } from '../time-slices.ts';
-import type { HttpExchange } from './http-exchange.ts';
 import type { RequestBody } from './request-body.ts';
 
 const limits = {
@@ -34,6 +34,7 @@ export class HttpCall implements CallStream {
   readonly #exchange: HttpExchange;
   readonly #body: RequestBody;
   readonly #form: HttpForm;
+  readonly #pacer: Pacer;
   #unreadBytes = 0;
   #allRead: (() => void) | undefined;
   /** Resolves when everything so far has been sent. */
@@ -42,7 +43,8 @@ export class HttpCall implements CallStream {
   isOver = false;
   sentBytes = 0;
 
-  constructor(exchange: HttpExchange, body: RequestBody, form: HttpForm) {
+  constructor(exchange: HttpExchange, body: RequestBody, form: HttpForm, pacer: Pacer) {
+    this.#pacer = pacer;
     this.#exchange = exchange;
     this.#body = body;
     this.#form = form;
@@ -95,7 +97,7 @@ export class HttpCall implements CallStream {
   }
 
   async #passRequests(reader: RequestReader): Promise<void> {
-    const slices = new TimeSlices();
+    const slices = this.#pacer.slices('call');
     for await (const json of this.#form.requestStream ? this.#body.each() : this.#body.only()) {
       const frame = frameOf(this.#form.requestOf(json));
       this.#unreadBytes = frame.length;
@@ -112,7 +114,7 @@ export class HttpCall implements CallStream {
   }
 
   async #send(page: Page): Promise<void> {
-    const slices = new TimeSlices();
+    const slices = this.#pacer.slices('call');
     const parts: Buffer[] = [];
     let heldBytes = 0;
     let text = '';

@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
+import type { HttpExchange } from '../grpc/http-exchange.ts';
 import type { UserMemory } from '../grpc/per-user-limits.ts';
-import type { HttpExchange } from './http-exchange.ts';
 import { ObjectSplitter } from './object-splitter.ts';
 
 const limits = {

@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
 import type { AuditObject, AuditRecorder } from '../audit.ts';
-import { actsOf, type KeyAct, keyAuditor, outcomeOf } from '../keys/key-audit.ts';
+import { actsOf, type KeyAct, keyAuditor, outcomeOf } from '../store/key-audit.ts';
 import type { CallContext } from './call-context.ts';
 
 /** How the calls of a method are recorded in the audit log. Calls of a method without a rule are not recorded. */

@@ -12,8 +12,8 @@ import { type Authorization, noKeyAllowed, permissionDenied } from '../access/au
 import type { Policy } from '../access/policy.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
-import { checkKeySize } from '../keys/command-of-request.ts';
 import type { LocalNode } from '../local-node.ts';
+import { checkKeySize } from '../mokv/command-of-request.ts';
 import type { LastingKind } from './lasting-calls.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { UserMemory } from './per-user-limits.ts';
@@ -66,7 +66,7 @@ export interface CallRecord {
 
 /** The checks and records that every call passes. */
 export interface Gate {
-  readonly node: Pick<LocalNode, 'id' | 'clusterId' | 'leader' | 'isHeldUp' | 'status'> &
+  readonly node: Pick<LocalNode, 'id' | 'pacer' | 'clusterId' | 'leader' | 'isHeldUp' | 'status'> &
     ClientAddresses;
   /** When the node began to serve, by performance.now(). */
   readonly startedMs: number;

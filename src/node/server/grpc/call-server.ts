@@ -6,10 +6,11 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
-import { type HttpExchange, http2Exchange } from '../gateway/http-exchange.ts';
-import { Http1Socket } from '../gateway/http1-socket.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import type { UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
+import { type HttpExchange, http2Exchange } from './http-exchange.ts';
+import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
@@ -77,6 +78,7 @@ const unknownMethod = 'unknown';
  * which cost more than everything else that mokv does for a small one. Other requests go to the gateway.
  */
 export class CallServer {
+  readonly pacer: Pacer;
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
   readonly #streamPool: StreamPool;
@@ -86,7 +88,8 @@ export class CallServer {
   readonly #memory = new Map<string, UserMemory>();
   #isClosed = false;
 
-  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits) {
+  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, pacer: Pacer) {
+    this.pacer = pacer;
     this.#streamPool = new StreamPool(watchLimits);
     this.#serveHttp = serveHttp;
     this.#refuse = refuse;
@@ -208,7 +211,7 @@ export class CallServer {
           call.onlyMessage((message) => call.servedUntil(handler.handle(call, message)));
       case 'serverStream':
         return (transport, connection) => {
-          const call = new StreamingCall(transport, codec);
+          const call = new StreamingCall(transport, codec, this.pacer);
           transport.onlyMessage((bytes) => {
             const request = Buffer.isBuffer(bytes) ? codec.deserialize(bytes) : bytes;
             const served = handler.handle(call, request);
@@ -219,12 +222,12 @@ export class CallServer {
         };
       case 'clientStream':
         return (transport) => {
-          const call = new StreamingCall(transport, codec);
+          const call = new StreamingCall(transport, codec, this.pacer);
           transport.servedUntil(handler.handle(call, answerOf(transport, codec)));
         };
       case 'bidi':
         return (transport, connection) => {
-          const call = new StreamingCall(transport, codec);
+          const call = new StreamingCall(transport, codec, this.pacer);
           const served = handler.handle(call);
           transport.servedUntil(served);
           // A call that ends by itself still answers the requests that were read so far.

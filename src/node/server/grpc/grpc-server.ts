@@ -11,9 +11,8 @@ import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/file-error.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
 import type { TlsCredentials } from '../access/tls-credentials.ts';
-import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import type { Gate } from './call-context.ts';
-import { CallServer } from './call-server.ts';
+import { CallServer, type ServeHttp } from './call-server.ts';
 import type { WatchLimits } from './lasting-calls.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
@@ -25,8 +24,10 @@ const limits = {
 
 export interface PlainGrpcServerOptions {
   readonly rpcs: readonly Rpc[];
-  /** The methods behind the gateway's pages such as /health, which belong to no service. */
+  /** The methods of the gateway's pages such as /health, which belong to no service. */
   readonly probes?: readonly Rpc[];
+  /** Serves the requests that are not gRPC. */
+  readonly gateway: ServeHttp;
   readonly gate: Gate;
   readonly limits: WatchLimits;
   readonly log: Logger;
@@ -170,8 +171,8 @@ function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') 
 }
 
 function callServerOf(options: PlainGrpcServerOptions): CallServer {
-  const { rpcs, probes = [], gate, log } = options;
-  const server = new CallServer(refuseBy(gate), lazyGateway(log), options.limits);
+  const { rpcs, probes = [], gate, gateway } = options;
+  const server = new CallServer(refuseBy(gate), gateway, options.limits, gate.node.pacer);
   for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
 }

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vites
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { keysService, kvService } from '../../../api/services.ts';
-import { StoreReads } from '../keys/store-reads.ts';
+import { StoreReads } from '../store/store-reads.ts';
 
 const getA = kvService.get.requestSerialize({ key: 'a' });
 const mebibyte = 1024 * 1024;

@@ -2,9 +2,11 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
+import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import { type PlainGrpcServer, startPlainGrpcServer } from './grpc-server.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
 
@@ -22,6 +24,7 @@ beforeEach(async () => {
     rpcs,
     log,
     limits: testServer.limits,
+    gateway: lazyGateway(new CapturedLog()),
     gate: {
       startedMs: 0,
       node: testServer.node,

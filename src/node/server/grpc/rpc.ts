@@ -3,8 +3,6 @@ import { statusCodes } from '../../../api/status.ts';
 import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
-import { heavyStep } from '../heavy-steps.ts';
-import { noteCall } from '../time-slices.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
@@ -233,9 +231,9 @@ async function serveUnary<Request, Response>(
 ): Promise<void> {
   const { gate, codec, relay, audit } = rpc;
   const context = new CallContext(gate, rpc.path, call);
-  noteCall();
   const isRead = message instanceof Uint8Array;
-  if (isRead && codec.isHeavy?.(message)) await heavyStep(context.peer);
+  if (isRead) gate.node.pacer.noteCall(message.length);
+  if (isRead && codec.isHeavy?.(message)) await gate.node.pacer.heavyStep(context.peer);
   const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.awaitsLog, codec, message);
   const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
   if (isElsewhere && (await isForwarded({ context, call, message, relay, isHeldUp }))) return;

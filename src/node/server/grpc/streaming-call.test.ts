@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { MessageSplitter } from '../../../api/message-frame.ts';
+import { Pacer } from '../../pacer/pacer.ts';
 import { answerFrameOf } from './message-frames.ts';
 import { StreamingCall } from './streaming-call.ts';
 import type { TransportCall } from './transport-call.ts';
@@ -56,11 +57,15 @@ function openCall(isFramed?: true) {
   };
   const used: Partial<TransportCall> = transport;
   const same = (bytes: Buffer) => bytes;
-  const call = new StreamingCall(used as TransportCall, {
-    serialize: same,
-    deserialize: same,
-    isFramed,
-  });
+  const call = new StreamingCall(
+    used as TransportCall,
+    {
+      serialize: same,
+      deserialize: same,
+      isFramed,
+    },
+    new Pacer(),
+  );
   const write = (...lengths: number[]) => {
     for (const length of lengths) call.write(Buffer.alloc(length), () => told.push(length));
   };

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
-import { heavyStep } from '../heavy-steps.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import type { LastingKind } from './lasting-calls.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
@@ -37,6 +37,7 @@ interface Written<Response> {
 export class StreamingCall<Request, Response> extends Readable {
   readonly #transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;
+  readonly #pacer: Pacer;
   /** Responses that wait until earlier ones are sent; undefined while none is under way. */
   #waiting: Written<Response>[] | undefined;
   #isEnded = false;
@@ -44,10 +45,11 @@ export class StreamingCall<Request, Response> extends Readable {
   #isAsked = false;
   #readMore: (() => void) | undefined;
 
-  constructor(transport: TransportCall, codec: MessageCodec<Request, Response>) {
+  constructor(transport: TransportCall, codec: MessageCodec<Request, Response>, pacer: Pacer) {
     super({ objectMode: true, highWaterMark: limits.requestsAheadMax });
     this.#transport = transport;
     this.#codec = codec;
+    this.#pacer = pacer;
     this.on('error', (failure: CallStatus | Error) => {
       transport.sendStatus(failure instanceof Error ? statusOf(failure) : failure);
     });
@@ -145,7 +147,7 @@ export class StreamingCall<Request, Response> extends Readable {
   async #readAll(): Promise<void> {
     try {
       for await (const bytes of this.#transport.messages()) {
-        if (this.#codec.isHeavy?.(bytes)) await heavyStep(this.getPeer());
+        if (this.#codec.isHeavy?.(bytes)) await this.#pacer.heavyStep(this.getPeer());
         this.#isAsked = false;
         if (this.push(this.#codec.deserialize(bytes)) || this.#isAsked) continue;
         if (this.destroyed) return;
@@ -171,7 +173,7 @@ export class StreamingCall<Request, Response> extends Readable {
     this.#waiting = waiting;
     const goOn = (): void => {
       for (let at = 0; at < count; at += 1) written[at]?.sent();
-      if (isCut) void heavyStep(this.getPeer()).then(() => this.#send(waiting));
+      if (isCut) void this.#pacer.heavyStep(this.getPeer()).then(() => this.#send(waiting));
       else if (waiting.length > 0) this.#send(waiting);
       else {
         this.#waiting = undefined;

@@ -2,10 +2,10 @@ import type { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode } from '../../../shared/leader-errors.ts';
 import { within } from '../../../shared/within.ts';
 import type { RevisionChange } from '../../kv/history.ts';
+import type { Pacer, Priority } from '../../pacer/pacer.ts';
 import type { KeyBounds } from '../access/key-bounds.ts';
 import type { LocalNode } from '../local-node.ts';
 import { behindNode, removedNode } from '../refusals.ts';
-import { TimeSlices } from '../time-slices.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
 import { RangeIndex } from './range-index.ts';
 import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
@@ -37,16 +37,18 @@ export class WatchHub {
   readonly #groups = new Map<string, Group>();
   readonly #index = new RangeIndex<Group>();
   /** Replays have a line of their own, so that they hold no new change up. */
-  readonly #live = new Line((slices) => slices.next());
-  readonly #replays = new Line((slices, { replayRevision }) =>
-    this.endSlice(slices, replayRevision ?? this.#node.revision),
-  );
+  readonly #live: Line;
+  readonly #replays: Line;
   /** The last revision that the groups were told of. */
   #revision = 0;
   #following: Disposable | undefined;
 
   constructor(node: LocalNode) {
     this.#node = node;
+    this.#live = new Line(node.pacer, () => 'call');
+    this.#replays = new Line(node.pacer, (watch) =>
+      this.priorityAt(watch.replayRevision ?? node.revision),
+    );
     this.#host = {
       node,
       behind: () => this.behind(),
@@ -104,10 +106,9 @@ export class WatchHub {
     return node.status().raft.isRemoved ? removedNode(node.id) : undefined;
   }
 
-  /** For bulk work that has reached this revision. It gives way, unless the history could run away from it. */
-  endSlice(slices: TimeSlices, revision: number): Promise<void> {
-    const isFarBehind = this.#node.revision - revision >= limits.farBehindRevisions;
-    return isFarBehind ? slices.next() : slices.giveWay();
+  /** A watch that has reached this revision is bulk work, unless the history could run away from it. */
+  priorityAt(revision: number): Priority {
+    return this.#node.revision - revision >= limits.farBehindRevisions ? 'call' : 'bulk';
   }
 
   #follow(): Disposable {
@@ -180,7 +181,7 @@ export class WatchHub {
     const behind = this.behind();
     // A quiet range must not keep its last values in memory.
     for (const group of this.#groups.values()) group.endBatch();
-    const slices = new TimeSlices();
+    const slices = this.#node.pacer.slices('call');
     for (const watch of this.#watches) {
       if (end === undefined) watch.look(behind);
       else watch.end(end);
@@ -230,11 +231,13 @@ class Group {
 /** Watches that take turns. */
 class Line {
   #due: Watch[] = [];
-  readonly #endSlice: (slices: TimeSlices, last: Watch) => Promise<void>;
+  readonly #pacer: Pacer;
+  readonly #priorityOf: (watch: Watch) => Priority;
   #isMoving = false;
 
-  constructor(endSlice: (slices: TimeSlices, last: Watch) => Promise<void>) {
-    this.#endSlice = endSlice;
+  constructor(pacer: Pacer, priorityOf: (watch: Watch) => Priority) {
+    this.#pacer = pacer;
+    this.#priorityOf = priorityOf;
   }
 
   add(watch: Watch): void {
@@ -244,13 +247,13 @@ class Line {
 
   async #move(): Promise<void> {
     this.#isMoving = true;
-    const slices = new TimeSlices();
+    const slices = this.#pacer.slices('call');
     await slices.next();
     while (this.#due.length > 0) {
       const round = this.#due;
       this.#due = [];
       for (const watch of round) {
-        if (slices.isOver(watch.takeTurn())) await this.#endSlice(slices, watch);
+        if (slices.isOver(watch.takeTurn())) await slices.next(this.#priorityOf(watch));
       }
     }
     this.#isMoving = false;

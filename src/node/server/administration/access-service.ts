@@ -4,10 +4,22 @@ import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { type Authorization, policyLine } from '../access/authorization.ts';
+import {
+  explain,
+  isAction,
+  linesAbout,
+  type Question,
+  whoCan,
+} from '../access/policy-explanation.ts';
+import {
+  actions,
+  clusterActions,
+  clusterObject,
+  policyChange,
+  rolesOf,
+} from '../access/policy-file.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import { type Authorization, policyLine } from './authorization.ts';
-import { explain, isAction, linesAbout, type Question, whoCan } from './policy-explanation.ts';
-import { actions, clusterActions, clusterObject, policyChange, rolesOf } from './policy-file.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
 

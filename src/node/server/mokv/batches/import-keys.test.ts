@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
-import { TestServer } from '../../../../test/support/server/test-server.ts';
-import type { mokv } from '../../../api/gen/messages.js';
-import { keysService } from '../../../api/services.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
+import { sendAll } from '../../../../../test/support/server/grpc-streams.ts';
+import { TestServer } from '../../../../../test/support/server/test-server.ts';
+import type { mokv } from '../../../../api/gen/messages.js';
+import { keysService } from '../../../../api/services.ts';
+import { byteStringOfText } from '../../../../shared/byte-string.ts';
+import { notLeader } from '../../../../shared/leader-errors.ts';
 
 const policy = `p, root, *, produce
 p, writer, app/*, produce

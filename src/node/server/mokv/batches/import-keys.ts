@@ -1,24 +1,22 @@
-import type { mokv } from '../../../api/gen/messages.js';
-import { errorOfFailure } from '../../../api/status.ts';
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { afterWrites } from '../../../shared/leader-errors.ts';
-import type { CommandOutcome, SetWrite } from '../../kv/command.ts';
-import { boundsOfKey } from '../access/key-bounds.ts';
-import type { ServedCall } from '../grpc/rpc.ts';
-import { bulkKeysMax, TimeSlices } from '../time-slices.ts';
-import { checkWrite } from './check-rights.ts';
-import { setWriteOf } from './command-of-request.ts';
+import type { mokv } from '../../../../api/gen/messages.js';
+import { errorOfFailure } from '../../../../api/status.ts';
+import { type ByteString, textOf } from '../../../../shared/byte-string.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { afterWrites } from '../../../../shared/leader-errors.ts';
+import type { CommandOutcome, SetWrite } from '../../../kv/command.ts';
+import { pacing } from '../../../pacer/pacer.ts';
+import { boundsOfKey } from '../../access/key-bounds.ts';
+import type { ServedCall } from '../../grpc/rpc.ts';
+import { actsOf, type KeyCaller, keyAuditor, outcomeOf } from '../../store/key-audit.ts';
+import type { KeyContext } from '../../store/store-service.ts';
+import type { WriteListener } from '../../store/store-writes.ts';
+import { checkWrite } from '../check-rights.ts';
+import { setWriteOf } from '../command-of-request.ts';
+import { expectOutcome, outcomeResultOf } from '../response-of-outcome.ts';
 import { executorFor } from './forwarded-operations.ts';
-import { actsOf, type KeyCaller, keyAuditor, outcomeOf } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
 import { executeAll } from './operation-executor.ts';
-import { expectOutcome, outcomeResultOf } from './response-of-outcome.ts';
-import type { WriteListener } from './store-writes.ts';
 
 const limits = {
-  /** Of the keys that are proposed together. The next ones follow when these are applied, and others wait for them. */
-  batchBytesMax: 256 * 1024,
   /** The memory of the new keys that a dry run has seen. */
   newKeysBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -34,7 +32,7 @@ export async function importKeys(
 ): Promise<mokv.v1.IImportResponse> {
   let keys: KeyImport | undefined;
   let place: Disposable | undefined;
-  const slices = new TimeSlices();
+  const slices = context.node.pacer.slices('bulk');
   try {
     for await (const request of requests) {
       // A dry run is not limited like writes, but reads as much as a list.
@@ -43,7 +41,7 @@ export async function importKeys(
       for (const item of request.items ?? []) {
         if (!keys.add(item)) continue;
         await keys.finishBatch();
-        await slices.giveWay();
+        await slices.next();
       }
     }
     await keys?.finishBatch();
@@ -84,7 +82,7 @@ class KeyImport {
     const write = this.#checked(item);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= bulkKeysMax() || this.#batchBytes >= limits.batchBytesMax;
+    return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
   }
 
   #checked(item: mokv.v1.IImportedItem): SetWrite {

@@ -1,9 +1,9 @@
-import type { mokv } from '../../../api/gen/messages.js';
-import type { ResponseStream } from '../grpc/response-stream.ts';
-import { noteCall } from '../time-slices.ts';
+import type { mokv } from '../../../../api/gen/messages.js';
+import type { Pacer } from '../../../pacer/pacer.ts';
+import type { ResponseStream } from '../../grpc/response-stream.ts';
+import { itemBytesOf, resultBytesOf } from '../response-of-outcome.ts';
 import { checkOperationCount } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
-import { itemBytesOf, resultBytesOf } from './response-of-outcome.ts';
 
 const limits = {
   /** Unanswered operations of one stream. At this limit nothing more is read from the caller. */
@@ -19,11 +19,12 @@ const limits = {
  */
 export async function runPipeline(
   executorOf: ExecutorOf,
+  pacer: Pacer,
   requests: AsyncIterable<mokv.v1.IPipelineRequest>,
   stream: ResponseStream<mokv.v1.IPipelineResponse>,
 ): Promise<void> {
   const broken = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(executorOf(broken.reject), stream);
+  const pipeline = new Pipeline(executorOf(broken.reject), pacer, stream);
   try {
     // A bug ends the call at once, even while the caller sends nothing.
     await Promise.race([submitAll(pipeline, requests), broken.promise]);
@@ -37,7 +38,6 @@ async function submitAll(
   requests: AsyncIterable<mokv.v1.IPipelineRequest>,
 ): Promise<void> {
   for await (const { operations } of requests) {
-    noteCall();
     pipeline.submit(operations ?? []);
     await pipeline.room();
   }
@@ -46,6 +46,7 @@ async function submitAll(
 
 class Pipeline {
   readonly #executor: Executor;
+  readonly #pacer: Pacer;
   readonly #stream: ResponseStream<mokv.v1.IPipelineResponse>;
   #answers: mokv.v1.IPipelinedResult[] = [];
   #flushDue = false;
@@ -54,8 +55,9 @@ class Pipeline {
   #closed = false;
   #progressed: (() => void) | undefined;
 
-  constructor(executor: Executor, stream: ResponseStream<mokv.v1.IPipelineResponse>) {
+  constructor(executor: Executor, pacer: Pacer, stream: ResponseStream<mokv.v1.IPipelineResponse>) {
     this.#executor = executor;
+    this.#pacer = pacer;
     this.#stream = stream;
     void stream.whenCancelled().then(() => this.#progressed?.());
   }
@@ -64,6 +66,7 @@ class Pipeline {
   submit(operations: readonly mokv.v1.IPipelinedOperation[]): void {
     checkOperationCount(operations.length);
     const bytes = operations.reduce((sum, { operation }) => sum + requestBytesOf(operation), 0);
+    this.#pacer.noteCall(bytes / operations.length);
     let left = operations.length;
     this.#open += left;
     this.#openBytes += bytes;

@@ -1,7 +1,7 @@
-import type { mokv } from '../../../api/gen/messages.js';
-import { MokvError } from '../../../shared/errors.ts';
+import type { mokv } from '../../../../api/gen/messages.js';
+import { MokvError } from '../../../../shared/errors.ts';
+import { failureOf, resultBytesOf, txnTooLarge } from '../response-of-outcome.ts';
 import { type ExecutorOf, executeAll } from './operation-executor.ts';
-import { failureOf, resultBytesOf, txnTooLarge } from './response-of-outcome.ts';
 
 const limits = {
   /** Operations of one message, in a batch and in a pipeline. */

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { FakeNode } from '../../../../test/support/server/fake-node.ts';
-import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
-import { api, type mokv } from '../../../api/gen/messages.js';
-import { keysService } from '../../../api/services.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { notLeader } from '../../../shared/leader-errors.ts';
-import { allowAll, anonymousAuthentication } from '../access/insecure-access.ts';
-import { ForwardedCalls } from '../grpc/forwarded-calls.ts';
-import { failureOf, type LeaderCalls } from '../grpc/leader-calls.ts';
+import { FakeNode } from '../../../../../test/support/server/fake-node.ts';
+import { FakeAudit } from '../../../../../test/support/server/fake-ports.ts';
+import { api, type mokv } from '../../../../api/gen/messages.js';
+import { keysService } from '../../../../api/services.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { notLeader } from '../../../../shared/leader-errors.ts';
+import { allowAll, anonymousAuthentication } from '../../access/insecure-access.ts';
+import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
+import { failureOf, type LeaderCalls } from '../../grpc/leader-calls.ts';
+import { keyContextOf } from '../../store/store-service.ts';
 import { executorFor, roundRpcs } from './forwarded-operations.ts';
-import { keyContextOf } from './key-context.ts';
 import { executeAll } from './operation-executor.ts';
 
 const set = (key: string, value: string) => ({ set: { key, value: Buffer.from(value) } });

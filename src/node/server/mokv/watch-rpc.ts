@@ -9,11 +9,10 @@ import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
 import { checkContents, compacted } from '../refusals.ts';
-import { TimeSlices } from '../time-slices.ts';
+import type { KeyContext } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
 import { checkSomeOfRange } from './check-rights.ts';
-import type { KeyContext } from './key-context.ts';
 import { entriesOf } from './range-keys.ts';
 import { itemBytesOf } from './response-of-outcome.ts';
 import { WatchMessages } from './watch-messages.ts';
@@ -170,7 +169,8 @@ export class WatchCall implements WatchEncoder {
   }
 
   async #sendInitial(view: StoreView): Promise<void> {
-    const slices = new TimeSlices();
+    const { node, watchHub } = this.#context;
+    const slices = node.pacer.slices('bulk');
     let items = [];
     let bytes = 0;
     for (const [key, item] of entriesOf(view, this.#bounds, false)) {
@@ -186,7 +186,7 @@ export class WatchCall implements WatchEncoder {
         const room = this.#stream.room();
         if (room !== undefined) await Promise.race([room, this.#ended.promise]);
       }
-      if (slices.isOver()) await this.#context.watchHub.endSlice(slices, view.revision);
+      if (slices.isOver()) await slices.next(watchHub.priorityAt(view.revision));
       if (this.#watch === undefined) return;
     }
     if (items.length > 0) this.#write(this.#messages.initial(view.revision, items));

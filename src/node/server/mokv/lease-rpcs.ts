@@ -8,10 +8,9 @@ import type { Lease } from '../../kv/leases.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
-import { TimeSlices } from '../time-slices.ts';
+import { type KeyAct, type KeyAuditor, keyAuditor, outcomeOf } from '../store/key-audit.ts';
+import type { KeyContext } from '../store/store-service.ts';
 import { commandFor } from './command-of-request.ts';
-import { type KeyAct, type KeyAuditor, keyAuditor, outcomeOf } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
 import { expectOutcome, leaseNotFound } from './response-of-outcome.ts';
 
 const limits = {
@@ -166,7 +165,7 @@ export async function visibleLeases(
   leasesMax: number,
 ): Promise<Lease[]> {
   const visible: Lease[] = [];
-  const slices = new TimeSlices();
+  const slices = context.node.pacer.slices('call');
   for (const lease of context.node.leases()) {
     if (maySee(context, user, lease)) visible.push(lease);
     if (visible.length >= leasesMax) break;
@@ -183,7 +182,7 @@ export async function readableKeys(
   keysMax: number,
 ): Promise<ByteString[]> {
   const readable: ByteString[] = [];
-  const slices = new TimeSlices();
+  const slices = context.node.pacer.slices('call');
   for (const key of lease.keys) {
     if (context.authorization.policy.mayKey(user, 'consume', textOf(key))) readable.push(key);
     if (readable.length >= keysMax) break;

@@ -3,11 +3,17 @@ import { decodePipelineRequest } from '../../../api/pipeline-request.ts';
 import { keysService, kvService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { boundsOf } from '../access/key-bounds.ts';
+import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Requirement, UserRequirement } from '../grpc/call-context.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
-import { fittingTxn, runBatch } from './batch.ts';
-import { ofType, withBoundedRequest } from './bounded-decoding.ts';
+import { actsOf } from '../store/key-audit.ts';
+import { isPlainRead } from '../store/store-reads.ts';
+import type { KeyContext } from '../store/store-service.ts';
+import { fittingTxn, runBatch } from './batches/batch.ts';
+import { executorFor } from './batches/forwarded-operations.ts';
+import { importKeys } from './batches/import-keys.ts';
+import { runPipeline } from './batches/pipeline.ts';
 import {
   checkSomeOfRange,
   checkTransaction,
@@ -25,12 +31,7 @@ import {
   touchWriteOf,
   transactionOf,
 } from './command-of-request.ts';
-import { executorFor } from './forwarded-operations.ts';
-import { importKeys } from './import-keys.ts';
-import { actsOf } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
 import { leaseRpcs } from './lease-rpcs.ts';
-import { runPipeline } from './pipeline.ts';
 import { listKeys, rangeKeys } from './range-keys.ts';
 import {
   deleteRangeResponseOf,
@@ -41,7 +42,6 @@ import {
   txnResponseOf,
 } from './response-of-outcome.ts';
 import { sessionsRpc } from './sessions-rpc.ts';
-import { isPlainRead } from './store-reads.ts';
 import { watchRpc } from './watch-rpc.ts';
 
 /** The service api.KV, which mökv has, too. */
@@ -91,7 +91,7 @@ export function kvRpcs(context: KeyContext): Rpc[] {
         using _place = lists.take(user);
         const age = await reads.readable(request, [boundsOf({})]);
         const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
-        await listKeys({ view: node.view(), age, allows, clock: node }, stream);
+        await listKeys({ view: node.view(), age, allows, clock: node, pacer: node.pacer }, stream);
       },
     }),
     unary({
@@ -152,7 +152,10 @@ function rangeRpc({ node, authorization, reads, lists }: KeyContext): Rpc {
       const { view, age } = await reads.view(request, bounds);
       const allows = (key: string) => authorization.policy.mayKey(user, 'consume', key);
       const allowsAll = authorization.policy.mayRange(user, 'consume', bounds);
-      await rangeKeys({ request, view, age, allows, allowsAll, clock: node }, stream);
+      await rangeKeys(
+        { request, view, age, allows, allowsAll, clock: node, pacer: node.pacer },
+        stream,
+      );
     },
   });
 }
@@ -246,7 +249,7 @@ function manyKeysRpcs(context: KeyContext): Rpc[] {
         refusedOf: (_, outcome) => [{ operation: 'pipeline', writes: true, reads: true, outcome }],
       },
       handle: (requests, stream, _user, call) =>
-        runPipeline(executorFor(context, call), requests, stream),
+        runPipeline(executorFor(context, call), context.node.pacer, requests, stream),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, ofType(mokv.v1.ImportRequest)),

@@ -3,8 +3,8 @@ import { overloaded } from '../../../shared/leader-errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
+import { pacing } from '../../pacer/pacer.ts';
 import type { ServiceLimits } from '../grpc/per-user-limits.ts';
-import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
 import { withoutStack } from '../without-stack.ts';
 import type { LeaseRights } from './lease-rights.ts';
@@ -118,9 +118,9 @@ export class StoreWrites {
       this.#release(user);
       const listener = this.#waits.end(wait);
       if (outcome === undefined) listener?.failed(error);
-      else if (resultBytes(outcome) < heavyBytesMin) listener?.applied(outcome);
+      else if (resultBytes(outcome) <= pacing.smallBytesMax) listener?.applied(outcome);
       // The connection is not known here, so all of the user's share the slices.
-      else void heavyStep(user).then(() => listener?.applied(outcome));
+      else void this.#node.pacer.heavyStep(user).then(() => listener?.applied(outcome));
     }
   }
 

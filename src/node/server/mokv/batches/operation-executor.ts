@@ -1,19 +1,18 @@
-import type { api, mokv } from '../../../api/gen/messages.js';
-import type { ByteString } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import type { Command } from '../../kv/command.ts';
-import type { OperationKind } from '../../observability/operation-statistics.ts';
-import { withClientAddress } from '../grpc/call-context.ts';
-import { heavyStep } from '../heavy-steps.ts';
-import { checkOperation } from './check-rights.ts';
-import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from './command-of-request.ts';
+import type { api, mokv } from '../../../../api/gen/messages.js';
+import type { ByteString } from '../../../../shared/byte-string.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import type { Command } from '../../../kv/command.ts';
+import type { OperationKind } from '../../../observability/operation-statistics.ts';
+import { withClientAddress } from '../../grpc/call-context.ts';
+import { actsOf, type KeyCaller } from '../../store/key-audit.ts';
+import { isPlainRead } from '../../store/store-reads.ts';
+import type { KeyContext } from '../../store/store-service.ts';
+import { checkOperation } from '../check-rights.ts';
+import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from '../command-of-request.ts';
+import { failureOf } from '../response-of-outcome.ts';
 import { Completion } from './completion.ts';
-import { actsOf, type KeyCaller } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
 import { KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
-import { failureOf } from './response-of-outcome.ts';
-import { isPlainRead } from './store-reads.ts';
 
 const limits = {
   /** To answer so many gets is a heavy step. */
@@ -210,7 +209,8 @@ class SharedReads {
       failure = this.#options.failed(error);
     }
     const { peer, order, answer } = this.#options;
-    if (this.#gets.length >= limits.heavyGetsMin) await heavyStep(peer);
+    if (this.#gets.length >= limits.heavyGetsMin)
+      await this.#options.context.node.pacer.heavyStep(peer);
     for (const { position, text } of this.#gets) {
       const result = failure ?? this.#read(text);
       answer(position, result instanceof Promise ? await result : result);

@@ -1,20 +1,21 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { mokv } from '../../../api/gen/messages.js';
-import { keysService } from '../../../api/services.ts';
-import { MokvError } from '../../../shared/errors.ts';
-import { isForLeader, isLeaderRefusal, leaderChange } from '../../../shared/leader-errors.ts';
+import { mokv } from '../../../../api/gen/messages.js';
+import { keysService } from '../../../../api/services.ts';
+import { MokvError } from '../../../../shared/errors.ts';
+import { isForLeader, isLeaderRefusal, leaderChange } from '../../../../shared/leader-errors.ts';
 import {
   callLeader,
   endOfLeaderWait,
   isLeader,
   type LeaderCalls,
   leaderWait,
-} from '../grpc/leader-calls.ts';
-import { limits as frameLimits } from '../grpc/message-frames.ts';
-import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
+} from '../../grpc/leader-calls.ts';
+import { limits as frameLimits } from '../../grpc/message-frames.ts';
+import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
+import { keyAuditor } from '../../store/key-audit.ts';
+import type { KeyContext } from '../../store/store-service.ts';
+import { failureOf } from '../response-of-outcome.ts';
 import { fitting } from './batch.ts';
-import { keyAuditor } from './key-audit.ts';
-import type { KeyContext } from './key-context.ts';
 import {
   type Answer,
   type Executor,
@@ -22,7 +23,6 @@ import {
   executeAll,
   OperationExecutor,
 } from './operation-executor.ts';
-import { failureOf } from './response-of-outcome.ts';
 
 const limits = {
   /** The operations of one round. They are no more than the writes that a user may have under way. */

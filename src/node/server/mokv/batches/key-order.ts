@@ -1,6 +1,6 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
-import { ChurningMap } from '../../../shared/churning-map.ts';
-import { contains, type KeyBounds } from '../access/key-bounds.ts';
+import type { ByteString } from '../../../../shared/byte-string.ts';
+import { ChurningMap } from '../../../../shared/churning-map.ts';
+import { contains, type KeyBounds } from '../../access/key-bounds.ts';
 import { Completion } from './completion.ts';
 
 /** The keys that a write may change. */

@@ -5,13 +5,13 @@ import { MokvError } from '../../../shared/errors.ts';
 import { compileContains, compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import type { Pacer } from '../../pacer/pacer.ts';
 import { boundsOf, boundsOfPrefix, intersection, type KeyBounds } from '../access/key-bounds.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
-import { TimeSlices } from '../time-slices.ts';
+import type { Age } from '../store/store-reads.ts';
 import { RangeItems } from './range-items.ts';
 import { itemMessage } from './response-of-outcome.ts';
-import type { Age } from './store-reads.ts';
 
 const limits = {
   /** A message is sent when it has reached this size. */
@@ -31,6 +31,7 @@ const limits = {
 export interface ListSource {
   readonly view: StoreView;
   readonly age: Age;
+  readonly pacer: Pacer;
   readonly clock: StoreClock;
   /** Decides about each key when its turn comes, so that a revoked right counts at once. */
   readonly allows: (key: string) => boolean;
@@ -49,10 +50,10 @@ export type ListStream<Response> = Pick<
 
 /** Answers a List request with all allowed keys in byte order, with pauses for other calls. */
 export async function listKeys(
-  { view, age, clock, allows }: ListSource,
+  { view, age, clock, pacer, allows }: ListSource,
   stream: ListStream<api.IGetResponse>,
 ): Promise<void> {
-  const slices = new TimeSlices();
+  const slices = pacer.slices('bulk');
   for (const [keyBytes, item] of view.entries()) {
     const key = textOf(keyBytes);
     if (allows(key)) {
@@ -60,16 +61,16 @@ export async function listKeys(
       const response = { ...itemMessage(key, item, clock), ...age };
       if (!stream.write(response, sizeBytes)) await stream.drained();
     }
-    if (slices.isOver()) await slices.giveWay();
+    if (slices.isOver()) await slices.next();
     if (stream.cancelled) return;
   }
 }
 
 /** Answers a Range request in encoded messages, with pauses for other calls. */
 export async function rangeKeys(query: RangeQuery, stream: ListStream<Buffer>): Promise<void> {
-  const { request, allows } = query;
+  const { request, pacer, allows } = query;
   const page = new Page(query);
-  const slices = new TimeSlices();
+  const slices = pacer.slices('bulk');
   const { entries, matches } = searchOf(query, page);
   const contains = valueTestOf(request);
   const stepsOf = (key: ByteString, item: Item): number =>
@@ -83,7 +84,7 @@ export async function rangeKeys(query: RangeQuery, stream: ListStream<Buffer>): 
     const isOver = slices.isOver(keys + stepsOf(key, item));
     const isDue = page.isChunkFull || (isOver && page.isOverdue);
     if (isDue && !stream.write(...page.takeChunk())) await stream.drained();
-    if (isOver) await slices.giveWay();
+    if (isOver) await slices.next();
     if (stream.cancelled) return;
   }
   stream.write(...page.takeLast());

@@ -8,6 +8,7 @@ import { type ByteString, byteStringOfText } from '../../../shared/byte-string.t
 import { type Item, Items } from '../../kv/items.ts';
 import { pack } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { Pacer } from '../../pacer/pacer.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
 const policy = `p, root, *, produce
@@ -246,7 +247,10 @@ describe('listKeys', () => {
     };
     setImmediate(countTurn);
     const sink = new Sink();
-    await listKeys({ view: viewOf(100_000), age: {}, clock, allows: () => true }, sink);
+    await listKeys(
+      { view: viewOf(100_000), age: {}, pacer: new Pacer(), clock, allows: () => true },
+      sink,
+    );
     listing = false;
     expect(sink.keys).toHaveLength(100_000);
     expect(turns).toBeGreaterThan(5);
@@ -255,7 +259,10 @@ describe('listKeys', () => {
   it('waits for a slow reader before each further key', async () => {
     const sink = new Sink();
     sink.full = true;
-    await listKeys({ view: viewOf(3), age: {}, clock, allows: () => true }, sink);
+    await listKeys(
+      { view: viewOf(3), age: {}, pacer: new Pacer(), clock, allows: () => true },
+      sink,
+    );
     expect(sink.keys).toEqual(['key 0', 'drained', 'key 1', 'drained', 'key 2', 'drained']);
   });
 
@@ -267,7 +274,7 @@ describe('listKeys', () => {
       if (read === 5) sink.cancelled = true;
       return true;
     };
-    await listKeys({ view: viewOf(1000), age: {}, clock, allows }, sink);
+    await listKeys({ view: viewOf(1000), age: {}, pacer: new Pacer(), clock, allows }, sink);
     expect(read).toBe(5);
   });
 
@@ -278,7 +285,7 @@ describe('listKeys', () => {
       if (key === 'key 2') revoked = true;
       return !revoked;
     };
-    await listKeys({ view: viewOf(5), age: {}, clock, allows }, sink);
+    await listKeys({ view: viewOf(5), age: {}, pacer: new Pacer(), clock, allows }, sink);
     expect(sink.keys).toEqual(['key 0', 'key 1']);
   });
 });
@@ -293,7 +300,15 @@ describe('a search', () => {
     });
     const allows = (key: string) => keys.push(key) > 0;
     await rangeKeys(
-      { allowsAll: false, request: { match }, view, age: {}, clock: { timeMs: 0 }, allows },
+      {
+        allowsAll: false,
+        request: { match },
+        view,
+        age: {},
+        pacer: new Pacer(),
+        clock: { timeMs: 0 },
+        allows,
+      },
       stream,
     );
     return keys;
@@ -318,6 +333,7 @@ describe('a search', () => {
         request: { match: '* 7' },
         view: viewOf(600),
         age: {},
+        pacer: new Pacer(),
         clock: { timeMs: 0 },
         allows,
       },
@@ -410,6 +426,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
             allowsAll,
             allows: () => true,
             age: {},
+            pacer: new Pacer(),
             clock: new FakeNode(),
           };
           await rangeKeys(query, { cancelled: false, write, drained: async () => undefined });

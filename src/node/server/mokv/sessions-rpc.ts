@@ -3,8 +3,7 @@ import { keysService } from '../../../api/services.ts';
 import { byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import { TimeSlices } from '../time-slices.ts';
-import type { KeyContext } from './key-context.ts';
+import type { KeyContext } from '../store/store-service.ts';
 
 const limits = {
   /** Sessions in one answer. */
@@ -23,7 +22,7 @@ export function sessionsRpc({ node, reads, lists, authorization }: KeyContext): 
       const seesAll = authorization.policy.mayCluster(user, 'observe');
       const prefix = byteStringOfText(seesAll ? '' : `${user}\0`);
       const listMax = Math.min(limit || limits.listMax, limits.listMax);
-      const slices = new TimeSlices();
+      const slices = node.pacer.slices('call');
       let latest: ClientSession[] = [];
       let total = 0;
       for (const session of node.sessions()) {

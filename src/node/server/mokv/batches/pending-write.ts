@@ -1,11 +1,11 @@
-import type { mokv } from '../../../api/gen/messages.js';
-import type { Command, CommandOutcome, Transaction } from '../../kv/command.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
-import type { StoreClock } from '../local-node.ts';
+import type { mokv } from '../../../../api/gen/messages.js';
+import type { Command, CommandOutcome, Transaction } from '../../../kv/command.ts';
+import type { KeyBounds } from '../../access/key-bounds.ts';
+import type { StoreClock } from '../../local-node.ts';
+import type { WriteListener } from '../../store/store-writes.ts';
+import { outcomeResultOf, resultOfOutcome } from '../response-of-outcome.ts';
 import { Completion } from './completion.ts';
 import type { KeyOrder, WriteScope } from './key-order.ts';
-import { outcomeResultOf, resultOfOutcome } from './response-of-outcome.ts';
-import type { WriteListener } from './store-writes.ts';
 
 type Result = mokv.v1.IOperationResult;
 

@@ -5,11 +5,11 @@ import { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { pacing } from '../../pacer/pacer.ts';
 import { boundsOfKey, type KeyBounds } from '../access/key-bounds.ts';
-import { heavyBytesMin, heavyStep } from '../heavy-steps.ts';
 import type { LocalNode } from '../local-node.ts';
+import { itemMessage, keyNotFound } from '../mokv/response-of-outcome.ts';
 import { checkContents, compacted, removedNode } from '../refusals.ts';
-import { itemMessage, keyNotFound } from './response-of-outcome.ts';
 import { Waits, waitMs } from './waits.ts';
 
 const limits = {
@@ -108,8 +108,8 @@ export class StoreReads {
     peer: string,
   ): api.IGetResponse | Promise<api.IGetResponse> {
     if (item === undefined) throw keyNotFound(key);
-    if (item.value.length < heavyBytesMin) return this.#responseOf(key, item, revision);
-    return heavyStep(peer).then(() => this.#responseOf(key, item, revision));
+    if (item.value.length <= pacing.smallBytesMax) return this.#responseOf(key, item, revision);
+    return this.#node.pacer.heavyStep(peer).then(() => this.#responseOf(key, item, revision));
   }
 
   #responseOf(key: string, item: Item, revision: number): api.IGetResponse {

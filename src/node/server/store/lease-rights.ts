@@ -7,8 +7,7 @@ import type { Authorization } from '../access/authorization.ts';
 import { boundsOfKey } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { LocalNode } from '../local-node.ts';
-import { TimeSlices } from '../time-slices.ts';
-import { leaseNotFound } from './response-of-outcome.ts';
+import { leaseNotFound } from '../mokv/response-of-outcome.ts';
 
 const limits = {
   /** How many keys are checked one by one before a write when no single rule allows all of them. */
@@ -20,10 +19,13 @@ const limits = {
  * to write each of them at that moment. Users who may `admin` the cluster may do both.
  */
 export class LeaseRights {
-  readonly #node: Pick<LocalNode, 'lease'>;
+  readonly #node: Pick<LocalNode, 'lease' | 'pacer'>;
   readonly #authorization: Pick<Authorization, 'policy'>;
 
-  constructor(node: Pick<LocalNode, 'lease'>, authorization: Pick<Authorization, 'policy'>) {
+  constructor(
+    node: Pick<LocalNode, 'lease' | 'pacer'>,
+    authorization: Pick<Authorization, 'policy'>,
+  ) {
     this.#node = node;
     this.#authorization = authorization;
   }
@@ -37,7 +39,7 @@ export class LeaseRights {
   async checkKeys(user: string, { id, keys }: Lease): Promise<void> {
     const { policy } = this.#authorization;
     if (policy.mayCluster(user, 'admin') || mayWriteSpan(policy, user, keys)) return;
-    const slices = new TimeSlices();
+    const slices = this.#node.pacer.slices('call');
     for (const key of keys) {
       if (!policy.mayKey(user, 'produce', textOf(key))) throw keysDenied(user, id);
       if (slices.isOver()) await slices.next();
