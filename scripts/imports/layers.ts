@@ -59,7 +59,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/server/{*,access/**,watch/**}',
     'node:*',
   ],
-  'node/server/watch/': ['shared/**', 'node/{kv,pacer}/**', 'node/server/{*,access/key-bounds.ts}'],
+  'node/server/watch/': ['shared/**', 'node/{kv,pacer}/**', 'node/server/*'],
 
   // These know nothing of Raft or the state machine.
   'node/audit/': [

@@ -2,9 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { Journal, JournalEntry } from '../observability/journal.ts';
 import type { LineWriter } from '../observability/line-writer.ts';
-import { KeyScope } from '../server/access/key-bounds.ts';
 import type { TlsCredentials } from '../server/access/tls-credentials.ts';
 import type { AuditedAct, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
+import { KeyScope } from '../server/audit.ts';
 import { type Actor, type AuditRecord, lineOf } from './audit-record.ts';
 
 export interface AuditLogOptions {

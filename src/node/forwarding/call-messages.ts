@@ -52,7 +52,9 @@ export function encodeEnding(id: number, ending: CallEnding): Uint8Array {
   }
   const { code, details, trailers = [] } = ending.status;
   return mokv.v1.ForwardedAnswer.encode({
-    ...{ id, code, details },
+    id,
+    code,
+    details,
     trailers: trailers.map(([name, value]) => ({ name, value })),
   }).finish();
 }

@@ -33,7 +33,10 @@ describe('a call for the leader', () => {
     const hint = 'create it first';
     n2.fails = new MokvError('NOT_FOUND', 'no such key', { hint, metadata: { key: 'k' } });
     await expect(write(n1)).rejects.toMatchObject({
-      ...{ code: 'NOT_FOUND', message: 'no such key', hint, metadata: { key: 'k' } },
+      code: 'NOT_FOUND',
+      message: 'no such key',
+      hint,
+      metadata: { key: 'k' },
     });
   });
 
@@ -76,7 +79,7 @@ describe('a call for the leader', () => {
 
   it('is not sent when its caller has left meanwhile', async () => {
     const { n1, n2 } = await nodes();
-    const call = { caller, cancelled: false };
+    const call = { identity: caller, cancelled: false };
     const written = callLeader(n1.forwarding, kvService.set, request, call);
     call.cancelled = true;
     await expect(written).rejects.toMatchObject({ code: 'CANCELLED' });
@@ -125,7 +128,8 @@ describe('a call for the leader', () => {
     const { n1, n2 } = await nodes();
     n2.members.delete('n1');
     await expect(write(n1)).rejects.toMatchObject({
-      ...{ code: 'UNAVAILABLE', message: 'n1 is no member of this cluster' },
+      code: 'UNAVAILABLE',
+      message: 'n1 is no member of this cluster',
     });
     expect(n2.executed).toEqual([]);
   });
@@ -150,7 +154,7 @@ async function nodes(): Promise<{ readonly n1: TestNode; readonly n2: TestNode }
 
 function write(node: TestNode, timeoutMs = 10_000) {
   return callLeader(node.forwarding, kvService.set, request, {
-    caller,
+    identity: caller,
     deadline: Date.now() + timeoutMs,
   });
 }
@@ -200,7 +204,7 @@ class TestNode {
       requires: { type: 'authenticated' },
       onLeader: true,
       handle: async (_, _user, call) => {
-        this.executed.push(call.caller);
+        this.executed.push(call.identity);
         if (this.fails === 'never') await new Promise(() => {});
         if (this.fails instanceof MokvError) throw this.fails;
         return { revision: 7, previous: { value: this.previous } };

@@ -13,8 +13,8 @@ import {
   type LeaderCalls,
   leaderWait,
 } from '../server/grpc/leader-calls.ts';
-import { UserSemaphore } from '../server/grpc/per-user-limits.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
+import { UserSemaphore } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';

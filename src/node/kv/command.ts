@@ -180,7 +180,12 @@ export type TransactionResult =
   | WriteOutcome
   | { readonly type: 'get'; readonly item: Item | undefined }
   /** The entries come from a view when somebody reads them, once. Only the node that answers does. */
-  | { readonly type: 'range'; readonly revision: number; readonly entries: Iterable<ItemEntry> }
+  | {
+      readonly type: 'range';
+      readonly revision: number;
+      count(): number;
+      readonly entries: Iterable<ItemEntry>;
+    }
   | TransactionOutcome
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' };
 

@@ -1,3 +1,4 @@
+import type { ByteString } from '../../shared/byte-string.ts';
 import { keyOfEvent } from './events.ts';
 import { type RecentChanges, type Undo, undoLogOf } from './history.ts';
 import type { Items, ItemsView } from './items.ts';
@@ -48,20 +49,28 @@ export class PastViews {
    * For a transaction, which cannot pause. Unless `at` has made the view, nothing is undone until a range is read,
    * which only the node that answers does, and then only in that range.
    */
-  rangesAt(revision: number, present: Items, history: RecentChanges): Pick<ItemsView, 'entries'> {
+  rangesAt(
+    revision: number,
+    present: Items,
+    history: RecentChanges,
+  ): Pick<ItemsView, 'entries' | 'count'> {
     const known = this.#views.find((view) => view.revision === revision && view.isComplete);
     if (known !== undefined) return known.items;
     const { revision: last, eventsAt } = history.state(revision);
+    const undone = (start?: ByteString, end?: ByteString): Items => {
+      const items = present.clone();
+      for (let at = last; at > revision; at -= 1) {
+        for (const { key, previous } of eventsAt(at).between(start, end)) {
+          items.write(key, previous && pack(key, previous));
+        }
+      }
+      return items;
+    };
     return {
       *entries(start, end) {
-        const items = present.clone();
-        for (let at = last; at > revision; at -= 1) {
-          for (const { key, previous } of eventsAt(at).between(start, end)) {
-            items.write(key, previous && pack(key, previous));
-          }
-        }
-        yield* items.entries(start, end);
+        yield* undone(start, end).entries(start, end);
       },
+      count: (start, end) => undone(start, end).count(start, end),
     };
   }
 

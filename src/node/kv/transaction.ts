@@ -21,7 +21,8 @@ const limits = {
   visitsMax: 250_000,
 } as const;
 
-type PastView = Pick<ItemsView, 'entries'>;
+type PastView = Pick<ItemsView, 'entries' | 'count'>;
+type Found = Pick<Extract<TransactionResult, { type: 'range' }>, 'entries' | 'count'>;
 
 export interface Past extends Pick<History, 'since'> {
   /** The keys as they were at a revision, or why the store does not know them. */
@@ -38,7 +39,7 @@ interface Plan {
 type Step =
   | Exclude<TransactionOperation<ByteString>, { type: 'txn' }>
   | Plan
-  | { readonly type: 'past'; readonly entries: Iterable<ItemEntry> };
+  | { readonly type: 'past'; readonly found: Found };
 
 /**
  * Does all of a transaction or nothing. All comparisons, those of nested transactions too, see the keys as they were
@@ -104,12 +105,12 @@ class Planner {
         return refused === undefined ? operation : { refused };
       }
       case 'range': {
-        const { revision, start, end } = operation;
+        const { revision } = operation;
         if (revision === 0) return operation;
         const view = this.#views?.get(revision) ?? this.#newView(revision);
         return 'type' in view
           ? { refused: view }
-          : { type: 'past', entries: view.entries(start, end) };
+          : { type: 'past', found: foundIn(view, operation) };
       }
       default:
         return operation;
@@ -160,9 +161,9 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
     case 'get':
       return { type: 'get', item: keys.get(step.key) };
     case 'range':
-      return { type: 'range', revision: keys.revision, entries: presentEntries(keys, step) };
+      return { type: 'range', revision: keys.revision, ...foundNow(keys, step) };
     case 'past':
-      return { type: 'range', revision: keys.revision, entries: step.entries };
+      return { type: 'range', revision: keys.revision, ...step.found };
     default: {
       const outcome = keys.write(step);
       invariant(outcome.type !== 'conditionFailed', 'operations of transactions have no condition');
@@ -172,8 +173,13 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
 }
 
 /** Most ranges have room for one key, which needs no view. */
-function presentEntries(keys: Keyspace, { start, end }: RangeRead): Iterable<ItemEntry> {
-  if (end !== `${start}\0`) return keys.items().entries(start, end);
-  const item = keys.get(start);
-  return item === undefined ? [] : [[start, item]];
+function foundNow(keys: Keyspace, range: RangeRead): Found {
+  if (range.end !== `${range.start}\0`) return foundIn(keys.items(), range);
+  const item = keys.get(range.start);
+  const entries: ItemEntry[] = item === undefined ? [] : [[range.start, item]];
+  return { entries, count: () => entries.length };
+}
+
+function foundIn(view: PastView, { start, end }: RangeRead): Found {
+  return { entries: view.entries(start, end), count: () => view.count(start, end) };
 }

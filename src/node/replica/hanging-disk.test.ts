@@ -18,9 +18,19 @@ it('a former leader whose disk hangs lets no writer wait for it', () => {
   expect(harness.write?.entries).toHaveLength(1);
 
   replica.receive({
-    ...{ rpcId: 1, from: 'n2', fromAddress: 'host:2', to: 'n1', toAddress: 'host:1' },
-    ...{ type: 'appendEntries', term: replica.term + 1, heartbeat: true, commitBound: 9 },
-    ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+    rpcId: 1,
+    from: 'n2',
+    fromAddress: 'host:2',
+    to: 'n1',
+    toAddress: 'host:1',
+    type: 'appendEntries',
+    term: replica.term + 1,
+    heartbeat: true,
+    commitBound: 9,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
   });
   harness.turn();
   expect(harness.sent.at(-1)).toMatchObject({ success: true, writingMs: 1 });

@@ -1,5 +1,7 @@
 import type { PeerCertificate } from 'node:tls';
-import type { KeyScope } from './access/key-bounds.ts';
+import type { ByteString } from '../../shared/byte-string.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { contains, intersection, type KeyRange, rangeOfName } from '../kv/key-range.ts';
 
 /** What something was done to, by its names; never a value or a secret. */
 export type AuditObject = Readonly<Record<string, string | number | boolean | readonly string[]>>;
@@ -34,4 +36,32 @@ export interface AuditRecorder {
   readonly reads: KeyScope | undefined;
   /** Never throws, and waits for nothing. */
   record(act: AuditedAct): void;
+}
+
+/** The keys with one of several prefixes. */
+export class KeyScope {
+  readonly #ranges: readonly KeyRange[];
+
+  private constructor(prefixes: readonly string[]) {
+    this.#ranges = prefixes.map((prefix) => rangeOfName({ prefix }));
+  }
+
+  /** Returns undefined without prefixes. A star at the end of a prefix, as in a policy, changes nothing. */
+  static of(patterns: readonly string[]): KeyScope | undefined {
+    if (patterns.length === 0) return undefined;
+    return new KeyScope(patterns.map((pattern) => pattern.replace(/\*$/, '')));
+  }
+
+  /** Whether it has the key, or can have a key of the range. */
+  meets(keys: ByteString | KeyRange): boolean {
+    return this.#ranges.some((range) =>
+      typeof keys === 'string' ? contains(range, keys) : intersection(range, keys),
+    );
+  }
+}
+
+/** The outcome in the record of a call that ended with this error, or without any. */
+export function outcomeOf(error: unknown): string {
+  if (error === undefined) return 'OK';
+  return error instanceof MokvError ? error.code : 'INTERNAL';
 }

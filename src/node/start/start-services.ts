@@ -42,8 +42,9 @@ import { reflectionRpcs } from '../server/grpc/reflection.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import { roundRpcs } from '../server/mokv/batches/forwarded-operations.ts';
-import { keysRpcs, kvRpcs } from '../server/mokv/keys-service.ts';
-import { keyContextOf } from '../server/store/store-service.ts';
+import { keysRpcs } from '../server/mokv/keys-service.ts';
+import { kvRpcs } from '../server/mokv/kv-service.ts';
+import { StoreService } from '../server/store/store-service.ts';
 import { registerTlsMetrics, tlsStatusOf } from '../tls/certificate-reports.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { startTlsGrpcServer } from '../tls/client-tls.ts';
@@ -96,25 +97,24 @@ export async function startServices(
     crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });
-  const keys = keyContextOf({
+  const store = new StoreService({
     node,
     authorization,
     hasCaughtUp: () => readiness.hasCaughtUp,
-    statistics: options.statistics,
     audit: options.audit,
     limits: config.limits,
   });
-  shutdown.add(() => keys.writes.close());
-  shutdown.add(() => keys.reads.close());
+  shutdown.add(() => store.close());
+  const batches = { store, statistics: options.statistics };
   const gates = gatesOf(options);
   const served = {
     rpcs: [
-      ...kvRpcs(keys),
-      ...keysRpcs(keys),
+      ...kvRpcs(store),
+      ...keysRpcs(batches),
       ...etcdRpcs({
         leaderCalls: options.forwarding,
         ...options,
-        ...keys,
+        store,
         limits: config.limits,
         scheme: certificates ? 'https' : 'http',
       }),
@@ -133,7 +133,7 @@ export async function startServices(
       ...accessRpcs(node.id, authorization),
       ...gossipRpcs(gossip),
     ],
-    probes: probeRpcs({ ...options, ...keys, limits: config.limits }),
+    probes: probeRpcs({ ...options, store }),
     gateway: lazyGateway(log),
     gate: gates.ofClients,
     limits: config.limits,
@@ -142,7 +142,7 @@ export async function startServices(
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
   options.forwarding.start(
-    [...served.rpcs, ...roundRpcs(keys), restoreStepRpc(node)],
+    [...served.rpcs, ...roundRpcs(batches), restoreStepRpc(node)],
     gates.ofNodes,
   );
   const handlers = startGrpc(shutdown, served, options);

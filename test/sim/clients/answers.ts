@@ -1,4 +1,6 @@
 import type { api } from '../../../src/api/gen/messages.js';
+import { consistencyOf } from '../../../src/node/server/mokv/command-of-request.ts';
+import { getResponseOf } from '../../../src/node/server/mokv/response-of-outcome.ts';
 import {
   type ByteString,
   byteStringOf,
@@ -26,18 +28,14 @@ export function get(
   request: api.IGetRequest,
   done: (error: Error | undefined, found?: api.IGetResponse) => void,
 ): void {
-  // Large answers take turns by the name of their caller, in a table that outlives the process.
-  callers += 1;
   process.call(
-    () => process.reads.get(request, String(callers)),
+    () => process.reads.get(keyOf(request.key ?? ''), consistencyOf(request), 'peer'),
     (error, found) => {
       const isAbsent = error instanceof MokvError && error.code === 'NOT_FOUND';
-      done(isAbsent ? undefined : error, found);
+      done(isAbsent ? undefined : error, found && getResponseOf(request, found, process.node));
     },
   );
 }
-
-let callers = 0;
 
 export function itemOf(found: api.IGetResponse | undefined): ReadItem | undefined {
   if (found === undefined) return undefined;

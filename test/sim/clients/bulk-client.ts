@@ -1,6 +1,6 @@
 import type { Command, CommandOutcome, Write } from '../../../src/node/kv/command.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
-import { boundsOf } from '../../../src/node/server/access/key-bounds.ts';
+import { namedRange } from '../../../src/node/server/store/key-uses.ts';
 import type { ByteString } from '../../../src/shared/byte-string.ts';
 import { limits as sizeLimits } from '../../../src/shared/size-limits.ts';
 import { check } from '../checkers/violation.ts';
@@ -138,7 +138,7 @@ export class BulkClient {
     world.scheduler.soon(() =>
       process?.run(() => {
         process.call(
-          () => process.reads.view({ revision }, boundsOf({})),
+          () => process.reads.view({ revision }, namedRange({})),
           (_, found) => {
             if (found === undefined) return;
             const { view } = found;

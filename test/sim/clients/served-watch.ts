@@ -6,6 +6,8 @@ import { compilePolicy } from '../../../src/node/server/access/policy.ts';
 import { UserMemory } from '../../../src/node/server/grpc/per-user-limits.ts';
 import { ResponseStream } from '../../../src/node/server/grpc/response-stream.ts';
 import { WatchCall } from '../../../src/node/server/mokv/watch-rpc.ts';
+import { ReadRight } from '../../../src/node/server/store/key-rights.ts';
+import { namedRange } from '../../../src/node/server/store/key-uses.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { ChangeStream } from '../checkers/change-stream.ts';
@@ -77,9 +79,8 @@ export class ServedWatch {
     this.#roomSinceMs = world.scheduler.now;
     if (request.fromRevision > 0) this.#changes = this.#changesAfter(request.fromRevision - 1);
     this.#connection = new Connection(caller.unreadMax, (bytes, read) => this.#sent(bytes, read));
-    const { node, reads, watchHub } = process;
-    const context = { node, reads, watchHub, authorization: { policy } };
-    this.#call = new WatchCall(context, user, request, this.#connection.stream);
+    const right = new ReadRight({ policy }, user, namedRange(request.range), 'leaveOut');
+    this.#call = new WatchCall(process, right, request, this.#connection.stream);
     process.run(() => {
       process.call(
         () => this.#call.run(),

@@ -1,3 +1,4 @@
+import type { KeyRange } from '../../../src/node/kv/key-range.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import {
@@ -10,7 +11,6 @@ import type { Output } from '../../../src/node/raft/output.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
-import type { KeyBounds } from '../../../src/node/server/access/key-bounds.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
@@ -263,8 +263,8 @@ export class SimProcess implements RunningProcess {
 class ObservedHub extends WatchHub {
   readonly #watches = new WeakMap<WatchEncoder, Watch>();
 
-  override open(bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder): Watch {
-    const watch = super.open(bounds, firstRevision, encoder);
+  override open(range: KeyRange, firstRevision: number, encoder: WatchEncoder): Watch {
+    const watch = super.open(range, firstRevision, encoder);
     this.#watches.set(encoder, watch);
     return watch;
   }

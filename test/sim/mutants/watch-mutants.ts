@@ -29,7 +29,7 @@ export const watchMutants: readonly Mutant[] = [
     'batch.events.length > 0 && batch.revision < first;': 'false;',
   }),
   one('a watch replays keys after its range', `${watch}/replay.ts`, {
-    'events.between(lo, hi)': 'events.between(lo, undefined)',
+    'events.between(start, end)': 'events.between(start, undefined)',
   }),
   one('a watch is not offered a large revision', `${watch}/watch-hub.ts`, {
     'for (const watch of this.members) watch.offerLarge(change);': '',

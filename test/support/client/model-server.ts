@@ -16,8 +16,9 @@ import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
 import type { MessageCodec, StreamingCall } from '../../../src/node/server/grpc/streaming-call.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
-import { keysRpcs, kvRpcs } from '../../../src/node/server/mokv/keys-service.ts';
-import { keyContextOf } from '../../../src/node/server/store/store-service.ts';
+import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
+import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
+import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { FakeAudit } from '../server/fake-ports.ts';
@@ -119,9 +120,8 @@ export class ModelServer {
     const rpcsOn = (port: LocalNode): Rpc[] => {
       const statistics = { operationEnded: () => undefined };
       const hasCaughtUp = (): boolean => true;
-      const parts = { node: port, authorization, hasCaughtUp, statistics, audit, limits };
-      const context = keyContextOf(parts);
-      return [...kvRpcs(context), ...keysRpcs(context)];
+      const store = new StoreService({ node: port, authorization, hasCaughtUp, audit, limits });
+      return [...kvRpcs(store), ...keysRpcs({ store, statistics })];
     };
     const { path: pipeline } = keysService.pipeline;
     const rpcs = [

@@ -1,8 +1,6 @@
 import type { History } from '../../../src/node/kv/history.ts';
 import type { Item } from '../../../src/node/kv/items.ts';
-import { boundsOf } from '../../../src/node/server/access/key-bounds.ts';
-import { RequestKeys } from '../../../src/node/server/mokv/command-of-request.ts';
-import { entriesOf } from '../../../src/node/server/mokv/range-keys.ts';
+import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
 import { FakeNode } from '../server/fake-node.ts';
 
@@ -27,7 +25,7 @@ export class ModelStore extends FakeNode {
   }
 
   get items(): ReadonlyMap<string, Item> {
-    const entries = entriesOf(this.view(), boundsOf({}), false);
+    const entries = this.view().entries();
     return new Map([...entries].map(([key, item]) => [textOf(key), item]));
   }
 
@@ -56,8 +54,9 @@ export class ModelStore extends FakeNode {
 
   /** The sequences below 100 of a client whose outcomes it remembers. */
   remembered(client: string): number[] {
-    const keys = new RequestKeys('anonymous');
     const sequences = Array.from({ length: 100 }, (_, index) => index + 1);
-    return sequences.filter((sequence) => this.outcomeOf(keys.of({ client, sequence })));
+    return sequences.filter((sequence) =>
+      this.outcomeOf(requestKeyOf('anonymous', { client, sequence })),
+    );
   }
 }

@@ -1,5 +1,4 @@
 import type { StopVerdict } from '../../../src/node/raft/voter-health.ts';
-import { KeyScope } from '../../../src/node/server/access/key-bounds.ts';
 import type {
   ClusterMembership,
   NewMember,
@@ -17,6 +16,7 @@ import type {
 } from '../../../src/node/server/administration/gossip-service.ts';
 import type { LogInspection } from '../../../src/node/server/administration/observation-service.ts';
 import type { AuditedAct, AuditRecorder } from '../../../src/node/server/audit.ts';
+import { KeyScope } from '../../../src/node/server/audit.ts';
 
 /** Does as it is told and remembers it. */
 export class FakeAdministration implements NodeAdministration {

@@ -29,11 +29,12 @@ import type { CallRecord, Gate } from '../../../src/node/server/grpc/call-contex
 import { ForwardedCalls } from '../../../src/node/server/grpc/forwarded-calls.ts';
 import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/grpc-server.ts';
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
-import type { ServiceLimits } from '../../../src/node/server/grpc/per-user-limits.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
-import { keysRpcs, kvRpcs } from '../../../src/node/server/mokv/keys-service.ts';
-import { keyContextOf } from '../../../src/node/server/store/store-service.ts';
+import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
+import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
+import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
+import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
@@ -111,11 +112,10 @@ export class TestServer {
     this.readiness = new Readiness(this.node, 10);
     this.statistics = new Statistics(() => this.node.status());
     this.limits = { ...serviceLimits, ...limits };
-    const keys = keyContextOf({
+    const store = new StoreService({
       node: this.node,
       authorization: this.#access,
       hasCaughtUp: () => this.readiness.hasCaughtUp,
-      statistics: this.statistics,
       audit: this.audit,
       limits: this.limits,
     });
@@ -125,11 +125,12 @@ export class TestServer {
       alarms: this.alarms,
     };
     const rpcs = [
-      ...kvRpcs(keys),
-      ...keysRpcs(keys),
+      ...kvRpcs(store),
+      ...keysRpcs({ store, statistics }),
       ...etcdRpcs({
         ...operators,
-        ...keys,
+        store,
+        authorization: this.#access,
         limits: this.limits,
         scheme: 'https',
         leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
@@ -153,11 +154,11 @@ export class TestServer {
       ...moreRpcs,
     ];
     this.probes = probeRpcs({
-      ...keys,
+      node,
+      store,
       readiness,
       alarms: this.alarms,
       metrics: { registry: new Registry() },
-      limits: this.limits,
       failure: () => undefined,
     });
     this.rpcs = [...rpcs, ...healthRpcs(this.readiness, rpcs, 256)];

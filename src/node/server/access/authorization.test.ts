@@ -139,7 +139,8 @@ describe('openAuthorization', () => {
       }
       await promises.rm(files[name]);
       expect(await opened.files()).toMatchObject({
-        ...{ policy, model: modelWithAll },
+        policy,
+        model: modelWithAll,
         refusal: `cannot read ${files[name]}: no such file or directory`,
       });
       await opened.replace({ policy, model: modelWithAll }, 'root');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { namedRange } from '../store/key-uses.ts';
 import { allowAll, anonymousAuthentication } from './insecure-access.ts';
-import { boundsOf } from './key-bounds.ts';
 
 const noCertificate = { getAuthContext: () => ({}) };
 
@@ -10,7 +10,7 @@ it('everybody is one user, who may do everything', async () => {
   expect([
     ...(['produce', 'consume'] as const).map((action) => policy.mayKey(user, action, 'any/key')),
     ...(['produce', 'consume'] as const).map((action) =>
-      policy.mayRange(user, action, boundsOf({})),
+      policy.mayRange(user, action, namedRange({})),
     ),
     ...(['admin', 'observe'] as const).map((action) => policy.mayCluster(user, action)),
   ]).toEqual([true, true, true, true, true, true]);

@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { modelText } from '../../../pki/default-acl.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { boundsOf, contains } from './key-bounds.ts';
+import { contains } from '../../kv/key-range.ts';
+import { namedRange } from '../store/key-uses.ts';
 import { compilePolicy, type Policy } from './policy.ts';
 
 const denyModel = `[request_definition]
@@ -61,9 +62,9 @@ describe('a right on a whole range', () => {
     ['nobody', {}, false, false],
   ])('of %s on %j: all of it %s, some of it %s', async (user, range, all, some) => {
     const policy = await compile(policyText, denyModel);
-    expect(policy.mayRange(user, 'produce', boundsOf(range))).toBe(all);
-    expect(policy.maySomeOf(user, 'produce', boundsOf(range))).toBe(some);
-    expect(policy.mayRange(user, 'consume', boundsOf(range))).toBe(false);
+    expect(policy.mayRange(user, 'produce', namedRange(range))).toBe(all);
+    expect(policy.maySomeOf(user, 'produce', namedRange(range))).toBe(some);
+    expect(policy.mayRange(user, 'consume', namedRange(range))).toBe(false);
   });
 
   it('agrees with the right on each of its keys', async () => {
@@ -85,7 +86,7 @@ describe('a right on a whole range', () => {
         async (rules, asked, keys) => {
           const lines = rules.map(([of, effect]) => `p, u, ${of}, consume, ${effect}`);
           const policy = await compile(lines.join('\n'), denyModel);
-          const bounds = boundsOf(asked);
+          const bounds = namedRange(asked);
           const inside = keys.filter((one) => contains(bounds, byteStringOfText(one)));
           const allowed = inside.filter((one) => policy.mayKey('u', 'consume', one));
           if (policy.mayRange('u', 'consume', bounds)) expect(allowed).toEqual(inside);
@@ -97,7 +98,7 @@ describe('a right on a whole range', () => {
 
   it('needs no model that knows deny', async () => {
     const policy = await compile('p, root, *, produce', modelText);
-    expect(policy.mayRange('root', 'produce', boundsOf({}))).toBe(true);
+    expect(policy.mayRange('root', 'produce', namedRange({}))).toBe(true);
   });
 });
 

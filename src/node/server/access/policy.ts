@@ -2,15 +2,15 @@ import { type Assertion, type Enforcer, newEnforcer, newModelFromString } from '
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { type AclModel, parseAclModel } from './acl-model.ts';
 import {
-  boundsOfKey,
-  boundsOfPrefix,
   covers,
   intersection,
   isEmpty,
-  type KeyBounds,
-} from './key-bounds.ts';
+  type KeyRange,
+  rangeOfKey,
+  rangeOfPrefix,
+} from '../../kv/key-range.ts';
+import { type AclModel, parseAclModel } from './acl-model.ts';
 import {
   type Action,
   type ClusterAction,
@@ -89,12 +89,12 @@ export class Policy {
   }
 
   /** Whether one rule allows every key of the range, which operations on a whole range need. */
-  mayRange(user: string, action: KeyAction, range: KeyBounds): boolean {
+  mayRange(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#book.of(user, action).ranges.allowsAllOf(range);
   }
 
   /** Whether any key of the range could be allowed. A view of the range is only refused as a whole if none can. */
-  maySomeOf(user: string, action: KeyAction, range: KeyBounds): boolean {
+  maySomeOf(user: string, action: KeyAction, range: KeyRange): boolean {
     return this.#book.of(user, action).ranges.allowsSomeOf(range);
   }
 
@@ -243,18 +243,18 @@ function partition(rules: readonly Rule[]): [prefixes: Rule[], keys: Rule[]] {
 
 /** Answers questions about ranges of keys from the rules of one user for one action. */
 class RuleRanges {
-  readonly #allowed: readonly KeyBounds[];
-  readonly #denied: readonly KeyBounds[];
+  readonly #allowed: readonly KeyRange[];
+  readonly #denied: readonly KeyRange[];
 
   constructor(rules: readonly Rule[]) {
-    const boundsWith = (effect: Rule['effect']): KeyBounds[] =>
-      rules.filter((rule) => rule.effect === effect).map(boundsOfRule);
-    this.#allowed = boundsWith('allow');
-    this.#denied = boundsWith('deny');
+    const rangesWith = (effect: Rule['effect']): KeyRange[] =>
+      rules.filter((rule) => rule.effect === effect).map(rangeOfRule);
+    this.#allowed = rangesWith('allow');
+    this.#denied = rangesWith('deny');
   }
 
   /** Whether one rule allows the whole range and none denies any of it. */
-  allowsAllOf(range: KeyBounds): boolean {
+  allowsAllOf(range: KeyRange): boolean {
     return (
       this.#allowed.some((allowed) => covers(allowed, range)) &&
       !this.#denied.some((denied) => intersection(denied, range) !== undefined)
@@ -265,7 +265,7 @@ class RuleRanges {
    * Whether a rule allows a part of the range, and no rule denies all of that part. For a range without keys, any rule
    * that allows something is enough.
    */
-  allowsSomeOf(range: KeyBounds): boolean {
+  allowsSomeOf(range: KeyRange): boolean {
     if (isEmpty(range)) return this.#allowed.length > 0;
     return this.#allowed.some((allowed) => {
       const common = intersection(allowed, range);
@@ -274,8 +274,8 @@ class RuleRanges {
   }
 }
 
-function boundsOfRule({ object }: Rule): KeyBounds {
+function rangeOfRule({ object }: Rule): KeyRange {
   return object.endsWith('*')
-    ? boundsOfPrefix(byteStringOfText(object.slice(0, -1)))
-    : boundsOfKey(byteStringOfText(object));
+    ? rangeOfPrefix(byteStringOfText(object.slice(0, -1)))
+    : rangeOfKey(byteStringOfText(object));
 }

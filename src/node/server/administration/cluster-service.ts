@@ -65,12 +65,12 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
 /** Undefined if this node leads, or gets no answer from a leader. */
 async function statusOfLeader(
   { node, leaderCalls }: ClusterServiceOptions,
-  { caller }: ServedCall,
+  { identity }: ServedCall,
 ): Promise<mokv.v1.IStatusResponse | undefined> {
   if (leaderCalls === undefined || isLeader(node)) return undefined;
   try {
     return await Promise.race([
-      callLeader(leaderCalls, clusterService.status, {}, { caller, repeatsItself: true }),
+      callLeader(leaderCalls, clusterService.status, {}, { identity, repeatsItself: true }),
       delay(scaled(limits.leaderStatusMs, node), undefined, { ref: false }),
     ]);
   } catch (error) {

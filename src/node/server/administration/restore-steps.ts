@@ -20,11 +20,11 @@ const stepMethod = method(
 
 /** The node that has the call reads the snapshot, and a follower forwards each command in the name of the caller. */
 export function restoreStepOf(node: LocalNode, call: ServedCall): RestoreStep {
-  const { leaderCalls, caller, repeatsItself } = call;
+  const { leaderCalls, identity, repeatsItself } = call;
   return async (command) => {
     if (leaderCalls === undefined || isLeader(node)) return apply(node, command);
     // Not with the deadline of the call: its staged keys are dropped after that, too.
-    const options = { caller, repeatsItself };
+    const options = { identity, repeatsItself };
     const step = callLeader(leaderCalls, stepMethod, messageOfCommand(command), options);
     const { revision } = await step.catch((error: unknown) => {
       // A leader of 0.2.0 takes no such step.

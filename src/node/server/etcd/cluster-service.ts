@@ -28,7 +28,7 @@ type Server = RaftStatus['configuration']['servers'][number];
 
 /** etcd's service Cluster. Its members are the servers of the Raft configuration. */
 export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
-  const { node, reads, member, membership } = context;
+  const { node, member, membership, store } = context;
   const change = {
     onLeader: true,
     relay: member.relay,
@@ -44,7 +44,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       // Clients find the other servers by it.
       requires: { type: 'anyGrant' },
       handle: async ({ linearizable }) => {
-        if (linearizable) await reads.barrier();
+        if (linearizable) await store.reads.barrier();
         return memberList(context);
       },
     }),

@@ -3,7 +3,7 @@ import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { leaderChange } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome } from '../../kv/command.ts';
-import { expectOutcome } from '../mokv/response-of-outcome.ts';
+import { expectOutcome } from '../store/outcomes.ts';
 
 // The clients of etcd tell errors apart by their texts, so these are etcd's to the letter.
 

@@ -12,8 +12,12 @@ it('encodes keys and values as the generated code does', () => {
     fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
   );
   const item = fc.record({
-    ...{ value: bytes(0), createRevision: number, modRevision: number, version: number },
-    ...{ expiresAtMs: number, leaseId: fc.nat(1) },
+    value: bytes(0),
+    createRevision: number,
+    modRevision: number,
+    version: number,
+    expiresAtMs: number,
+    leaseId: fc.nat(1),
   });
   fc.assert(
     fc.property(fc.array(fc.tuple(bytes(1), item)), (entries) => {

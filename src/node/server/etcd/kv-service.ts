@@ -4,12 +4,10 @@ import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
+import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import { outcomeOf } from '../store/key-audit.ts';
 import { accepted } from './errors.ts';
-import { auditorOf, boundsOfCompare, checkUse, usesKeys, usesOf } from './key-access.ts';
 import { keyValueOf } from './key-values.ts';
 import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
@@ -43,12 +41,14 @@ type Operation = Extract<TransactionOperation, { type: Result['type'] }>;
 
 /** The service etcdserverpb.KV. */
 export function kvRpcs(context: EtcdContext): Rpc[] {
-  const { member, writes } = context;
+  const { member, store } = context;
   const { relay } = member;
   return [
     unary({
       method: kvMethods.range,
-      ...{ onLeader: 'ifNeeded', relay, ...usesKeys('list') },
+      onLeader: 'ifNeeded',
+      relay,
+      ...usesKeys('list'),
       awaitsLog: (requestRange) => !isSerializable(requestRange) || member.lacksRelayed,
       handle: (requestRange, _, call) =>
         answer(context, call, { requestRange }, rangeOf(requestRange)),
@@ -60,12 +60,16 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     }),
     unary({
       method: kvMethods.put,
-      ...{ onLeader: true, relay, ...usesKeys('set') },
+      onLeader: true,
+      relay,
+      ...usesKeys('set'),
       handle: (requestPut, _, call) => answer(context, call, { requestPut }, setOf(requestPut)),
     }),
     unary({
       method: kvMethods.deleteRange,
-      ...{ onLeader: true, relay, ...usesKeys('deleteRange') },
+      onLeader: true,
+      relay,
+      ...usesKeys('deleteRange'),
       handle: (request, _, call) =>
         answer(context, call, { requestDeleteRange: request }, deletionOf(request)),
     }),
@@ -73,21 +77,23 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       method: kvMethods.txn,
       onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
       awaitsLog: (requestTxn) => !readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed,
-      ...{ relay, ...usesKeys('txn') },
+      relay,
+      ...usesKeys('txn'),
       handle: (requestTxn, _, call) =>
         answer(context, call, { requestTxn }, transactionOf(requestTxn)),
     }),
     unary({
       method: kvMethods.compact,
-      ...{ onLeader: true, relay },
+      onLeader: true,
+      relay,
       requires: { type: 'cluster', actions: ['admin'] },
       audit: { type: 'admin', objectOf: ({ revision }) => ({ compact_revision: revision }) },
-      handle: async ({ revision }, user, call) => {
+      handle: async ({ revision }, _, call) => {
         await member.ready(call);
         const outcome: CommandOutcome =
           revision < 0
             ? { type: 'noRevision', why: 'compacted' }
-            : await writes.propose(user, { type: 'compact', revision: exact(revision) });
+            : await store.compact(call, exact(revision));
         return { header: member.header(accepted(outcome, 'done').revision) };
       },
     }),
@@ -130,8 +136,8 @@ async function streamRange(
   const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
-  const { entries, more, count } = await select(request, result.entries, slices, (held) => {
-    if (held > limits.fewKeysMax) place ??= context.lists.take(call.user);
+  const { entries, more, count } = await select(request, result, slices, (held) => {
+    if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
   });
   const summary = { header: context.member.header(result.revision), more, count };
   let left = entries.length;
@@ -147,52 +153,31 @@ async function streamRange(
   }
 }
 
-/** Checks the rights, has the store do the operation, and records it. */
 async function execute(
-  context: EtcdContext,
+  { store, member }: EtcdContext,
   call: ServedCall,
   request: pb.IRequestOp,
   operation: Operation,
 ): Promise<Result> {
-  const record = auditorOf(context, call);
-  try {
-    for (const use of usesOf(operation)) checkUse(context, call.user, use);
-    if (!context.member.isReady) await context.member.ready(call);
-    const result = await resultOf(context, call, request, operation);
-    record?.(usesOf(operation, result), { outcome: 'OK', revision: result.revision });
-    return result;
-  } catch (error) {
-    record?.(usesOf(operation), { outcome: outcomeOf(error) });
-    throw error;
+  if (!member.isReady) await member.ready(call);
+  const query = queryOf(operation);
+  if (query === undefined) {
+    invariant(operation.type !== 'range', 'a range is a query');
+    return accepted(await store.write(call, operation), operation.type);
   }
+  const revisions = operationsOf(query).flatMap((each) =>
+    each.type === 'range' ? each.revision : [],
+  );
+  // A transaction that only compares has not asked for less than a linearizable answer.
+  const mayBeStale = revisions.length > 0 && readsOnly(request, isSerializable);
+  const consistency = mayBeStale ? await member.serializable(Math.max(...revisions)) : {};
+  const outcome = accepted(await store.query(call, query, consistency), 'txn');
+  const [first] = outcome.results;
+  return operation.type === 'range' && first?.type === 'range' ? first : outcome;
 }
 
 function isSerializable({ serializable }: pb.IRangeRequest): boolean {
   return serializable === true;
-}
-
-async function resultOf(
-  { node, member, reads, writes }: EtcdContext,
-  call: ServedCall,
-  request: pb.IRequestOp,
-  operation: Operation,
-): Promise<Result> {
-  const query = queryOf(operation);
-  if (query === undefined) {
-    invariant(operation.type !== 'range', 'a range is a query');
-    return accepted(await writes.propose(call.user, operation), operation.type);
-  }
-  const ranges = operationsOf(query).filter((each) => each.type === 'range');
-  // A transaction that only compares has not asked for less than a linearizable answer.
-  if (!readsOnly(request, isSerializable) || ranges.length === 0)
-    await reads.barrierFor(presentKeysOf(query));
-  else await member.serializable(Math.max(...ranges.map(({ revision }) => revision)));
-  // The query would go back to an old revision without a pause.
-  const old = ranges.find(({ revision }) => revision > 0);
-  if (old !== undefined) await node.viewAt(old.revision);
-  const outcome = accepted(node.query(query), 'txn');
-  const [first] = outcome.results;
-  return operation.type === 'range' && first?.type === 'range' ? first : outcome;
 }
 
 /** Undefined when the operation may write. */
@@ -200,15 +185,6 @@ function queryOf(operation: Operation): Query | undefined {
   if (operation.type === 'range')
     return { type: 'txn', compares: [], success: [operation], failure: [] };
   return operation.type === 'txn' && isQuery(operation) ? operation : undefined;
-}
-
-/** The keys that a query may compare, or read at the present revision. */
-function presentKeysOf(query: Query): KeyBounds[] {
-  return [query, ...operationsOf(query)].flatMap((operation) => {
-    if (operation.type === 'txn') return operation.compares.map(boundsOfCompare);
-    const isPresent = operation.type === 'range' && operation.revision === 0;
-    return isPresent ? [{ lo: operation.start, hi: operation.end }] : [];
-  });
 }
 
 function isQuery(transaction: Transaction): transaction is Query {

@@ -1,20 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { keysService } from '../../../api/services.ts';
-import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type Lease, wideLeaseId } from '../../kv/leases.ts';
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
-import {
-  maySee,
-  readableKeys,
-  revocationAudit,
-  revokeLease,
-  visibleLeases,
-} from '../mokv/lease-rpcs.ts';
-import { leaseNotFound } from '../mokv/response-of-outcome.ts';
+import { leaseNotFound } from '../store/outcomes.ts';
+import { revocation } from '../store/store-leases.ts';
 import { accepted, etcdError } from './errors.ts';
 import { type EtcdContext, timeToLiveMethod } from './member.ts';
 import { etcdMethod } from './method.ts';
@@ -54,9 +48,9 @@ export const leaseMethods = {
   ),
 };
 
-/** The service etcdserverpb.Lease, with the rights that mokv's own API has for leases. */
+/** The service etcdserverpb.Lease. */
 export function leaseRpcs(context: EtcdContext): Rpc[] {
-  const { member, reads } = context;
+  const { member, store } = context;
   const onLeader = { onLeader: true, relay: member.relay, requires: { type: 'anyGrant' } } as const;
   return [
     unary({
@@ -68,11 +62,11 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: leaseMethods.revoke,
       ...onLeader,
-      audit: revocationAudit,
+      audit: { type: 'keys', usesOf: () => [revocation] },
       handle: async ({ ID }, _, call) => {
         const lease = await find(context, call, ID);
         if (lease === undefined) throw leaseNotFound();
-        const { revision } = await revokeLease(context, call, { leaseId: lease.id });
+        const { revision } = await store.leases.revoke(call, lease.id);
         return { header: member.header(revision) };
       },
     }),
@@ -89,10 +83,9 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: leaseMethods.leases,
       ...onLeader,
-      handle: async (_, user, call) => {
+      handle: async (_request, _user, call) => {
         await member.ready(call);
-        await reads.barrier();
-        const leases = await visibleLeases(context, user, Number.POSITIVE_INFINITY);
+        const leases = await store.leases.list(call);
         leases.sort((one, other) => one.expiresAtMs - other.expiresAtMs);
         return {
           header: member.header(),
@@ -104,7 +97,7 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
 }
 
 async function grant(
-  { member, writes }: EtcdContext,
+  { member, store }: EtcdContext,
   call: ServedCall,
   request: pb.LeaseGrantRequest,
 ): Promise<pb.ILeaseGrantResponse> {
@@ -117,13 +110,10 @@ async function grant(
     typeof chosen === 'string'
       ? { leaseId: randomId(), leaseAlias: chosen }
       : { leaseId: chosen || randomId() };
-  const command = {
-    type: 'grantLease',
-    ttlMs: TTL * 1000,
-    owner: byteStringOfText(call.user),
-    ...name,
-  } as const;
-  const { revision } = accepted(await writes.propose(call.user, command), 'lease');
+  const { revision } = accepted(
+    await store.leases.grant(call, { ttlMs: TTL * 1000, ...name }),
+    'lease',
+  );
   return { header: member.header(revision), ID: wideLeaseId(name), TTL };
 }
 
@@ -134,33 +124,29 @@ function randomId(): number {
 
 /** Only a lease that this node does not have costs a question to the leader. */
 async function find(
-  { node, member, reads }: EtcdContext,
+  { node, member, store }: EtcdContext,
   call: ServedCall,
   id: bigint,
 ): Promise<Lease | undefined> {
   await member.ready(call);
   const name = leaseNameOf(id);
   // An alias may have gone to another lease meanwhile.
-  if (typeof name === 'string' || node.lease(name) === undefined) await reads.barrier();
+  if (typeof name === 'string' || node.lease(name) === undefined) await store.reads.barrier();
   return node.lease(name);
 }
 
 async function timeToLive(
-  context: EtcdContext,
+  { member, store: { leases } }: EtcdContext,
   call: ServedCall,
   { ID, keys }: pb.LeaseTimeToLiveRequest,
 ): Promise<pb.ILeaseTimeToLiveResponse> {
-  const { node, member, reads } = context;
   await member.ready(call);
-  await reads.barrier();
+  const lease = await leases.find(call, leaseNameOf(ID));
   const header = member.header();
-  const lease = node.lease(leaseNameOf(ID));
-  if (lease === undefined || !maySee(context, call.user, lease)) return { header, ID, TTL: -1 };
+  if (lease === undefined) return { header, ID, TTL: -1 };
   // A part of the present millisecond has passed, too.
-  const leftMs = lease.expiresAtMs - node.leaseClockMs - node.elapsedMs - 1;
-  const attached = keys
-    ? await readableKeys(context, call.user, lease, Number.POSITIVE_INFINITY)
-    : [];
+  const leftMs = leases.remainingMs(lease) - 1;
+  const attached = keys ? await leases.keysOf(call, lease) : [];
   return {
     header,
     ID,

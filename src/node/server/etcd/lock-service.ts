@@ -7,12 +7,12 @@ import {
 import { byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { serialQueue } from '../../../shared/serial-queue.ts';
-import { boundsOfKey, boundsOfPrefix, type KeyBounds } from '../access/key-bounds.ts';
+import { type KeyRange, rangeOfKey, rangeOfPrefix } from '../../kv/key-range.ts';
+import { usesKeys } from '../grpc/call-audit.ts';
 import { callLeader } from '../grpc/leader-calls.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
 import { isCompacted, recipeError } from './errors.ts';
-import { usesKeys } from './key-access.ts';
 import { kvMethods } from './kv-service.ts';
 import { leaseMethods } from './lease-service.ts';
 import type { EtcdContext } from './member.ts';
@@ -75,23 +75,27 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
   };
   return [
     unary({
-      ...{ method: lockMethods.lock, ...rules },
+      method: lockMethods.lock,
+      ...rules,
       handle: async (request, _, call) => {
         const { header, leader } = await as(call).campaign(request);
         return { header, key: leader.key };
       },
     }),
     unary({
-      ...{ method: lockMethods.unlock, ...rules },
+      method: lockMethods.unlock,
+      ...rules,
       handle: ({ key }, _, call) =>
         as(call).transact({ success: [{ requestDeleteRange: { key } }] }),
     }),
     unary({
-      ...{ method: lockMethods.campaign, ...rules },
+      method: lockMethods.campaign,
+      ...rules,
       handle: (request, _, call) => as(call).campaign(request),
     }),
     unary({
-      ...{ method: lockMethods.proclaim, ...rules },
+      method: lockMethods.proclaim,
+      ...rules,
       handle: async ({ leader, value }, _, call) => {
         const response = await as(call).ifQueued(leader, { requestPut: { ...leader, value } });
         if (!response.succeeded) throw recipeError('election: not leader');
@@ -99,7 +103,8 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       },
     }),
     unary({
-      ...{ method: lockMethods.leader, ...rules },
+      method: lockMethods.leader,
+      ...rules,
       handle: async ({ name }, _, call) => {
         const response = await as(call).first(name);
         if (response.kv === null) throw recipeError('election: no leader');
@@ -107,11 +112,14 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       },
     }),
     serverStream({
-      ...{ method: lockMethods.observe, isEndless: true, ...rules },
+      method: lockMethods.observe,
+      isEndless: true,
+      ...rules,
       handle: ({ name }, stream, _, call) => as(call).observe(name, stream),
     }),
     unary({
-      ...{ method: lockMethods.resign, ...rules },
+      method: lockMethods.resign,
+      ...rules,
       handle: ({ leader }, _, call) =>
         as(call).ifQueued(leader, { requestDeleteRange: { ...leader } }),
     }),
@@ -148,8 +156,8 @@ class Contender {
   async campaign(
     request: lock.LockRequest & Pick<election.ICampaignRequest, 'value'>,
   ): Promise<{ header: pb.IResponseHeader; leader: election.LeaderKey }> {
-    const { leaderCalls, watches } = this.#context;
-    using _place = watches.take(this.#call.user);
+    const { leaderCalls, store } = this.#context;
+    using _place = store.watches.take(this.#call.user);
     this.#call.countAsLasting('watch');
     const { name, value = null } = request;
     const lease =
@@ -177,7 +185,7 @@ class Contender {
 
   /** Sends the oldest key whenever it is another one, or has another value. */
   async observe(name: Uint8Array, stream: ResponseStream<election.ILeaderResponse>): Promise<void> {
-    using _place = this.#context.watches.take(this.#call.user);
+    using _place = this.#context.store.watches.take(this.#call.user);
     void stream.whenCancelled();
     let sent: number | null | undefined;
     while (!stream.cancelled) {
@@ -186,8 +194,8 @@ class Contender {
         stream.write({ header, kv }, kv.value?.length ?? 0);
       sent = kv?.modRevision;
       await stream.room();
-      const bounds = kv?.key ? boundsOfKey(byteStringOf(kv.key)) : queueOf(name);
-      await this.#untilChanged(bounds, header, () => this.#context.member.checkLeader(this.#call));
+      const range = kv?.key ? rangeOfKey(byteStringOf(kv.key)) : queueOf(name);
+      await this.#untilChanged(range, header, () => this.#context.member.checkLeader(this.#call));
     }
   }
 
@@ -204,7 +212,7 @@ class Contender {
   async transact(request: pb.ITxnRequest): Promise<Answer> {
     const { leaderCalls, member } = this.#context;
     const { header, succeeded, responses } = await this.#inTurn(() =>
-      callLeader(leaderCalls, kvMethods.txn, request, { caller: this.#call.caller }),
+      callLeader(leaderCalls, kvMethods.txn, request, { identity: this.#call.identity }),
     );
     const kv = responses.at(-1)?.responseRange?.kvs?.[0] ?? null;
     return { header: member.header(header?.revision ?? 0), succeeded, kv };
@@ -222,7 +230,7 @@ class Contender {
       if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
       if (!succeeded) throw recipeError('mutex: session is expired');
       if (!kv?.key) return header;
-      await this.#untilChanged(boundsOfKey(byteStringOf(kv.key)), header);
+      await this.#untilChanged(rangeOfKey(byteStringOf(kv.key)), header);
     }
   }
 
@@ -231,12 +239,12 @@ class Contender {
    * `check` throws meanwhile.
    */
   async #untilChanged(
-    bounds: KeyBounds,
+    range: KeyRange,
     { revision }: pb.IResponseHeader,
     check?: () => void,
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    using _watch = this.#context.watchHub.open(bounds, (revision ?? 0) + 1, {
+    using _watch = this.#context.store.watchHub.open(range, (revision ?? 0) + 1, {
       room: () => undefined,
       isStalled: () => false,
       send: ({ events }) => events.length > 0 && resolve(),
@@ -267,12 +275,12 @@ function withdrawalOf({ name, key, rev }: election.LeaderKey, modRevision: numbe
   };
 }
 
-function queueOf(name: Uint8Array): KeyBounds {
-  return boundsOfPrefix(byteStringOf(Buffer.concat([name, Buffer.from('/')])));
+function queueOf(name: Uint8Array): KeyRange {
+  return rangeOfPrefix(byteStringOf(Buffer.concat([name, Buffer.from('/')])));
 }
 
 /** Asks for the key at one end of the queue. */
 function byAge(name: Uint8Array): pb.IRangeRequest {
-  const { lo, hi = lo } = queueOf(name);
-  return { key: bytesOf(lo), rangeEnd: bytesOf(hi), sortTarget: SortTarget.CREATE, limit: 1 };
+  const { start, end = start } = queueOf(name);
+  return { key: bytesOf(start), rangeEnd: bytesOf(end), sortTarget: SortTarget.CREATE, limit: 1 };
 }

@@ -5,11 +5,11 @@ import type { StoreView } from '../../kv/store-state.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import { permissionDenied } from '../access/authorization.ts';
+import { type Authorization, permissionDenied } from '../access/authorization.ts';
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
-import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import type { ServiceLimits } from '../store/store-limits.ts';
 import { type ClusterContext, serverOfMember } from './cluster-service.ts';
 import { etcdError, noRevision } from './errors.ts';
 import { memberIdOf } from './member.ts';
@@ -33,6 +33,7 @@ export const maintenanceMethods = {
 };
 
 export interface MaintenanceContext extends ClusterContext {
+  readonly authorization: Pick<Authorization, 'policy'>;
   readonly journal: Journal;
   readonly alarms: Pick<Alarms, 'raised'>;
   readonly limits: ServiceLimits;
@@ -90,11 +91,6 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
   ];
 }
 
-/** Whether writes that add to the store are refused. This is etcd's alarm NOSPACE. */
-export function isFull({ node, limits }: Pick<MaintenanceContext, 'node' | 'limits'>): boolean {
-  return limits.storeBytesMax > 0 && node.storeBytes >= limits.storeBytesMax;
-}
-
 /**
  * The members of etcd's alarm CORRUPT: those whose contents differ from the majority's. As in etcd, 0 stands for a
  * difference without a majority.
@@ -107,7 +103,7 @@ export function corruptMembers({ alarms }: Pick<MaintenanceContext, 'alarms'>): 
 
 function raisedAlarms(context: MaintenanceContext): { memberID: bigint; alarm: pb.AlarmType }[] {
   return [
-    ...(isFull(context) ? [{ memberID: context.member.id, alarm: pb.AlarmType.NOSPACE }] : []),
+    ...(context.store.isFull ? [{ memberID: context.member.id, alarm: pb.AlarmType.NOSPACE }] : []),
     ...corruptMembers(context).map((memberID) => ({ memberID, alarm: pb.AlarmType.CORRUPT })),
   ];
 }
@@ -146,8 +142,8 @@ async function alarm(
   { action, alarm: type }: pb.AlarmRequest,
   user: string,
 ): Promise<pb.IAlarmResponse> {
-  const { node, member, reads, authorization } = context;
-  if (!node.isOutvoted) await reads.barrier();
+  const { node, member, authorization, store } = context;
+  if (!node.isOutvoted) await store.reads.barrier();
   const alarms = raisedAlarms(context).filter((one) => !type || one.alarm === type);
   const header = member.header();
   if (action === AlarmAction.GET) return { header, alarms };
@@ -162,7 +158,7 @@ async function alarm(
   if (alarms.length === 0) return { header };
   if (alarms.some((one) => one.alarm === pb.AlarmType.CORRUPT)) {
     throw new MokvError('CONDITION_FAILED', 'the contents of the nodes still differ', {
-      hint: "'mokv doctor' tells what mends it; then the alarm ends by itself",
+      hint: "'mokv doctor' tells what fixes it; then the alarm ends by itself",
     });
   }
   throw new MokvError('CONDITION_FAILED', 'the store is still full', {
@@ -172,11 +168,11 @@ async function alarm(
 
 /** A revision below 1 stands for the present one. */
 async function hashAt(
-  { node, member, lists }: MaintenanceContext,
+  { node, member, store }: MaintenanceContext,
   revision: number,
   call: ServedCall,
 ): Promise<pb.IHashKVResponse> {
-  using _ = lists.take(call.user);
+  using _ = store.lists.take(call.user);
   await member.ready(call);
   if (node.leader !== undefined) await member.catchUp();
   if (revision > 0 && revision < node.history.compaction) throw noRevision('compacted');

@@ -1,5 +1,4 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import { api } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { scaled } from '../../../shared/election-timeout.ts';
@@ -9,7 +8,9 @@ import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
-import type { KeyContext } from '../store/store-service.ts';
+import type { LocalNode } from '../local-node.ts';
+import type { Consistency } from '../store/store-reads.ts';
+import type { StoreService } from '../store/store-service.ts';
 import type { LargeResponses } from './large-responses.ts';
 import { etcdMethod } from './method.ts';
 
@@ -26,7 +27,9 @@ export const timeToLiveMethod = etcdMethod(
 );
 
 /** What the services of etcd's API share. */
-export interface EtcdContext extends KeyContext {
+export interface EtcdContext {
+  readonly node: LocalNode;
+  readonly store: StoreService;
   readonly leaderCalls: LeaderCalls;
   readonly largeResponses: LargeResponses;
   readonly member: Member;
@@ -62,28 +65,27 @@ export class Member {
   }
 
   /** Brings about `isReady`. Rejects without a leader, and while a member runs an older program. */
-  async ready({ caller }: ServedCall): Promise<void> {
-    const { node, reads, leaderCalls } = this.#context;
-    if (!this.isReady) await reads.barrier();
+  async ready({ identity }: ServedCall): Promise<void> {
+    const { node, leaderCalls, store } = this.#context;
+    if (!this.isReady) await store.reads.barrier();
     if (!this.isReady) await this.#untilUpgraded();
     if (this.isReady) return;
     if (isLeader(node)) await node.propose({ type: 'firstRevision' });
-    else await callLeader(leaderCalls, timeToLiveMethod, {}, { caller });
-    await reads.barrier();
+    else await callLeader(leaderCalls, timeToLiveMethod, {}, { identity });
+    await store.reads.barrier();
   }
 
-  /** Resolves when the store may answer a serializable read, which asks for this revision unless it is 0. */
-  async serializable(revision: number): Promise<void> {
-    const { node, reads } = this.#context;
-    if (revision > node.revision) return reads.barrier();
+  /** Prepares a serializable read, which asks for this revision unless it is 0. */
+  async serializable(revision: number): Promise<Consistency> {
+    if (revision > this.#context.node.revision) return {};
     // A member of etcd has applied the writes that it has answered.
     if (this.lacksRelayed) await this.catchUp();
-    await reads.readable({ consistency: api.Consistency.CONSISTENCY_STALE }, []);
+    return { isStale: true };
   }
 
   /** Waits for all acknowledged writes if a leader can be reached. Without one, the store stays as it is. */
   async catchUp(): Promise<void> {
-    await Promise.allSettled([this.#context.reads.barrier()]);
+    await Promise.allSettled([this.#context.store.reads.barrier()]);
   }
 
   /**
@@ -91,9 +93,9 @@ export class Member {
    * is out of touch answers at once, like a member of etcd, and counts only the writes that it has answered itself.
    */
   async presentRevision(): Promise<number> {
-    const { node, reads, watchHub } = this.#context;
+    const { node, store } = this.#context;
     const relayed = this.#relayedRevision;
-    await Promise.allSettled([watchHub.whileInTouch(() => reads.barrier())]);
+    await Promise.allSettled([store.watchHub.whileInTouch(() => store.reads.barrier())]);
     return Math.max(node.revision, relayed);
   }
 

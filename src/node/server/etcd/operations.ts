@@ -12,8 +12,9 @@ import type {
   TransactionOperation,
 } from '../../kv/command.ts';
 import type { Compare } from '../../kv/condition.ts';
+import { contains, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import { operationsOf } from '../../kv/transaction.ts';
-import { boundsOfKey, contains, type KeyBounds } from '../access/key-bounds.ts';
+import { checkKeySize } from '../store/store-limits.ts';
 import { etcdError } from './errors.ts';
 
 // Checks the requests of the service KV as etcd does, and makes the operations of the store of them. All functions
@@ -33,7 +34,7 @@ const noBytes = Buffer.alloc(0);
 type Bytes = Uint8Array | null | undefined;
 
 export function rangeOf(request: pb.IRangeRequest): RangeRead {
-  const { lo: start, hi: end } = boundsOf(keyOf(request.key), request.rangeEnd);
+  const { start, end } = keysOf(keyOf(request.key), request.rangeEnd);
   const { SortOrder, SortTarget } = pb.RangeRequest;
   if (!(SortOrder[request.sortOrder ?? 0] && SortTarget[request.sortTarget ?? 0]))
     throw invalid('invalid sort option');
@@ -64,7 +65,7 @@ export function deletionOf(request: pb.IDeleteRangeRequest): DeleteWrite | Delet
   return {
     type: 'deleteRange',
     start: key,
-    end: boundsOf(key, request.rangeEnd).hi,
+    end: keysOf(key, request.rangeEnd).end,
     returnPrevious,
   };
 }
@@ -86,11 +87,11 @@ export function leaseNameOf(id: bigint): number | string {
 }
 
 /** An empty end means the key alone, and a byte 0 all keys from it on. */
-export function boundsOf(key: ByteString, rangeEnd: Bytes): KeyBounds {
-  if (!rangeEnd?.length) return boundsOfKey(key);
+export function keysOf(key: ByteString, rangeEnd: Bytes): KeyRange {
+  if (!rangeEnd?.length) return rangeOfKey(key);
   // No key is so long that the rest would matter.
-  const hi = byteStringOf(rangeEnd.subarray(0, sizes.keyBytesMax + 1));
-  return { lo: key, hi: hi === '\0' ? undefined : hi };
+  const end = byteStringOf(rangeEnd.subarray(0, sizes.keyBytesMax + 1));
+  return { start: key, end: end === '\0' ? undefined : end };
 }
 
 /** The nearest number that the log holds. No revision or version is beyond it. */
@@ -100,11 +101,8 @@ export function exact(number: number): number {
 
 export function keyOf(key: Bytes): ByteString {
   if (!key?.length) throw invalid('key is not provided');
-  if (key.length <= sizes.keyBytesMax) return byteStringOf(key);
-  throw new MokvError(
-    'INVALID_ARGUMENT',
-    `the key has ${key.length} bytes, at most ${sizes.keyBytesMax} are allowed`,
-  );
+  checkKeySize(key);
+  return byteStringOf(key);
 }
 
 /** A nested transaction may have as much as the longest list around it leaves of `listMax`. */
@@ -141,8 +139,8 @@ const relations: Readonly<Record<number, number>> = {
 /** The comparisons of the store that all hold when this one does. */
 function comparesOf(compare: pb.ICompare): Compare[] {
   const key = keyOf(compare.key);
-  const { hi } = boundsOf(key, compare.rangeEnd);
-  const end = compare.rangeEnd?.length ? bytesOf(hi ?? byteStringOf(noBytes)) : null;
+  const range = keysOf(key, compare.rangeEnd);
+  const end = compare.rangeEnd?.length ? bytesOf(range.end ?? byteStringOf(noBytes)) : null;
   const relation = relations[compare.result ?? 0];
   if (relation === undefined) throw unknownComparison();
   const ofNumber = (target: 'version' | 'createRevision' | 'modRevision'): Compare[] => {
@@ -174,7 +172,7 @@ function comparesOf(compare: pb.ICompare): Compare[] {
 
 interface Writes {
   readonly set: ByteString[];
-  readonly deleted: KeyBounds[];
+  readonly deleted: KeyRange[];
 }
 
 /** What an operation may write. @throws if a key that it sets could be written by it once more. */
@@ -183,9 +181,9 @@ function writesOf(operation: TransactionOperation): Writes {
     case 'set':
       return { set: [operation.key], deleted: [] };
     case 'delete':
-      return { set: [], deleted: [boundsOfKey(operation.key)] };
+      return { set: [], deleted: [rangeOfKey(operation.key)] };
     case 'deleteRange':
-      return { set: [], deleted: [{ lo: operation.start, hi: operation.end }] };
+      return { set: [], deleted: [operation] };
     case 'txn': {
       const [one, other] = [writesOfAll(operation.success), writesOfAll(operation.failure)];
       return { set: one.set.concat(other.set), deleted: one.deleted.concat(other.deleted) };
@@ -199,7 +197,7 @@ function writesOfAll(operations: readonly TransactionOperation[]): Writes {
   const all: Writes = { set: [], deleted: [] };
   const set = new Set<ByteString>();
   const deletesSet = (one: Writes, other: Writes): boolean =>
-    one.deleted.some((bounds) => other.set.some((key) => contains(bounds, key)));
+    one.deleted.some((range) => other.set.some((key) => contains(range, key)));
   for (const writes of operations.map(writesOf)) {
     if (
       writes.set.some((key) => set.has(key)) ||

@@ -1,4 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import type { TransactionResult } from '../../kv/command.ts';
 import type { Item, ItemEntry } from '../../kv/items.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
 import type { Slices } from '../../pacer/pacer.ts';
@@ -10,32 +11,35 @@ const limits = {
   unsortedMax: 1024,
 } as const;
 
+export type RangeResult = Extract<TransactionResult, { type: 'range' }>;
+
 export interface Selection {
   readonly entries: readonly ItemEntry[];
   /** Whether the limit has left some out. */
   readonly more: boolean;
-  /** Of the whole range, whatever filters and limit leave of it. */
+  /** The keys of the whole range, whatever filters and limit leave of it. */
   readonly count: number;
 }
 
 /** Filters, sorts and limits the entries of a range, with pauses for other calls. Each pause tells how many are held. */
 export async function select(
   request: pb.IRangeRequest,
-  range: Iterable<ItemEntry>,
+  range: RangeResult,
   slices: Slices,
   paused: (held: number) => Promise<void> | void,
 ): Promise<Selection> {
+  const count = range.count();
+  if (request.countOnly) return { entries: [], more: false, count };
   const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
   const order = orderOf(request);
   let entries: ItemEntry[] = [];
-  let count = 0;
   let passed = 0;
-  for (const entry of range) {
-    count += 1;
+  for (const entry of range.entries) {
     if (slices.isOver()) await Promise.all([slices.next('call'), paused(entries.length)]);
     if (!passes(request, entry[1])) continue;
     passed += 1;
-    if (order !== undefined || passed <= limit) entries.push(entry);
+    if (order === undefined && passed > limit) break;
+    entries.push(entry);
     if (entries.length > 2 * limit + limits.unsortedMax)
       entries = entries.sort(order).slice(0, limit);
   }
@@ -45,7 +49,6 @@ export async function select(
 
 function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item): boolean {
   return (
-    !request.countOnly &&
     modRevision >= (request.minModRevision ?? 0) &&
     modRevision <= (request.maxModRevision || modRevision) &&
     createRevision >= (request.minCreateRevision ?? 0) &&

@@ -6,7 +6,7 @@ import type { Item, ItemEntry } from '../../kv/items.ts';
 import type { Pacer, Slices } from '../../pacer/pacer.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
 import type { ResponseRoom } from './large-responses.ts';
-import { type Selection, select } from './range.ts';
+import { type RangeResult, type Selection, select } from './range.ts';
 
 // A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
 // that follow each other as one. The gateway needs the keys in one run, with no other field between them.
@@ -96,7 +96,7 @@ export class ResponseEncoder {
       }
       case 'range': {
         const range = request.requestRange ?? {};
-        const { entries, more, count } = await this.#select(range, result.entries);
+        const { entries, more, count } = await this.#select(range, result);
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
         return this.#withKeys(head, keyTags.kvs, partsOf(entries, range));
       }
@@ -150,8 +150,8 @@ export class ResponseEncoder {
     return Buffer.concat(encoded);
   }
 
-  #select(request: pb.IRangeRequest, entries: Iterable<ItemEntry>): Promise<Selection> {
-    return select(request, entries, this.#slices, (held) =>
+  #select(request: pb.IRangeRequest, range: RangeResult): Promise<Selection> {
+    return select(request, range, this.#slices, (held) =>
       this.#room.expect(held * limits.entryBytes),
     );
   }

@@ -15,10 +15,10 @@ const sectorBytes = 512;
  * depends on their size, and they are too many to keep.
  */
 export async function sendSnapshot(
-  { node, reads }: EtcdContext,
+  { node, store }: EtcdContext,
   stream: ResponseStream<pb.ISnapshotResponse>,
 ): Promise<void> {
-  await reads.barrier();
+  await store.reads.barrier();
   const view = node.view();
   const { appliedIndex: index, revision, keys } = view;
   const origin = {

@@ -2,18 +2,19 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
-import { isEmpty, type KeyBounds } from '../access/key-bounds.ts';
-import type { Policy } from '../access/policy.ts';
+import { isEmpty } from '../../kv/key-range.ts';
+import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
 import { checkContents } from '../refusals.ts';
+import { invalid } from '../store/store-limits.ts';
+import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
 import { isCompacted, noRevision, wordsOf } from './errors.ts';
-import { beginUse, checkUse, readOf, usesKeys } from './key-access.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
-import { boundsOf, keyOf } from './operations.ts';
+import { keyOf, keysOf } from './operations.ts';
 import { eventEncoder, fragmentsOf, UnfinishedResponse } from './watch-responses.ts';
 
 const limits = {
@@ -48,7 +49,7 @@ interface OpenWatch {
   readonly id: bigint;
   readonly request: pb.IWatchCreateRequest;
   readonly watch: Watch;
-  readonly place: Disposable;
+  readonly permit: WatchPermit;
   readonly encode: (batch: EventBatch) => Buffer;
   quietTicks: number;
   /** The revision from which the client would go on at another node. */
@@ -62,8 +63,6 @@ class WatchStream {
   readonly #stream: ResponseStream<Uint8Array>;
   readonly #open = new Map<bigint, OpenWatch>();
   readonly #ended = Promise.withResolvers<void>();
-  /** All open watches are allowed by this one. */
-  #policy: Policy | undefined;
   #unfinished: UnfinishedResponse | undefined;
   #nextId = 0n;
   #owesProgress = false;
@@ -107,7 +106,6 @@ class WatchStream {
       const present = asksForPresent ? await member.presentRevision() : 0;
       await this.#stream.room();
       if (this.#isEnded) return;
-      this.#recheck();
       if (createRequest) this.#create(createRequest, Math.max(present, node.revision));
       else if (cancelRequest) this.#cancel(cancelRequest.watchId ?? 0n, {});
       else if (progressRequest) this.#owesProgress = true;
@@ -119,7 +117,7 @@ class WatchStream {
 
   #create(request: pb.IWatchCreateRequest, present: number): void {
     try {
-      const open = this.#openWatch(request, this.#checkedBounds(request), present);
+      const open = this.#openWatch(request, this.#permit(request), present);
       this.#open.set(open.id, open);
       this.#send({ header: this.#context.member.header(present), watchId: open.id, created: true });
     } catch (error) {
@@ -128,30 +126,25 @@ class WatchStream {
     }
   }
 
-  #checkedBounds({ key, rangeEnd, startRevision, watchId }: pb.IWatchCreateRequest): KeyBounds {
-    const bounds = boundsOf(keyOf(key?.length ? key : Buffer.of(0)), rangeEnd);
+  #permit({ key, rangeEnd, startRevision, watchId }: pb.IWatchCreateRequest): WatchPermit {
+    const range = keysOf(keyOf(key?.length ? key : Buffer.of(0)), rangeEnd);
     if ((startRevision ?? 0) < 0) throw noRevision('compacted');
-    beginUse(this.#context, this.#call, readOf('watch', bounds));
-    if (isEmpty(bounds)) throw new MokvError('INVALID_ARGUMENT', 'mvcc: watcher range is empty');
-    if (watchId && this.#open.has(watchId)) {
-      throw new MokvError(
-        'INVALID_ARGUMENT',
-        'mvcc: duplicate watch ID provided on the WatchStream',
-      );
-    }
-    return bounds;
+    if (isEmpty(range)) throw invalid('mvcc: watcher range is empty');
+    if (watchId && this.#open.has(watchId))
+      throw invalid('mvcc: duplicate watch ID provided on the WatchStream');
+    return this.#context.store.watch(this.#call, range, 'refuse');
   }
 
-  #openWatch(request: pb.IWatchCreateRequest, bounds: KeyBounds, present: number): OpenWatch {
-    const { watches, watchHub } = this.#context;
+  #openWatch(request: pb.IWatchCreateRequest, permit: WatchPermit, present: number): OpenWatch {
+    const { store } = this.#context;
     const open: OpenWatch = {
       request,
-      place: watches.take(this.#call.user),
+      permit,
       id: request.watchId || this.#freeId(),
       encode: eventEncoder(request),
       quietTicks: 0,
       knownRevision: request.startRevision || present,
-      watch: watchHub.open(bounds, request.startRevision || present + 1, {
+      watch: store.watchHub.open(permit.right.range, request.startRevision || present + 1, {
         room: () => (this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room()),
         isStalled: () => this.#stream.isStalled(),
         send: (batch) => this.#deliver(open, batch),
@@ -170,7 +163,7 @@ class WatchStream {
   }
 
   #deliver(open: OpenWatch, batch: EventBatch): void {
-    this.#recheck();
+    this.#recheck(open);
     if (!this.#open.has(open.id)) return;
     const piece = open.encode(batch);
     if (batch.isPartial) {
@@ -222,7 +215,7 @@ class WatchStream {
 
   #close(open: OpenWatch): void {
     open.watch[Symbol.dispose]();
-    open.place[Symbol.dispose]();
+    open.permit[Symbol.dispose]();
     this.#dropUnfinished(open);
     this.#open.delete(open.id);
   }
@@ -236,7 +229,7 @@ class WatchStream {
   #payProgress(): void {
     if (!this.#owesProgress) return;
     for (const { watch } of this.#open.values()) if (watch.isDue) return;
-    if (!this.#context.watchHub.mayTellProgress) return;
+    if (!this.#context.store.watchHub.mayTellProgress) return;
     this.#owesProgress = false;
     this.#sendProgress();
   }
@@ -250,20 +243,24 @@ class WatchStream {
 
   /** Progress that nobody asked for is a lesser surprise than a watch that is compacted at the next node. */
   #handOver(): void {
-    const { node, watchHub } = this.#context;
+    const { node, store } = this.#context;
     // A leader that stops has just handed over, and may not know the next one yet.
     if (node.currency.isOutOfTouch || node.isOutvoted) return;
-    if ([...this.#open.values()].some(({ knownRevision }) => watchHub.needsProgress(knownRevision)))
+    if (
+      [...this.#open.values()].some(({ knownRevision }) =>
+        store.watchHub.needsProgress(knownRevision),
+      )
+    )
       this.#sendProgress();
   }
 
   #tick(): void {
-    const { member, watchHub } = this.#context;
+    const { member, store } = this.#context;
     try {
-      const end = watchHub.endOfWatches();
+      const end = store.watchHub.endOfWatches();
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);
-      this.#recheck();
+      for (const open of this.#open.values()) this.#recheck(open);
     } catch (error) {
       this.#ended.reject(error);
       return;
@@ -273,28 +270,25 @@ class WatchStream {
   }
 
   #notifyQuiet(): void {
-    const { node, watchHub } = this.#context;
-    const mayTell = watchHub.mayTellProgress && this.#stream.isReady;
+    const { node, store } = this.#context;
+    const mayTell = store.watchHub.mayTellProgress && this.#stream.isReady;
     for (const [watchId, open] of this.#open) {
       open.quietTicks += 1;
       if (!(open.request.progressNotify && mayTell && open.watch.isAtPresent)) continue;
       const isTime = open.quietTicks % limits.progressTicks === 0;
-      if (!(isTime || watchHub.needsProgress(open.knownRevision))) continue;
+      if (!(isTime || store.watchHub.needsProgress(open.knownRevision))) continue;
       this.#send({ watchId });
       open.knownRevision = node.revision;
     }
   }
 
-  #recheck(): void {
-    const { policy } = this.#context.authorization;
-    if (policy === this.#policy) return;
-    this.#policy = policy;
-    for (const [id, { watch }] of this.#open) {
-      try {
-        checkUse(this.#context, this.#call.user, readOf('watch', watch.bounds));
-      } catch (error) {
-        this.#cancel(id, { cancelReason: reasonOf(error) });
-      }
+  /** Cancels the watch if its user has lost the right to it. */
+  #recheck({ id, permit }: OpenWatch): void {
+    try {
+      permit.right.check();
+    } catch (error) {
+      permit.failed(error);
+      this.#cancel(id, { cancelReason: reasonOf(error) });
     }
   }
 

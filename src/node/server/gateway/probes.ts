@@ -4,14 +4,13 @@ import { type Metrics, processMetrics } from '../../observability/metrics.ts';
 import { lagText } from '../../observability/progress-alarms.ts';
 import type { Readiness } from '../../observability/readiness.ts';
 import { serverOfMember } from '../etcd/cluster-service.ts';
-import { corruptMembers, isFull, type MaintenanceContext } from '../etcd/maintenance-service.ts';
+import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-service.ts';
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import { type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
 
-export interface ProbeOptions
-  extends Pick<MaintenanceContext, 'node' | 'reads' | 'limits' | 'alarms'> {
+export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
   readonly metrics: Pick<Metrics, 'registry'>;
   /** Why the node has failed, in one line; undefined while it works. */
@@ -99,7 +98,7 @@ async function illnessOf(
   options: ProbeOptions,
   query: URLSearchParams,
 ): Promise<string | undefined> {
-  if (isFull(options) && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
+  if (options.store.isFull && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
   if (mayBeCorrupt(options) && !query.has('exclude', 'CORRUPT')) return 'ALARM CORRUPT';
   const isLocal = query.get('serializable') === 'true';
   if (!isLocal && options.node.leader === undefined) return 'RAFT NO LEADER';
@@ -113,10 +112,10 @@ function mayBeCorrupt(options: ProbeOptions): boolean {
 }
 
 /** A node that is behind says so at once. Its read could wait for long. */
-function failureToRead({ node, reads }: ProbeOptions): Promise<string | undefined> | string {
+function failureToRead({ node, store }: ProbeOptions): Promise<string | undefined> | string {
   const { raft } = node.status();
   if (raft.lagMs !== undefined && !raft.isCurrent) return `behind: ${lagText(raft)}`;
-  return reads.barrier().then(() => undefined, messageOf);
+  return store.reads.barrier().then(() => undefined, messageOf);
 }
 
 /** The path may name one check, and the query exclude some. */

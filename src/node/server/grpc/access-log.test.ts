@@ -58,8 +58,12 @@ describe('accessLog', () => {
 it('tells who was denied which method, and not the name of the key', () => {
   const journal = new Journal(() => 1);
   denialJournal(journal)({
-    ...{ method: '/api.KV/Get', user: 'anna', peer: '127.0.0.1:4242', durationMs: 1 },
-    ...{ code: status.PERMISSION_DENIED, key: 'secret/a' },
+    method: '/api.KV/Get',
+    user: 'anna',
+    peer: '127.0.0.1:4242',
+    durationMs: 1,
+    code: status.PERMISSION_DENIED,
+    key: 'secret/a',
     error: permissionDenied('anna', 'consume', 'secret/a'),
   });
   const events = journal.after(0);

@@ -9,11 +9,9 @@ import { notLeader } from '../../../shared/leader-errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { AuthContext, Authentication } from '../access/authentication.ts';
 import { type Authorization, noKeyAllowed, permissionDenied } from '../access/authorization.ts';
-import type { Policy } from '../access/policy.ts';
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
-import { checkKeySize } from '../mokv/command-of-request.ts';
 import type { LastingKind } from './lasting-calls.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { UserMemory } from './per-user-limits.ts';
@@ -23,23 +21,17 @@ const electionMs = 4000;
 
 /** The rights that a method demands of its caller. */
 export type Requirement<Request> =
+  /** The rights depend on the keys of the request, and the store service checks them. */
   | {
-      readonly type: 'key';
-      readonly action: KeyAction;
-      readonly keyOf: (request: Request) => string;
-    }
-  /** The rights depend on the request. `check` throws when the user lacks one or the request is invalid. */
-  | {
-      readonly type: 'asked';
+      readonly type: 'keys';
       /** The key of a request that has only one. */
-      readonly keyOf?: (request: Request) => string | null | undefined;
-      readonly check: (request: Request, user: string, policy: Policy) => void;
+      readonly keyOf?: (request: Request) => string | undefined;
     }
   | UserRequirement;
 
 /** Requirements that can be checked before the request has arrived. */
 export type UserRequirement =
-  /** The user needs one of these rights on at least one key. The method checks each key itself. */
+  /** The user needs one of these rights on at least one key. The store service checks each key. */
   | { readonly type: 'someKey'; readonly actions: readonly [KeyAction, ...KeyAction[]] }
   /** The user needs one of these rights on the cluster. A denial names the first of them. */
   | { readonly type: 'cluster'; readonly actions: readonly [ClusterAction, ...ClusterAction[]] }
@@ -129,7 +121,7 @@ export class CallContext {
     return this.#call.getPeer();
   }
 
-  get caller(): AuditedCaller {
+  get identity(): AuditedCaller {
     const auth = this.#call.getAuthContext();
     return auth.forwarded ?? { user: this.#user, peer: this.peer, auth };
   }
@@ -180,11 +172,6 @@ export class CallContext {
     this.#call.countAsLasting?.(this.user, kind);
   }
 
-  /** @throws NOT_LEADER if the caller finds the leader itself. */
-  referToLeader(): void {
-    if (this.#findsLeader) throw notLeader(this.#gate.node.leader);
-  }
-
   /** Returns false if so many responses wait for this user that no large one should be added. */
   makeRoom(): boolean {
     return this.#call.memory?.makeRoom() !== false;
@@ -196,34 +183,28 @@ export class CallContext {
   }
 
   /**
-   * Checks the caller, the expected cluster, the request, the rights and the deadline, in this order. No error
-   * reveals anything about the store before the rights are checked.
+   * Checks the caller, the expected cluster, the request, the rights and the deadline, in this order. None of the
+   * errors reveals anything about the store. A read at a node that is held up is refused with NOT_LEADER, if its caller
+   * finds the leader itself.
    */
-  admit<Request>(requirement: Requirement<Request>, request: Request | MokvError): Request {
+  admit<Request>(
+    requirement: Requirement<Request>,
+    request: Request | MokvError,
+    isHeldUp = false,
+  ): Request {
     const user = this.#authenticate(requirement.type);
     if (request instanceof MokvError) throw request;
-    switch (requirement.type) {
-      case 'key':
-        this.#checkKey(user, requirement.action, requirement.keyOf(request));
-        break;
-      case 'asked':
-        this.#key = requirement.keyOf?.(request) ?? undefined;
-        requirement.check(request, user, this.#gate.authorization.policy);
-        break;
-      default:
-        checkUser(this.#gate, user, requirement);
-    }
+    if (requirement.type === 'keys') this.#key = requirement.keyOf?.(request);
+    else checkUser(this.#gate, user, requirement);
     this.#checkDeadline();
     this.checkLeader();
+    if (isHeldUp && this.#findsLeader) throw notLeader(this.#gate.node.leader);
     this.#isAdmitted = true;
     return request;
   }
 
   admitUser(requirement: UserRequirement): void {
-    checkUser(this.#gate, this.#authenticate(requirement.type), requirement);
-    this.#checkDeadline();
-    this.checkLeader();
-    this.#isAdmitted = true;
+    this.admit(requirement, undefined);
   }
 
   succeeded(): void {
@@ -249,14 +230,6 @@ export class CallContext {
     this.#user = this.#gate.authentication.userOf(this.#call);
     checkCluster(this.#gate.node, this.#call, subject);
     return this.#user;
-  }
-
-  #checkKey(user: string, action: KeyAction, key: string): void {
-    this.#key = key;
-    if (!this.#gate.authorization.policy.mayKey(user, action, key)) {
-      throw permissionDenied(user, action, key);
-    }
-    checkKeySize(key);
   }
 
   #checkDeadline(): void {
@@ -313,7 +286,7 @@ function checkCluster(
         metadata: { reason: clusterReasons.other, cluster_id: clusterId },
       },
     );
-  } else if (subject === 'key' || subject === 'asked' || subject === 'someKey') {
+  } else if (subject === 'keys' || subject === 'someKey') {
     // Only a node that is joining or was just bootstrapped does not know the id of its cluster.
     throw new MokvError('UNAVAILABLE', `${id} does not know yet which cluster it belongs to`, {
       metadata: { reason: clusterReasons.none },

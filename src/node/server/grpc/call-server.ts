@@ -123,8 +123,12 @@ export class CallServer {
     }
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const connection: Connection = {
-      ...{ peer, auth, memory: this.#memoryOf(auth, socket) },
-      ...{ lastingCalls: undefined, abandonedCalls: 0, endless: new Set() },
+      peer,
+      auth,
+      memory: this.#memoryOf(auth, socket),
+      lastingCalls: undefined,
+      abandonedCalls: 0,
+      endless: new Set(),
     };
     const served =
       protocol === 'h2'

@@ -9,7 +9,7 @@ import { kvMethods } from '../etcd/kv-service.ts';
 import { leaseMethods } from '../etcd/lease-service.ts';
 import { lockMethods } from '../etcd/lock-service.ts';
 import { watchMethod } from '../etcd/watch-service.ts';
-import type { ServiceLimits } from './per-user-limits.ts';
+import type { ServiceLimits } from '../store/store-limits.ts';
 
 const key = Buffer.from('k');
 const policy = 'p, app, *, consume\np, app, *, produce\np, other, *, consume\n';

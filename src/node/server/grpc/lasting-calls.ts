@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { Http2Socket } from '../../http2/http2-socket.ts';
 import { initialStreamsMax } from '../../http2/stream-limit.ts';
-import type { ServiceLimits } from './per-user-limits.ts';
+import type { ServiceLimits } from '../store/store-limits.ts';
 
 const limits = {
   /** The streams of a connection that lasting calls leave to brief ones. */

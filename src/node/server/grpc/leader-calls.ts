@@ -63,7 +63,7 @@ export function isLeader({ id, leader }: Leadership): boolean {
 }
 
 interface LeaderCallOptions {
-  readonly caller: AuditedCaller;
+  readonly identity: AuditedCaller;
   /** Unix milliseconds. */
   readonly deadline?: number;
   readonly repeatsItself?: boolean;
@@ -84,7 +84,7 @@ export async function callLeader<RequestShape, Request, ResponseShape, Response>
   const ending = await leaderCalls.execute({
     method: method.path,
     request: method.requestSerialize(request),
-    caller: options.caller,
+    caller: options.identity,
     deadline: options.deadline ?? Number.POSITIVE_INFINITY,
     repeatsItself: options.repeatsItself,
     isCancelled: () => options.cancelled ?? false,

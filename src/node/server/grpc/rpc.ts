@@ -30,10 +30,10 @@ export function servicesOf(rpcs: readonly Pick<Rpc, 'path'>[]): string[] {
 /** The rights that a method needs, and what the audit log records of its calls. */
 interface RpcRules {
   readonly requires: Requirement<never>;
-  readonly audit?: AuditRule<never, never> | undefined;
+  readonly audit?: AuditRule<never> | undefined;
 }
 
-type ServedMethod<Request, Response> = Pick<
+export type ServedMethod<Request, Response> = Pick<
   Method<never, Request, Response, unknown>,
   'path' | 'requestDeserialize' | 'responseSerialize'
 > &
@@ -45,7 +45,7 @@ export type ServedCall = Pick<
   | 'method'
   | 'user'
   | 'peer'
-  | 'caller'
+  | 'identity'
   | 'auditDetail'
   | 'cancelled'
   | 'checkLeader'
@@ -60,7 +60,7 @@ export type ServedCall = Pick<
 interface UnaryRpc<Request, Response> {
   readonly method: ServedMethod<Request, Response>;
   readonly requires: Requirement<Request>;
-  readonly audit?: AuditRule<Request, Response>;
+  readonly audit?: AuditRule<Request>;
   /**
    * `true`: only the leader can do it. `ifNeeded`: every node can that reaches a leader. On another node, a call of a
    * client that does not look for the leader itself is passed on as it arrived, and the leader decides on the rights.
@@ -78,7 +78,9 @@ interface UnaryRpc<Request, Response> {
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
   const { method, requires, audit: rule } = rpc;
   return {
-    ...{ path: method.path, requires, audit: rule },
+    path: method.path,
+    requires,
+    audit: rule,
     register: (server, gate) => {
       const served = servedUnary(gate, rpc);
       server.register(method.path, served.codec, {
@@ -92,7 +94,7 @@ export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc 
 interface ServerStreamRpc<Request, Response> {
   readonly method: ServedMethod<Request, Response>;
   readonly requires: Requirement<Request>;
-  readonly audit?: AuditRule<Request, undefined>;
+  readonly audit?: AuditRule<Request>;
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
   /** As for a unary method. A stream is not passed on, so only a caller that finds the leader itself is sent there. */
@@ -110,7 +112,9 @@ interface ServerStreamRpc<Request, Response> {
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
   const { method, requires, audit: rule } = rpc;
   return {
-    ...{ path: method.path, requires, audit: rule },
+    path: method.path,
+    requires,
+    audit: rule,
     register: (server, gate) => {
       const audit = callAudit(gate.audit, method.path, rule);
       server.register(method.path, codecOf(method), {
@@ -125,7 +129,7 @@ export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Re
 interface ClientStreamRpc<Request, Response> {
   readonly method: ServedMethod<Request, Response>;
   readonly requires: UserRequirement;
-  readonly audit?: AuditRule<Request, Response>;
+  readonly audit?: AuditRule<Request>;
   /**
    * Must check the rights for each request. The caller can send requests no faster than they are taken from
    * `requests`.
@@ -137,7 +141,9 @@ interface ClientStreamRpc<Request, Response> {
 export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Response>): Rpc {
   const { method, requires, audit: rule } = rpc;
   return {
-    ...{ path: method.path, requires, audit: rule },
+    path: method.path,
+    requires,
+    audit: rule,
     register: (server, gate) => {
       const audit = callAudit(gate.audit, method.path, rule);
       server.register(method.path, codecOf(method), {
@@ -151,7 +157,7 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
 interface BidiStreamRpc<Request, Response> {
   readonly method: ServedMethod<Request, Response>;
   readonly requires: UserRequirement;
-  readonly audit?: AuditRule<Request, undefined>;
+  readonly audit?: AuditRule<Request>;
   /** The responses go on after the last request, so the server ends the call when the node stops. */
   readonly isEndless?: true;
   /** Like `handle` of a client stream. Resolves when everything has been written. */
@@ -167,7 +173,9 @@ interface BidiStreamRpc<Request, Response> {
 export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Response>): Rpc {
   const { method, requires, audit: rule } = rpc;
   return {
-    ...{ path: method.path, requires, audit: rule },
+    path: method.path,
+    requires,
+    audit: rule,
     register: (server, gate) => {
       const audit = callAudit(gate.audit, method.path, rule);
       server.register(method.path, codecOf(method), {
@@ -236,11 +244,10 @@ async function serveUnary<Request, Response>(
   if (isRead && codec.isHeavy?.(message)) await gate.node.pacer.heavyStep(context.peer);
   const isHeldUp = gate.node.isHeldUp && holdsOf(rpc.awaitsLog, codec, message);
   const isElsewhere = isHeldUp || (!isLeader(gate.node) && holdsOf(rpc.onLeader, codec, message));
-  if (isElsewhere && (await isForwarded({ context, call, message, relay, isHeldUp }))) return;
+  if (isElsewhere && (await tryToForward({ context, call, message, relay, isHeldUp }))) return;
   const received = isRead ? codec.deserialize(message) : message;
   try {
-    const request = context.admit(rpc.requires, received);
-    if (isHeldUp) context.referToLeader();
+    const request = context.admit(rpc.requires, received, isHeldUp);
     const response = await rpc.handle(request, context.user, context);
     call.sendOnly(codec.serialize(response));
     context.succeeded();
@@ -248,7 +255,7 @@ async function serveUnary<Request, Response>(
   } catch (error) {
     // Leadership has moved since the call arrived.
     const hasMoved = rpc.onLeader && isForLeader(error);
-    if (hasMoved && (await isForwarded({ context, call, message, relay }))) return;
+    if (hasMoved && (await tryToForward({ context, call, message, relay }))) return;
     call.sendStatus(context.failed(error));
     audit?.(context, received, { error });
   }
@@ -278,7 +285,7 @@ interface ForwardedExchange {
 }
 
 /** Answers the call with what the leader says. Returns false if it is not passed on, or the leader takes none. */
-async function isForwarded(exchange: ForwardedExchange): Promise<boolean> {
+async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
   const { context, call, message, relay } = exchange;
   const { leaderCalls } = context;
   if (leaderCalls === undefined) return false;
@@ -288,7 +295,7 @@ async function isForwarded(exchange: ForwardedExchange): Promise<boolean> {
     const ending = await leaderCalls.execute({
       method: context.method,
       request: message,
-      caller: context.caller,
+      caller: context.identity,
       deadline: call.getDeadline(),
       repeatsItself: context.repeatsItself,
       isCancelled: () => call.cancelled,
@@ -319,7 +326,7 @@ async function isForwarded(exchange: ForwardedExchange): Promise<boolean> {
 interface StreamExchange<Request, Response> {
   readonly call: StreamingCall<Request, Response>;
   readonly received: Request | MokvError;
-  readonly audit: CallAudit<Request, undefined> | undefined;
+  readonly audit: CallAudit<Request> | undefined;
 }
 
 async function serveStream<Request, Response>(
@@ -329,8 +336,9 @@ async function serveStream<Request, Response>(
 ): Promise<void> {
   const context = new CallContext(gate, rpc.method.path, call);
   try {
-    const request = context.admit(rpc.requires, received);
-    if (gate.node.isHeldUp && rpc.awaitsLog?.(request)) context.referToLeader();
+    const isHeldUp =
+      gate.node.isHeldUp && !(received instanceof MokvError) && rpc.awaitsLog?.(received);
+    const request = context.admit(rpc.requires, received, isHeldUp);
     if (rpc.isEndless) context.countAsLasting('watch');
     // An endless stream may last for days, so it is recorded when it begins.
     if (rpc.isEndless) audit?.(context, received, {});
@@ -347,7 +355,7 @@ async function serveStream<Request, Response>(
 interface ClientStreamExchange<Request, Response> {
   readonly call: StreamingCall<Request, Response>;
   readonly answer: Answer<Response>;
-  readonly audit: CallAudit<Request, Response> | undefined;
+  readonly audit: CallAudit<Request> | undefined;
 }
 
 async function serveClientStream<Request, Response>(
@@ -372,7 +380,7 @@ async function serveBidiStream<Request, Response>(
   gate: Gate,
   rpc: BidiStreamRpc<Request, Response>,
   call: StreamingCall<Request, Response>,
-  audit: CallAudit<Request, undefined> | undefined,
+  audit: CallAudit<Request> | undefined,
 ): Promise<void> {
   const context = new CallContext(gate, rpc.method.path, call);
   try {

@@ -1,93 +1,40 @@
-import { type api, mokv } from '../../../api/gen/messages.js';
+import { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
 import type {
-  Command,
   DeleteRangeWrite,
   DeleteWrite,
-  RequestKey,
   SetWrite,
   TouchWrite,
   Transaction,
   TransactionOperation,
   Write,
 } from '../../kv/command.ts';
-import { type Compare, type Condition, compareHolds, conditionHolds } from '../../kv/condition.ts';
-import { boundsOf } from '../access/key-bounds.ts';
+import { type Compare, compareHolds } from '../../kv/condition.ts';
+import { namedRange } from '../store/key-uses.ts';
+import { commandFor } from '../store/sessions.ts';
+import { checkValueSize, invalid } from '../store/store-limits.ts';
+import { type Consistency, isLinearizable } from '../store/store-reads.ts';
+import type { KeyCommand } from '../store/store-service.ts';
 
-// Checks what a caller asks for, and makes the command of it that goes to the log. All functions here throw
-// INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for what is too large.
-
-const limits = {
-  /** Ten years of 365 days. */
-  ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
-  clientNameBytesMax: 64,
-} as const;
+// Makes the operations of the store of mokv's messages. The store service checks rights and sizes. What only these
+// messages can get wrong is refused here, with INVALID_ARGUMENT.
 
 const { Relation } = mokv.v1.Compare;
 const noBytes = new Uint8Array(0);
 
 type Mutable<Part> = { -readonly [Name in keyof Part]: Part[Name] };
 
-/** The write as a command, with the request that it answers when the caller, a user, named one. */
-export function commandFor<Change extends Command>(
-  requests: RequestKeys | string,
-  requestId: api.IRequestId | null | undefined,
-  change: Change,
-): Change {
-  if (!requestId) return change;
-  const keys = typeof requests === 'string' ? new RequestKeys(requests) : requests;
-  return { ...change, request: keys.of(requestId) };
-}
-
-/** The keys under which the state machine remembers the requests of one user. */
-export class RequestKeys {
-  readonly #user: string;
-  #client: string | undefined;
-  #owned = '' as ByteString;
-
-  constructor(user: string) {
-    this.#user = user;
-  }
-
-  of({ client, sequence, firstOpen }: api.IRequestId): RequestKey {
-    const owned = this.#ownedBy(client ?? '');
-    if (!sequence) throw invalid('the sequence of a request id starts at 1');
-    if (firstOpen && firstOpen > sequence) {
-      throw invalid('first_open of a request id is above its sequence');
-    }
-    return { client: owned, sequence, firstOpen: firstOpen ?? 0 };
-  }
-
-  /** No name of a user holds a NUL, so the ids of two users always differ. */
-  #ownedBy(client: string): ByteString {
-    if (client === this.#client) return this.#owned;
-    const bytes = Buffer.byteLength(client, 'utf8');
-    if (bytes === 0 || bytes > limits.clientNameBytesMax) {
-      throw invalid(
-        `the client of a request id has ${bytes} bytes, 1 to ${limits.clientNameBytesMax} are allowed`,
-      );
-    }
-    this.#client = client;
-    this.#owned = byteStringOfText(`${this.#user}\0${client}`);
-    return this.#owned;
-  }
-}
-
 export function setWriteOf(request: api.ISetRequest): SetWrite {
   const { value, condition, ttlMs, keepTtl, leaseId, returnPrevious } = request;
-  checkValueSize(value ?? noBytes);
-  if (keepTtl && (ttlMs || leaseId)) {
-    throw invalid('keep_ttl goes with neither ttl_ms nor lease_id');
-  }
   const write: Mutable<SetWrite> = {
     type: 'set',
     key: keyOf(request.key),
     value: value ?? noBytes,
   };
-  if (condition) write.condition = checkedCondition(condition);
-  if (ttlMs) write.ttlMs = checkedTtl(ttlMs);
+  if (condition) write.condition = condition;
+  if (ttlMs) write.ttlMs = ttlMs;
   if (keepTtl) write.keepTtl = keepTtl;
   if (leaseId) write.leaseId = leaseId;
   if (returnPrevious) write.returnPrevious = returnPrevious;
@@ -99,7 +46,7 @@ export function deleteWriteOf(request: api.IDeleteRequest): DeleteWrite {
   return {
     type: 'delete',
     key: keyOf(key),
-    ...(condition ? { condition: checkedCondition(condition) } : undefined),
+    ...(condition ? { condition } : undefined),
     ...(returnPrevious ? { returnPrevious } : undefined),
   };
 }
@@ -108,23 +55,43 @@ export function touchWriteOf({ key, ttlMs, condition }: mokv.v1.ITouchRequest): 
   return {
     type: 'touch',
     key: keyOf(key),
-    ttlMs: checkedTtl(ttlMs ?? 0),
-    ...(condition ? { condition: checkedCondition(condition) } : undefined),
+    ttlMs: ttlMs ?? 0,
+    ...(condition ? { condition } : undefined),
   };
 }
 
-/** A request without bounds deletes every key. */
+/** A request without a range deletes every key. */
 export function deleteRangeWriteOf({ range }: mokv.v1.IDeleteRangeRequest): DeleteRangeWrite {
-  const { lo, hi } = boundsOf(range);
-  return { type: 'deleteRange', start: lo, end: hi };
+  return { type: 'deleteRange', ...namedRange(range) };
 }
 
 /** The write of an operation of any kind; undefined when it has none, or a transaction. */
-export function writeOf(operation: mokv.v1.IOperation): Write | undefined {
+function writeOf(operation: mokv.v1.IOperation): Write | undefined {
   if (operation.set) return setWriteOf(operation.set);
   if (operation.delete) return deleteWriteOf(operation.delete);
   if (operation.touch) return touchWriteOf(operation.touch);
   return operation.deleteRange ? deleteRangeWriteOf(operation.deleteRange) : undefined;
+}
+
+/** The command for an operation of a batch or a pipeline that is no get. */
+export function commandOf(user: string, operation: mokv.v1.IOperation): KeyCommand {
+  const { set, delete: deletion, touch, deleteRange, txn } = operation;
+  if (deleteRange?.dryRun) throw invalid('dry_run goes with DeleteRange alone');
+  const change = writeOf(operation) ?? (txn && transactionOf(txn));
+  if (!change) throw invalid('an operation of no known kind');
+  return commandFor(user, (set ?? deletion ?? touch ?? deleteRange ?? txn)?.requestId, change);
+}
+
+/** The fields by which a request says which state it reads. */
+type ReadRequest = Pick<api.IGetRequest, 'consistency' | 'maxLagMs' | 'revision'>;
+
+export function consistencyOf({ consistency, maxLagMs, revision }: ReadRequest): Consistency {
+  const isStale = consistency === api.Consistency.CONSISTENCY_STALE;
+  return { isStale, maxLagMs: maxLagMs ?? 0, revision: revision ?? 0 };
+}
+
+export function isPlainRead(request: ReadRequest): boolean {
+  return isLinearizable(consistencyOf(request));
 }
 
 export function transactionOf(request: mokv.v1.ITxnRequest): Transaction {
@@ -143,39 +110,7 @@ export function transactionOf(request: mokv.v1.ITxnRequest): Transaction {
 }
 
 export function keyOf(key: string | null | undefined): ByteString {
-  checkKeySize(key ?? '');
   return byteStringOfText(key ?? '');
-}
-
-export function checkKeySize(key: string): void {
-  if (key === '') throw invalid('the key is empty');
-  // Most keys are so short that no encoding of them is too long.
-  if (key.length * 3 <= sharedLimits.keyBytesMax) return;
-  const bytes = Buffer.byteLength(key, 'utf8');
-  if (bytes > sharedLimits.keyBytesMax) {
-    throw invalid(`the key has ${bytes} bytes, at most ${sharedLimits.keyBytesMax} are allowed`);
-  }
-}
-
-function checkValueSize({ length }: Uint8Array): void {
-  if (length > sharedLimits.valueBytesMax) {
-    throw exhausted(
-      `the value has ${length} bytes, at most ${sharedLimits.valueBytesMax} are allowed`,
-    );
-  }
-}
-
-function checkedTtl(ttlMs: number): number {
-  if (ttlMs <= limits.ttlMsMax) return ttlMs;
-  throw invalid(`a ttl of ${ttlMs} ms, at most ${limits.ttlMsMax} (ten years) are allowed`);
-}
-
-function checkedCondition(condition: api.ICondition): Condition {
-  if (conditionHolds(condition, undefined) === undefined) {
-    throw invalid('a condition of no known kind');
-  }
-  if (condition.value) checkValueSize(condition.value);
-  return condition;
 }
 
 function checkCount(what: string, list: readonly unknown[] | null | undefined): void {
@@ -233,16 +168,9 @@ function checkTransactionSize({ compares, success, failure }: Transaction): void
     bytes += operation.key.length + (operation.type === 'set' ? operation.value.length : 0);
   }
   if (bytes > sharedLimits.txnBytesMax) {
-    throw exhausted(
+    throw new MokvError(
+      'RESOURCE_EXHAUSTED',
       `a transaction of ${bytes} bytes, at most ${sharedLimits.txnBytesMax} are allowed`,
     );
   }
-}
-
-function invalid(message: string): MokvError {
-  return new MokvError('INVALID_ARGUMENT', message);
-}
-
-function exhausted(message: string): MokvError {
-  return new MokvError('RESOURCE_EXHAUSTED', message);
 }

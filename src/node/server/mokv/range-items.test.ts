@@ -10,8 +10,12 @@ it('encodes items as the generated code does', () => {
   const key = fc.oneof(bytes, fc.string({ unit: 'grapheme' }).map(byteStringOfText));
   const number = fc.oneof(fc.nat(200), fc.maxSafeNat());
   const item = fc.record({
-    ...{ value: bytes, createRevision: number, modRevision: number, version: number },
-    ...{ expiresAtMs: fc.constantFrom(0, 0, 9000), leaseId: fc.constantFrom(0, 0, 7) },
+    value: bytes,
+    createRevision: number,
+    modRevision: number,
+    version: number,
+    expiresAtMs: fc.constantFrom(0, 0, 9000),
+    leaseId: fc.constantFrom(0, 0, 7),
   });
   const clock = { timeMs: 1000 };
   const chunks = fc.array(fc.array(fc.tuple(key, item)), { maxLength: 3 });

@@ -9,6 +9,8 @@ import { type Item, Items } from '../../kv/items.ts';
 import { pack } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { Pacer } from '../../pacer/pacer.ts';
+import { namedRange } from '../store/key-uses.ts';
+import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';
 
 const policy = `p, root, *, produce
@@ -248,7 +250,8 @@ describe('listKeys', () => {
     setImmediate(countTurn);
     const sink = new Sink();
     await listKeys(
-      { view: viewOf(100_000), age: {}, pacer: new Pacer(), clock, allows: () => true },
+      listingOf(viewOf(100_000), () => true),
+      clock,
       sink,
     );
     listing = false;
@@ -260,7 +263,8 @@ describe('listKeys', () => {
     const sink = new Sink();
     sink.full = true;
     await listKeys(
-      { view: viewOf(3), age: {}, pacer: new Pacer(), clock, allows: () => true },
+      listingOf(viewOf(3), () => true),
+      clock,
       sink,
     );
     expect(sink.keys).toEqual(['key 0', 'drained', 'key 1', 'drained', 'key 2', 'drained']);
@@ -274,7 +278,7 @@ describe('listKeys', () => {
       if (read === 5) sink.cancelled = true;
       return true;
     };
-    await listKeys({ view: viewOf(1000), age: {}, pacer: new Pacer(), clock, allows }, sink);
+    await listKeys(listingOf(viewOf(1000), allows), clock, sink);
     expect(read).toBe(5);
   });
 
@@ -285,7 +289,7 @@ describe('listKeys', () => {
       if (key === 'key 2') revoked = true;
       return !revoked;
     };
-    await listKeys({ view: viewOf(5), age: {}, pacer: new Pacer(), clock, allows }, sink);
+    await listKeys(listingOf(viewOf(5), allows), clock, sink);
     expect(sink.keys).toEqual(['key 0', 'key 1']);
   });
 });
@@ -299,18 +303,7 @@ describe('a search', () => {
       stream.cancelled = true;
     });
     const allows = (key: string) => keys.push(key) > 0;
-    await rangeKeys(
-      {
-        allowsAll: false,
-        request: { match },
-        view,
-        age: {},
-        pacer: new Pacer(),
-        clock: { timeMs: 0 },
-        allows,
-      },
-      stream,
-    );
+    await rangeKeys(listingOf(view, allows), { match }, { timeMs: 0 }, stream);
     return keys;
   }
 
@@ -328,15 +321,9 @@ describe('a search', () => {
     const write = (message: Buffer) =>
       sent.push(keysService.range.responseDeserialize(message).items.map(({ key }) => key)) > 0;
     await rangeKeys(
-      {
-        allowsAll: false,
-        request: { match: '* 7' },
-        view: viewOf(600),
-        age: {},
-        pacer: new Pacer(),
-        clock: { timeMs: 0 },
-        allows,
-      },
+      listingOf(viewOf(600), allows),
+      { match: '* 7' },
+      { timeMs: 0 },
       { cancelled: false, write, drained: async () => undefined },
     );
     expect(sent).toEqual([['key 7'], [], []]);
@@ -360,6 +347,11 @@ class Sink implements ListStream<api.IGetResponse> {
   async drained(): Promise<void> {
     this.keys.push('drained');
   }
+}
+
+function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
+  const right = { range: namedRange({}), check: () => false, allows };
+  return { view, age: {}, right, pacer: new Pacer() };
 }
 
 function viewOf(count: number): StoreView {
@@ -420,16 +412,16 @@ it('answers the same whether it counts groups in the tree or walks through them'
         const answer = async (allowsAll: boolean) => {
           const messages: Buffer[] = [];
           const write = (message: Buffer) => messages.push(message) > 0;
-          const query = {
-            request,
-            view,
-            allowsAll,
+          const right = {
+            range: namedRange(request.range),
+            check: () => allowsAll,
             allows: () => true,
-            age: {},
-            pacer: new Pacer(),
-            clock: new FakeNode(),
           };
-          await rangeKeys(query, { cancelled: false, write, drained: async () => undefined });
+          await rangeKeys({ view, age: {}, right, pacer: new Pacer() }, request, new FakeNode(), {
+            cancelled: false,
+            write,
+            drained: async () => undefined,
+          });
           return messages;
         };
         expect(await answer(true)).toEqual(await answer(false));

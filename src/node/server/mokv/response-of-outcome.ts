@@ -1,61 +1,69 @@
 import type { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, bytesOf, isText, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { InvariantViolation, invariant } from '../../../shared/invariant.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { invariant } from '../../../shared/invariant.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
-import type { CommandOutcome, Refused, TransactionResult } from '../../kv/command.ts';
+import type { CommandOutcome } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
 import type { StoreClock } from '../local-node.ts';
-import { withoutStack } from '../without-stack.ts';
+import { expectOutcome, keyNotFound, refusalOf } from '../store/outcomes.ts';
+import type { Found } from '../store/store-reads.ts';
 
 const limits = {
   /** No message has room for the answer to a transaction that has read more, so its values are not copied. */
   txnReadBytesMax: 5 * 1024 * 1024,
 } as const;
 
-type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
-
-/** Returns the outcome with the type of the command, and throws any refusal. `key` is named when it does not exist. */
-export function expectOutcome<Type extends CommandOutcome['type']>(
-  outcome: CommandOutcome,
-  type: Type,
-  key?: string,
-): Outcome<Type> {
-  const refusal = refusalOf(outcome, key);
-  if (refusal !== undefined) throw refusal;
-  invariant(outcome.type === type, `a ${type} was answered with ${outcome.type}`);
-  return outcome as Outcome<Type>;
+/** A request that names one key. */
+interface OfKey {
+  readonly key?: string | null;
 }
 
-/** @throws as expectOutcome */
+export function getResponseOf(
+  { key }: OfKey,
+  { item, revision, ageMs }: Found,
+  clock: StoreClock,
+): api.IGetResponse {
+  const response: api.IGetResponse = itemMessage(key ?? '', item, clock);
+  response.revision = revision;
+  if (ageMs !== undefined) response.ageMs = ageMs;
+  return response;
+}
+
+/** Like the other responses to writes, it throws an outcome that is a refusal. */
 export function setResponseOf(
-  key: string,
+  { key }: OfKey,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): api.ISetResponse {
-  return setResponse(key, expectOutcome(outcome, 'set'), clock);
+  const { revision, created, previous } = expectOutcome(outcome, 'set');
+  const response: api.ISetResponse = { ok: true, revision };
+  if (created) response.created = true;
+  if (previous !== undefined) response.previous = itemMessage(key ?? '', previous, clock);
+  return response;
 }
 
-/** @throws as expectOutcome */
 export function deleteResponseOf(
-  key: string,
+  { key }: OfKey,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): api.IDeleteResponse {
-  return deleteResponse(key, expectOutcome(outcome, 'delete'), clock);
+  const { revision, existed, previous } = expectOutcome(outcome, 'delete');
+  const response: api.IDeleteResponse = { ok: true, revision };
+  if (existed) response.deleted = true;
+  if (previous !== undefined) response.previous = itemMessage(key ?? '', previous, clock);
+  return response;
 }
 
-/** @throws as expectOutcome */
 export function touchResponseOf(
-  key: string,
+  { key }: OfKey,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): mokv.v1.ITouchResponse {
-  return touchResponse(expectOutcome(outcome, 'touch', key), clock);
+  const { revision, expiresAtMs } = expectOutcome(outcome, 'touch', key ?? '');
+  return expiresAtMs === 0 ? { revision } : { revision, ...expiryFields(expiresAtMs, clock) };
 }
 
-/** @throws as expectOutcome */
 export function deleteRangeResponseOf(outcome: CommandOutcome): mokv.v1.IDeleteRangeResponse {
   const { revision, deleted } = expectOutcome(outcome, 'deleteRange');
   return { revision, deleted };
@@ -76,22 +84,29 @@ export function txnResponseOf(
     revision,
     results: results.map((result, position) => {
       const operation = operations[position];
-      invariant(operation !== undefined, 'a transaction answers each of its operations');
-      const { get, set, delete: deletion, touch } = operation;
-      return resultMessage((get ?? set ?? deletion ?? touch)?.key ?? '', result, revision, clock);
+      invariant(
+        operation !== undefined && result.type !== 'range',
+        'each operation has a result of its kind',
+      );
+      if (result.type !== 'get' && result.type !== 'notFound')
+        return resultOfOutcome(operation, result, clock);
+      const request = operation.get ?? operation.touch ?? {};
+      const item = result.type === 'get' ? result.item : undefined;
+      if (item === undefined) return { failure: failureOf(keyNotFound(request.key ?? '')) };
+      return { get: getResponseOf(request, { item, revision }, clock) };
     }),
   };
 }
 
-/** The result of a write that was part of a batch or a pipeline. @throws as expectOutcome */
+/** The result of a write that was part of a batch, a pipeline or a transaction. @throws as expectOutcome */
 export function resultOfOutcome(
   { set, delete: deletion, touch, txn }: mokv.v1.IOperation,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): mokv.v1.IOperationResult {
-  if (set) return { set: setResponseOf(set.key ?? '', outcome, clock) };
-  if (deletion) return { delete: deleteResponseOf(deletion.key ?? '', outcome, clock) };
-  if (touch) return { touch: touchResponseOf(touch.key ?? '', outcome, clock) };
+  if (set) return { set: setResponseOf(set, outcome, clock) };
+  if (deletion) return { delete: deleteResponseOf(deletion, outcome, clock) };
+  if (touch) return { touch: touchResponseOf(touch, outcome, clock) };
   if (txn) return { txn: txnResponseOf(txn, outcome, clock) };
   return { deleteRange: deleteRangeResponseOf(outcome) };
 }
@@ -110,11 +125,11 @@ export function outcomeResultOf(
     case 'set':
     case 'delete': {
       const { previous: _, ...rest } = outcome;
-      return resultMessage('', rest, outcome.revision, clock);
+      return resultOfOutcome({ [outcome.type]: {} }, rest, clock);
     }
     case 'deleteRange':
     case 'touch':
-      return resultMessage('', outcome, outcome.revision, clock);
+      return resultOfOutcome({ [outcome.type]: {} }, outcome, clock);
     case 'txn':
       return { txn: { succeeded: outcome.succeeded, revision: outcome.revision } };
     default:
@@ -128,124 +143,12 @@ export function failureOf(error: MokvError): mokv.v1.IFailure {
   return { code, message, hint, metadata: { ...metadata } };
 }
 
-export function keyNotFound(key: string): MokvError {
-  return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`);
-}
-
 export function txnTooLarge(bytes: number, revision: number): MokvError {
   return new MokvError(
     'OUTCOME_UNKNOWN',
     `the transaction was done, but its answer of ${bytes} bytes is too large to send`,
     { hint: 'read fewer keys in one transaction', metadata: { revision: String(revision) } },
   );
-}
-
-export function leaseNotFound(): MokvError {
-  return new MokvError('NOT_FOUND', 'the lease does not exist, or has ended', {
-    metadata: { reason: 'no-lease' },
-  });
-}
-
-function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined {
-  switch (outcome.type) {
-    case 'rejected':
-    case 'conditionFailed':
-    case 'notFound':
-    case 'requestReused':
-    case 'requestForgotten':
-      return errorOfRefusal(outcome, key);
-    default:
-      return undefined;
-  }
-}
-
-function errorOfRefusal(
-  refused: Exclude<Refused, { type: 'leaseExists' | 'noRevision' }>,
-  key: string | undefined,
-): MokvError {
-  switch (refused.type) {
-    case 'rejected':
-      return new MokvError('INVALID_ARGUMENT', refused.reason);
-    case 'conditionFailed':
-      return withoutStack('CONDITION_FAILED', whyConditionFailed(refused.current), {
-        hint: 'nothing was written; read the key, decide again',
-        metadata: {
-          revision: String(refused.revision),
-          current_revision: String(refused.current?.modRevision ?? 0),
-        },
-      });
-    case 'notFound':
-      if (refused.what === 'lease') return leaseNotFound();
-      return key === undefined
-        ? new MokvError('NOT_FOUND', 'the key was not found')
-        : keyNotFound(key);
-    case 'requestReused':
-      return new MokvError('ALREADY_EXISTS', 'the request id was used for another write', {
-        hint: 'nothing was written; give each write an id of its own',
-      });
-    case 'requestForgotten':
-      return new MokvError('OUTCOME_UNKNOWN', 'what became of this request is no longer known', {
-        hint: 'read the key to find out',
-      });
-  }
-}
-
-function whyConditionFailed(current: Item | undefined): string {
-  return current === undefined
-    ? 'the condition does not hold: the key does not exist'
-    : `the condition does not hold: the key was last changed at revision ${current.modRevision}`;
-}
-
-function resultMessage(
-  key: string,
-  result: TransactionResult,
-  revision: number,
-  clock: StoreClock,
-): mokv.v1.IOperationResult {
-  switch (result.type) {
-    case 'set':
-      return { set: setResponse(key, result, clock) };
-    case 'delete':
-      return { delete: deleteResponse(key, result, clock) };
-    case 'deleteRange':
-      return { deleteRange: { revision: result.revision, deleted: result.deleted } };
-    case 'touch':
-      return { touch: touchResponse(result, clock) };
-    case 'get':
-      return result.item === undefined
-        ? { failure: failureOf(keyNotFound(key)) }
-        : { get: { ...itemMessage(key, result.item, clock), revision } };
-    case 'notFound':
-      return { failure: failureOf(errorOfRefusal(result, key)) };
-    case 'range':
-    case 'txn':
-      throw new InvariantViolation("only etcd's API has such operations");
-  }
-}
-
-function setResponse(key: string, outcome: Outcome<'set'>, clock: StoreClock): api.ISetResponse {
-  const response: api.ISetResponse = { ok: true, revision: outcome.revision };
-  if (outcome.created) response.created = true;
-  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous, clock);
-  return response;
-}
-
-function deleteResponse(
-  key: string,
-  outcome: Outcome<'delete'>,
-  clock: StoreClock,
-): api.IDeleteResponse {
-  const response: api.IDeleteResponse = { ok: true, revision: outcome.revision };
-  if (outcome.existed) response.deleted = true;
-  if (outcome.previous !== undefined) response.previous = itemMessage(key, outcome.previous, clock);
-  return response;
-}
-
-function touchResponse(
-  { revision, expiresAtMs }: Outcome<'touch'>,
-  clock: StoreClock,
-): mokv.v1.ITouchResponse {
-  return expiresAtMs === 0 ? { revision } : { revision, ...expiryFields(expiresAtMs, clock) };
 }
 
 /** A key that is due exists until the leader has logged its expiry. */

@@ -1,19 +1,19 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
-import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { poll } from '../../../shared/poll.ts';
+import { isEmpty } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { boundsOf, isEmpty, type KeyBounds } from '../access/key-bounds.ts';
-import type { Policy } from '../access/policy.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
-import { checkContents, compacted } from '../refusals.ts';
-import type { KeyContext } from '../store/store-service.ts';
+import { compacted } from '../refusals.ts';
+import type { ReadRight } from '../store/key-rights.ts';
+import { namedRange } from '../store/key-uses.ts';
+import { invalid } from '../store/store-limits.ts';
+import type { StoreService } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
-import { checkSomeOfRange } from './check-rights.ts';
-import { entriesOf } from './range-keys.ts';
+import { rangeRules } from './key-rpc.ts';
 import { itemBytesOf } from './response-of-outcome.ts';
 import { WatchMessages } from './watch-messages.ts';
 
@@ -30,33 +30,31 @@ const limits = {
 } as const;
 
 /** The RPC Watch of mokv.v1.KV. Its messages arrive encoded and framed, because many watchers share them. */
-export function watchRpc(context: KeyContext): Rpc {
+export function watchRpc(store: StoreService): Rpc {
   return serverStream<mokv.v1.WatchRequest, Buffer>({
     method: { ...keysService.watch, responseSerialize: (frame: Buffer) => frame, isFramed: true },
     isEndless: true,
-    requires: {
-      type: 'asked',
-      check: ({ range }, user, policy) => checkSomeOfRange({ user, policy }, 'consume', range),
-    },
-    audit: { type: 'range', operation: 'watch', rangeOf: ({ range }) => range },
-    handle: async (request, stream, user) => {
-      const call = new WatchCall(context, user, request, stream);
-      checkContents(context.node);
-      using _place = context.watches.take(user);
-      await call.run();
+    ...rangeRules('watch'),
+    handle: async (request, stream, _, call) => {
+      using permit = store.watch(call, namedRange(request.range), 'leaveOut');
+      try {
+        await new WatchCall(store, permit.right, request, stream).run();
+      } catch (error) {
+        permit.failed(error);
+        throw error;
+      }
     },
   });
 }
 
-type WatchContext = Pick<KeyContext, 'node' | 'authorization' | 'reads' | 'watchHub'>;
+type WatchContext = Pick<StoreService, 'node' | 'reads' | 'watchHub'>;
 
 /** One call: the initial keys if it asks for them, and then the changes that its user may read. */
 export class WatchCall implements WatchEncoder {
   readonly #context: WatchContext;
-  readonly #user: string;
+  readonly #right: ReadRight;
   readonly #request: mokv.v1.WatchRequest;
   readonly #stream: ResponseStream<Buffer>;
-  readonly #bounds: KeyBounds;
   readonly #progressMs: number;
   readonly #messages: WatchMessages;
   readonly #ended = Promise.withResolvers<void>();
@@ -65,9 +63,6 @@ export class WatchCall implements WatchEncoder {
   #initial: Promise<void> | undefined;
   /** Waits until it is known whether the user may read more of its last revision. */
   #held: EventBatch | undefined;
-  /** The policy that was checked last, and whether it lets the user read all watched keys. */
-  #policy: Policy | undefined;
-  #hasWholeRange = false;
   #progress: NodeJS.Timeout | undefined;
   /** In whole milliseconds, which V8 stores in place. */
   #writtenAtMs = 0;
@@ -76,15 +71,17 @@ export class WatchCall implements WatchEncoder {
 
   constructor(
     context: WatchContext,
-    user: string,
+    right: ReadRight,
     request: mokv.v1.WatchRequest,
     stream: ResponseStream<Buffer>,
   ) {
     this.#context = context;
-    this.#user = user;
+    this.#right = right;
     this.#request = request;
     this.#stream = stream;
-    this.#bounds = checkedBounds(request);
+    if (request.initial && request.fromRevision > 0)
+      throw invalid('initial does not go with from_revision');
+    if (isEmpty(right.range)) throw invalid('no key can be in this range');
     this.#progressMs = progressIntervalOf(request);
     this.#messages = new WatchMessages(request, context.node);
   }
@@ -93,10 +90,10 @@ export class WatchCall implements WatchEncoder {
   async run(): Promise<void> {
     const { node, watchHub } = this.#context;
     await this.#untilInTouch();
-    this.#mayAll();
+    this.#right.check();
     const first = this.#request.fromRevision || node.revision + 1;
     if (first <= node.history.compactedRevision) throw compacted(node, first);
-    using watch = watchHub.open(this.#bounds, first, this);
+    using watch = watchHub.open(this.#right.range, first, this);
     this.#watch = watch;
     this.#mark(Kind.CREATED, first - 1, watch.behindAtStart !== undefined);
     if (this.#request.initial) {
@@ -126,7 +123,7 @@ export class WatchCall implements WatchEncoder {
   }
 
   send(batch: EventBatch): void {
-    const allowed = this.#mayAll() ? batch : batch.only(({ key }) => this.#may(key));
+    const allowed = this.#right.check() ? batch : batch.only(({ key }) => this.#right.allows(key));
     if (allowed.events.length > 0) {
       this.#release(this.#held?.lastRevision === allowed.revision);
       this.#held = allowed;
@@ -136,7 +133,7 @@ export class WatchCall implements WatchEncoder {
 
   look(behind: MokvError | undefined): void {
     const { node, watchHub } = this.#context;
-    this.#mayAll();
+    this.#right.check();
     // The view of the initial keys holds everything that has changed since.
     const first = this.#watch?.firstRevision ?? 0;
     if (this.#initial && first <= node.history.compactedRevision && this.isStalled()) {
@@ -159,7 +156,7 @@ export class WatchCall implements WatchEncoder {
     const { node, reads, watchHub } = this.#context;
     const { fromRevision, initial } = this.#request;
     if (fromRevision === 0) {
-      return watchHub.whileInTouch(() => reads.barrierFor(initial ? [this.#bounds] : []));
+      return watchHub.whileInTouch(() => reads.barrierFor(initial ? [this.#right.range] : []));
     }
     const isKnown = (): true | undefined =>
       node.currency.isCurrent || node.currency.isOutOfTouch || this.#stream.cancelled || undefined;
@@ -173,8 +170,9 @@ export class WatchCall implements WatchEncoder {
     const slices = node.pacer.slices('bulk');
     let items = [];
     let bytes = 0;
-    for (const [key, item] of entriesOf(view, this.#bounds, false)) {
-      if (this.#mayAll() || this.#may(key)) {
+    const { start, end } = this.#right.range;
+    for (const [key, item] of view.entries(start, end)) {
+      if (this.#right.check() || this.#right.allows(key)) {
         const message = this.#messages.item(key, item);
         items.push(message);
         bytes += itemBytesOf(message);
@@ -198,21 +196,6 @@ export class WatchCall implements WatchEncoder {
     this.#write(this.#messages.changes(this.#held, partial));
     this.#knownRevision = this.#held.lastRevision;
     this.#held = undefined;
-  }
-
-  /** @throws PERMISSION_DENIED when the user may read none of the watched keys */
-  #mayAll(): boolean {
-    const { policy } = this.#context.authorization;
-    if (this.#policy !== policy) {
-      checkSomeOfRange({ user: this.#user, policy }, 'consume', this.#request.range);
-      this.#hasWholeRange = policy.mayRange(this.#user, 'consume', this.#bounds);
-      this.#policy = policy;
-    }
-    return this.#hasWholeRange;
-  }
-
-  #may(key: ByteString): boolean {
-    return this.#context.authorization.policy.mayKey(this.#user, 'consume', textOf(key));
   }
 
   get #isAtPresent(): boolean {
@@ -242,17 +225,6 @@ export class WatchCall implements WatchEncoder {
     this.#writtenAtMs = Math.floor(performance.now());
     this.#stream.write(message, message.length);
   }
-}
-
-function checkedBounds({ range, fromRevision, initial }: mokv.v1.WatchRequest): KeyBounds {
-  if (initial && fromRevision > 0) {
-    throw new MokvError('INVALID_ARGUMENT', 'initial does not go with from_revision');
-  }
-  const bounds = boundsOf(range);
-  if (isEmpty(bounds)) {
-    throw new MokvError('INVALID_ARGUMENT', 'no key can be in this range');
-  }
-  return bounds;
 }
 
 function progressIntervalOf({ progressIntervalMs }: mokv.v1.WatchRequest): number {

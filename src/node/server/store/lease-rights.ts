@@ -1,13 +1,13 @@
-import { textOf } from '../../../shared/byte-string.ts';
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, SetWrite } from '../../kv/command.ts';
+import { rangeOfKey } from '../../kv/key-range.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';
-import { boundsOfKey } from '../access/key-bounds.ts';
 import type { Policy } from '../access/policy.ts';
 import type { LocalNode } from '../local-node.ts';
-import { leaseNotFound } from '../mokv/response-of-outcome.ts';
+import { leaseNotFound } from './outcomes.ts';
 
 const limits = {
   /** How many keys are checked one by one before a write when no single rule allows all of them. */
@@ -30,9 +30,17 @@ export class LeaseRights {
     this.#authorization = authorization;
   }
 
-  /** Whether the user may see the lease, and revoke it if `checkKeys` allows that. */
+  /** Whether the user may revoke the lease, if `checkKeys` allows that. */
   isOwn(user: string, { owner }: Lease): boolean {
     return textOf(owner) === user || this.#authorization.policy.mayCluster(user, 'admin');
+  }
+
+  maySee(user: string, lease: Lease): boolean {
+    return this.isOwn(user, lease) || this.#authorization.policy.mayCluster(user, 'observe');
+  }
+
+  maySeeKey(user: string, key: ByteString): boolean {
+    return this.#authorization.policy.mayKey(user, 'consume', textOf(key));
   }
 
   /** Checks the right to write every key of the lease, with pauses for other calls. Rejects with PERMISSION_DENIED. */
@@ -77,7 +85,7 @@ export class LeaseRights {
 /** Whether one rule allows every possible key from the first to the last. */
 function mayWriteSpan(policy: Policy, user: string, { first, last }: Lease['keys']): boolean {
   if (first === undefined || last === undefined) return true;
-  return policy.mayRange(user, 'produce', { lo: first, hi: boundsOfKey(last).hi });
+  return policy.mayRange(user, 'produce', { start: first, end: rangeOfKey(last).end });
 }
 
 function mayWriteFew(policy: Policy, user: string, keys: Lease['keys']): boolean {

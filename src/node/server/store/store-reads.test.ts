@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { StoreReads } from './store-reads.ts';
 
 describe('StoreReads', () => {
@@ -38,7 +39,7 @@ describe('StoreReads', () => {
 
   it('gives up on a barrier after 30 s', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    const read = reads.get({ key: 'a' }, 'peer');
+    const read = reads.get(byteStringOfText('a'), {}, 'peer');
     await nextTurn();
     vi.advanceTimersByTime(30_000);
     await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
@@ -56,8 +57,8 @@ describe('StoreReads', () => {
   it('answers with a large value as it was when it was read', async () => {
     const value = 'v'.repeat(100_000);
     node.put('a', value);
-    const read = reads.getPresent('a', 'peer');
+    const read = reads.getPresent(byteStringOfText('a'), 'peer');
     node.put('a', 'later');
-    expect(await read).toMatchObject({ value: Buffer.from(value), revision: 1 });
+    expect(await read).toMatchObject({ item: { value }, revision: 1 });
   });
 });

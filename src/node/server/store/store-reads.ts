@@ -1,15 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { api } from '../../../api/gen/messages.js';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
+import type { CommandOutcome, Query } from '../../kv/command.ts';
 import type { Item } from '../../kv/items.ts';
+import { type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
-import { boundsOfKey, type KeyBounds } from '../access/key-bounds.ts';
 import type { LocalNode } from '../local-node.ts';
-import { itemMessage, keyNotFound } from '../mokv/response-of-outcome.ts';
 import { checkContents, compacted, removedNode } from '../refusals.ts';
+import { rangeOfCompare } from './key-uses.ts';
+import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
 
 const limits = {
@@ -20,11 +22,20 @@ const limits = {
   overduePauseMsMax: 250,
 } as const;
 
-/** The consistency and the revision that a read requests. A field that the caller left out is undefined or 0. */
-export interface ReadRequest {
-  readonly consistency?: api.Consistency | null;
-  readonly maxLagMs?: number | null;
-  readonly revision?: number | null;
+/** Which state of the store a read wants. Without any field it is the present one, linearizably. */
+export interface Consistency {
+  /** What this node has will do. */
+  readonly isStale?: boolean;
+  /** How old that may be; 0: any age. */
+  readonly maxLagMs?: number;
+  /** 0: the present one. */
+  readonly revision?: number;
+}
+
+export interface Found extends Age {
+  readonly item: Item;
+  /** The revision of the store that was read. */
+  readonly revision: number;
 }
 
 /** The age in an answer, which only stale reads have. */
@@ -62,85 +73,82 @@ export class StoreReads {
     this.#hasCaughtUp = hasCaughtUp;
   }
 
-  /** Reads a key with the consistency and at the revision of the request. Rejects with NOT_FOUND, and like `view`. */
-  get(request: api.IGetRequest, peer: string): Promise<api.IGetResponse> {
-    const key = request.key ?? '';
-    if (!isPlainRead(request)) return this.#getEarlier(key, request, peer);
+  /** Rejects with NOT_FOUND, and like `view`. */
+  get(key: ByteString, consistency: Consistency, peer: string): Promise<Found> {
+    if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, peer);
     return this.barrier().then(() => this.getPresent(key, peer));
   }
 
-  /** A stale read, or one at a revision. */
-  async #getEarlier(key: string, request: ReadRequest, peer: string): Promise<api.IGetResponse> {
-    if (!request.revision) {
-      const age = this.#staleAge(request.maxLagMs ?? 0);
-      return Object.assign(await this.#read(this.#node, key, peer), age);
-    }
-    const { view, age } = await this.view(request, boundsOfKey(byteStringOfText(key)));
-    return Object.assign(await this.#read(view, key, peer), age);
+  async #getEarlier(key: ByteString, consistency: Consistency, peer: string): Promise<Found> {
+    const { view, age } = consistency.revision
+      ? await this.view(consistency, rangeOfKey(key))
+      : { view: this.#node, age: this.#staleAge(consistency) };
+    return { ...(await this.#found(key, view.get(key), view.revision, peer)), ...age };
   }
 
-  /**
-   * Reads a key after a barrier, mostly at once. An overdue key waits to be deleted, and a large value to be copied.
-   * @throws NOT_FOUND
-   */
-  getPresent(key: string, peer: string): api.IGetResponse | Promise<api.IGetResponse> {
+  /** Reads a key after a barrier, mostly at once. An overdue key waits to be deleted. @throws NOT_FOUND */
+  getPresent(key: ByteString, peer: string): Found | Promise<Found> {
     const node = this.#node;
-    const bytes = byteStringOfText(key);
-    const item = node.get(bytes);
+    const item = node.get(key);
     const isOverdue =
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
-    if (!isOverdue) return this.#answer(key, item, node.revision, peer);
-    return this.#awaitExpiry([boundsOfKey(bytes)]).then(() => this.#read(node, key, peer));
+    if (!isOverdue) return this.#found(key, item, node.revision, peer);
+    return this.#awaitExpiry([rangeOfKey(key)]).then(() =>
+      this.#found(key, node.get(key), node.revision, peer),
+    );
   }
 
-  #read(
-    store: Pick<StoreView, 'get' | 'revision'>,
-    key: string,
-    peer: string,
-  ): api.IGetResponse | Promise<api.IGetResponse> {
-    return this.#answer(key, store.get(byteStringOfText(key)), store.revision, peer);
-  }
-
-  #answer(
-    key: string,
+  /** A large value waits for a heavy step, in which the caller copies it. */
+  #found(
+    key: ByteString,
     item: Item | undefined,
     revision: number,
     peer: string,
-  ): api.IGetResponse | Promise<api.IGetResponse> {
-    if (item === undefined) throw keyNotFound(key);
-    if (item.value.length <= pacing.smallBytesMax) return this.#responseOf(key, item, revision);
-    return this.#node.pacer.heavyStep(peer).then(() => this.#responseOf(key, item, revision));
+  ): Found | Promise<Found> {
+    if (item === undefined) throw keyNotFound(textOf(key));
+    const found = { item, revision };
+    if (item.value.length <= pacing.smallBytesMax) return found;
+    return this.#node.pacer.heavyStep(peer).then(() => found);
   }
 
-  #responseOf(key: string, item: Item, revision: number): api.IGetResponse {
-    const response: api.IGetResponse = itemMessage(key, item, this.#node);
-    response.revision = revision;
-    return response;
+  /** Answers a transaction that only reads, without the log. */
+  async query(query: Query, consistency: Consistency): Promise<CommandOutcome> {
+    const parts = [query, ...operationsOf(query)];
+    const compared = parts.flatMap((part) =>
+      part.type === 'txn' ? part.compares.map(rangeOfCompare) : [],
+    );
+    const ranges = parts.filter((part) => part.type === 'range');
+    await this.#readable(
+      consistency,
+      compared.concat(ranges.filter(({ revision }) => revision === 0)),
+    );
+    // The query would go back to an old revision without a pause.
+    const old = ranges.find(({ revision }) => revision > 0);
+    if (old !== undefined) await this.#node.viewAt(old.revision);
+    return this.#node.query(query);
   }
 
   /**
    * Resolves when these keys of the present store satisfy the consistency of the request. Rejects with NO_LEADER or
    * UNAVAILABLE.
    */
-  async readable(request: ReadRequest, ranges: readonly KeyBounds[]): Promise<Age> {
-    if (request.consistency === api.Consistency.CONSISTENCY_STALE) {
-      return this.#staleAge(request.maxLagMs ?? 0);
-    }
+  async #readable(consistency: Consistency, ranges: readonly KeyRange[]): Promise<Age> {
+    if (consistency.isStale) return this.#staleAge(consistency);
     await this.barrierFor(ranges);
     return {};
   }
 
   /** The barrier for a read of keys. It also waits until those whose time to live was over at the call are deleted. */
-  async barrierFor(ranges: readonly KeyBounds[]): Promise<void> {
+  async barrierFor(ranges: readonly KeyRange[]): Promise<void> {
     await this.barrier();
     if (this.#hasOverdue(ranges, this.#node.barrierTimeMs)) await this.#awaitExpiry(ranges);
   }
 
   /**
    * Only the log deletes keys (docs/internals/decisions.md, "A read waits for overdue keys"). Each further barrier
-   * notices a lost leader, or a new one whose clock is behind.
+   * notices a lost leader, or a new one whose clock is slow.
    */
-  async #awaitExpiry(ranges: readonly KeyBounds[]): Promise<void> {
+  async #awaitExpiry(ranges: readonly KeyRange[]): Promise<void> {
     let timeMs = this.#node.barrierTimeMs;
     let pauseMs: number = limits.overduePauseMsMin;
     for (let pausedMs = 0; this.#hasOverdue(ranges, timeMs); pausedMs += pauseMs) {
@@ -152,8 +160,8 @@ export class StoreReads {
     }
   }
 
-  #hasOverdue(ranges: readonly KeyBounds[], timeMs: number): boolean {
-    return ranges.some(({ lo, hi }) => this.#node.hasOverdue(lo, hi, timeMs));
+  #hasOverdue(ranges: readonly KeyRange[], timeMs: number): boolean {
+    return ranges.some(({ start, end }) => this.#node.hasOverdue(start, end, timeMs));
   }
 
   /** Resolves when this node has applied every write that was acknowledged before the call. */
@@ -174,20 +182,20 @@ export class StoreReads {
     this.#waits.close();
   }
 
-  /** The store at the revision of the request, or the present one. Rejects like `readable`, and with COMPACTED. */
-  async view(request: ReadRequest, bounds: KeyBounds): Promise<ReadView> {
-    if (!request.revision) {
-      const age = await this.readable(request, [bounds]);
+  /** The store at the revision of the request, or the present one. Rejects like `#readable`, and with COMPACTED. */
+  async view(consistency: Consistency, range: KeyRange): Promise<ReadView> {
+    if (!consistency.revision) {
+      const age = await this.#readable(consistency, [range]);
       return { view: this.#node.view(), age };
     }
     checkContents(this.#node);
     // The past is the same on every node, so a known revision needs no read index. This saves one for each page of a
     // list.
-    const isStale = request.consistency === api.Consistency.CONSISTENCY_STALE;
-    const known = isStale ? undefined : await this.#node.viewAt(request.revision);
+    const { isStale = false } = consistency;
+    const known = isStale ? undefined : await this.#node.viewAt(consistency.revision);
     if (known !== undefined) return { view: known, age: {} };
-    const age = await this.readable(request, []);
-    return { view: await this.#viewAt(request.revision, isStale), age };
+    const age = await this.#readable(consistency, []);
+    return { view: await this.#viewAt(consistency.revision, isStale), age };
   }
 
   /** Reads that arrive together share a barrier. The node is asked after the last of them, so none sees too little. */
@@ -206,9 +214,9 @@ export class StoreReads {
   }
 
   /**
-   * The time since the last contact with a leader, or since the node had all that was committed, if that is longer. After a start it only counts when the node has caught up, because
-   * it may lack older writes until then. Without a leader, the data of a started node is at most as old as its last
-   * batch.
+   * The time since the last contact with a leader, or since the node had all that was committed, if that is longer.
+   * After a start it only counts when the node has caught up, because it may lack older writes until then. Without a
+   * leader, the data of a started node is at most as old as its last batch.
    */
   #ageMs(): number {
     checkContents(this.#node);
@@ -241,7 +249,7 @@ export class StoreReads {
     );
   }
 
-  #staleAge(maxLagMs: number): Age {
+  #staleAge({ maxLagMs = 0 }: Consistency): Age {
     const ageMs = Math.ceil(this.#ageMs());
     if (maxLagMs > 0 && ageMs > maxLagMs) {
       throw new MokvError(
@@ -254,9 +262,8 @@ export class StoreReads {
   }
 }
 
-/** Whether the request reads the present store linearizably. */
-export function isPlainRead({ revision, consistency }: ReadRequest): boolean {
-  return !revision && consistency !== api.Consistency.CONSISTENCY_STALE;
+export function isLinearizable({ revision, isStale }: Consistency): boolean {
+  return !revision && !isStale;
 }
 
 function notExpired(): MokvError {

@@ -1,61 +1,272 @@
-import type { Statistics } from '../../observability/operation-statistics.ts';
+import type { ByteString } from '../../../shared/byte-string.ts';
+import type {
+  Command,
+  CommandOutcome,
+  DeleteRangeWrite,
+  Query,
+  Transaction,
+  TransactionOperation,
+  Write,
+} from '../../kv/command.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
-import { type ServiceLimits, UserSemaphore } from '../grpc/per-user-limits.ts';
 import type { LocalNode } from '../local-node.ts';
+import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
+import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
+import { checkUses, type ForbiddenKeys, ReadRight } from './key-rights.ts';
+import { type Caller, type NamedRange, readOf, usesOf } from './key-uses.ts';
 import { LeaseRights } from './lease-rights.ts';
-import { StoreReads } from './store-reads.ts';
-import { StoreWrites } from './store-writes.ts';
+import type { Listing } from './listing.ts';
+import { refusalOf } from './outcomes.ts';
+import { latestSessions, type RequestId, requestKeyOf, type SessionList } from './sessions.ts';
+import { StoreLeases } from './store-leases.ts';
+import { checkOperation, type ServiceLimits, UserSemaphore } from './store-limits.ts';
+import { type Consistency, type Found, StoreReads } from './store-reads.ts';
+import { StoreWrites, type WriteListener } from './store-writes.ts';
 
-export interface KeyServiceOptions {
+export interface StoreServiceOptions {
   readonly node: LocalNode;
   readonly authorization: Pick<Authorization, 'policy'>;
   /** Whether the node has applied everything that was acknowledged before it started. */
   readonly hasCaughtUp: () => boolean;
-  /** Counts the operations of batches and pipelines. */
-  readonly statistics: Pick<Statistics, 'operationEnded'>;
   readonly audit: AuditRecorder;
   readonly limits: ServiceLimits;
 }
 
-/** Shared by all services of keys, so that all calls of a node count against the same limits. */
-export interface KeyContext {
-  readonly node: LocalNode;
-  readonly authorization: Pick<Authorization, 'policy'>;
-  readonly reads: StoreReads;
-  readonly writes: StoreWrites;
-  readonly leases: LeaseRights;
-  readonly lists: UserSemaphore;
-  readonly watches: UserSemaphore;
-  readonly watchHub: WatchHub;
-  readonly statistics: Pick<Statistics, 'operationEnded'>;
-  readonly audit: AuditRecorder;
+/** A command that changes keys. */
+export type KeyCommand = Command & (Write | Transaction);
+
+/** Reads keys after a barrier that they share, mostly at once. Fails like `StoreService.get`. */
+export type KeyReader = (key: ByteString) => Found | Promise<Found>;
+
+/** Counts as one of its user's watches until it is disposed of. */
+export interface WatchPermit extends Disposable {
+  readonly right: ReadRight;
+  /** Records why the watch has ended against the will of its caller. */
+  failed(error: unknown): void;
 }
 
-export function keyContextOf(options: KeyServiceOptions): KeyContext {
-  const { node, authorization, hasCaughtUp, statistics, audit, limits } = options;
-  const leases = new LeaseRights(node, authorization);
-  return {
-    node,
-    authorization,
-    statistics,
-    audit,
-    reads: new StoreReads(node, hasCaughtUp),
-    writes: new StoreWrites(node, limits, leases),
-    leases,
-    watchHub: new WatchHub(node),
-    lists: new UserSemaphore({
+/**
+ * The store as all APIs use it. Each method checks the rights of its caller first, then the limits, does the work,
+ * and records in the audit log what became of it. An API only translates its messages and errors.
+ */
+export class StoreService {
+  readonly node: LocalNode;
+  readonly leases: StoreLeases;
+  readonly watchHub: WatchHub;
+  /** Whatever goes through much of the store takes a place among the lists, and whatever waits for it among the watches. */
+  readonly lists: UserSemaphore;
+  readonly watches: UserSemaphore;
+  readonly #reads: StoreReads;
+  readonly #writes: StoreWrites;
+  readonly #authorization: Pick<Authorization, 'policy'>;
+  readonly #audit: AuditRecorder;
+
+  constructor({ node, authorization, hasCaughtUp, audit, limits }: StoreServiceOptions) {
+    const rights = new LeaseRights(node, authorization);
+    this.node = node;
+    this.#authorization = authorization;
+    this.#audit = audit;
+    this.#reads = new StoreReads(node, hasCaughtUp);
+    this.#writes = new StoreWrites(node, limits, rights);
+    this.leases = new StoreLeases({
+      node,
+      rights,
+      audit,
+      reads: this.#reads,
+      writes: this.#writes,
+    });
+    this.watchHub = new WatchHub(node);
+    this.lists = new UserSemaphore({
       what: 'lists',
       perUserMax: limits.listsPerUserMax,
       perUserKey: 'lists-per-user-max',
-    }),
-    watches: new UserSemaphore({
+    });
+    this.watches = new UserSemaphore({
       what: 'watches',
       perUserMax: limits.watchesPerUserMax,
       totalMax: limits.watchesMax,
       perUserKey: 'watches-per-user-max',
       totalKey: 'watches-max',
-    }),
-  };
+    });
+  }
+
+  /** The barriers, for those who need a current node and read no key. */
+  get reads(): Pick<StoreReads, 'barrier' | 'barrierFor'> {
+    return this.#reads;
+  }
+
+  get isFull(): boolean {
+    return this.#writes.isFull;
+  }
+
+  /** Checks an operation without doing it, and records a refusal. @throws PERMISSION_DENIED, and like `checkOperation` */
+  admit(caller: Caller, operation: TransactionOperation): void {
+    const uses = usesOf(operation);
+    try {
+      checkUses(this.#authorization.policy, caller.user, uses);
+      checkOperation(operation);
+    } catch (error) {
+      recordUses(this.#audit, caller, uses, { error });
+      throw error;
+    }
+  }
+
+  /** Throws like `admit`. Rejects with NOT_FOUND, and when this node cannot answer with that consistency. */
+  get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
+    return this.#get(caller, key, () => this.#reads.get(key, consistency, caller.peer));
+  }
+
+  /** Passes one barrier for many linearizable gets. If that fails, each of them does. */
+  reader(caller: Caller): Promise<KeyReader> {
+    return this.#reads.barrier().then(
+      (): KeyReader => (key) =>
+        this.#get(caller, key, () => this.#reads.getPresent(key, caller.peer)),
+      (error: unknown): KeyReader =>
+        (key) =>
+          this.#get(caller, key, () => Promise.reject(error)),
+    );
+  }
+
+  /** Has `send` go through one state of a range, without the keys that the caller may not read. */
+  async list(
+    caller: Caller,
+    range: NamedRange,
+    consistency: Consistency,
+    send: (listing: Listing) => Promise<void>,
+  ): Promise<void> {
+    const uses = [readOf('list', range)];
+    try {
+      const right = new ReadRight(this.#authorization, caller.user, range, 'leaveOut');
+      right.check();
+      using _place = this.lists.take(caller.user);
+      await send({
+        ...(await this.#reads.view(consistency, range)),
+        right,
+        pacer: this.node.pacer,
+      });
+      recordUses(this.#audit, caller, uses, {});
+    } catch (error) {
+      recordUses(this.#audit, caller, uses, { error });
+      throw error;
+    }
+  }
+
+  /** Answers a transaction that only reads. Its ranges are refused unless the caller may read all of them. */
+  query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
+    return new Promise((applied, failed) => {
+      const listener = this.#admitted(caller, query, { applied, failed });
+      if (listener) this.#reads.query(query, consistency).then(listener.applied, listener.failed);
+    });
+  }
+
+  /** Resolves with the outcome, which may be a refusal (outcomes.ts). Rejects like `admit` and `StoreWrites.propose`. */
+  write(caller: Caller, command: KeyCommand, sequence?: object): Promise<CommandOutcome> {
+    return new Promise((applied, failed) =>
+      this.begin(caller, command, { applied, failed }, sequence),
+    );
+  }
+
+  /** Like `write`, without a promise. The writes of one `sequence` keep their order. */
+  begin(caller: Caller, command: KeyCommand, listener: WriteListener, sequence?: object): void {
+    const admitted = this.#admitted(caller, command, listener);
+    if (admitted) this.#writes.begin(caller.user, command, admitted, sequence);
+  }
+
+  /** Says what the write would delete. It takes the rights to that write, and leaves no record. */
+  async tryDeleteRange({ user }: Caller, write: DeleteRangeWrite): Promise<CommandOutcome> {
+    checkUses(this.#authorization.policy, user, usesOf(write));
+    using _place = this.lists.take(user);
+    const { view } = await this.#reads.view({}, write);
+    return {
+      type: 'deleteRange',
+      revision: view.revision,
+      deleted: view.count(write.start, write.end),
+    };
+  }
+
+  /** Lets the caller open a watch at `watchHub`. That may last for days, so it is recorded now. */
+  watch(caller: Caller, range: NamedRange, forbidden: ForbiddenKeys): WatchPermit {
+    const right = new ReadRight(this.#authorization, caller.user, range, forbidden);
+    const record = (error?: unknown): void =>
+      recordUses(this.#audit, caller, [readOf('watch', range)], { error });
+    try {
+      right.check();
+      checkContents(this.node);
+      const place = this.watches.take(caller.user);
+      record();
+      return { ...place, right, failed: record };
+    } catch (error) {
+      record(error);
+      throw error;
+    }
+  }
+
+  /** Forgets the history before this revision. That is administration, which the gate allows and records. */
+  compact({ user }: Caller, revision: number): Promise<CommandOutcome> {
+    return this.#writes.propose(user, { type: 'compact', revision });
+  }
+
+  /** What a request of this caller was answered, if the store remembers it. */
+  async outcomeOf({ user }: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
+    const request = requestKeyOf(user, requestId);
+    await this.#reads.barrier();
+    return this.node.outcomeOf(request);
+  }
+
+  /** Lists the sessions of the caller, or those of all users to one who may `observe` the cluster. */
+  async sessions({ user }: Caller, limit: number): Promise<SessionList> {
+    using _place = this.lists.take(user);
+    await this.#reads.barrier();
+    const seesAll = this.#authorization.policy.mayCluster(user, 'observe');
+    return await latestSessions(this.node, seesAll ? undefined : user, limit);
+  }
+
+  /** To be called when the node has answered everybody. */
+  close(): void {
+    this.#reads.close();
+    this.#writes.close();
+  }
+
+  #get<Answer extends Found | Promise<Found>>(
+    caller: Caller,
+    key: ByteString,
+    read: () => Answer,
+  ): Answer | Promise<Found> {
+    const get = { type: 'get', key } as const;
+    this.admit(caller, get);
+    if (!this.#audit.reads?.meets(key)) return read();
+    const found = new Promise<Found>((resolve) => resolve(read()));
+    const record = (ending: Ending): void => recordUses(this.#audit, caller, usesOf(get), ending);
+    found.then(record, (error: unknown) => record({ error }));
+    return found;
+  }
+
+  /** Returns a listener that also records the outcome. If the command is refused, tells the given one instead. */
+  #admitted(
+    caller: Caller,
+    command: KeyCommand,
+    listener: WriteListener,
+  ): WriteListener | undefined {
+    try {
+      this.admit(caller, command);
+    } catch (error) {
+      listener.failed(error);
+      return undefined;
+    }
+    if (!auditsKeys(this.#audit)) return listener;
+    return {
+      applied: (outcome) => {
+        const error = refusalOf(outcome);
+        const ending = !error && 'revision' in outcome ? outcome : { error };
+        recordUses(this.#audit, caller, usesOf(command, outcome), ending);
+        listener.applied(outcome);
+      },
+      failed: (error) => {
+        recordUses(this.#audit, caller, usesOf(command), { error });
+        listener.failed(error);
+      },
+    };
+  }
 }

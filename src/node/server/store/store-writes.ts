@@ -4,10 +4,10 @@ import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
-import type { ServiceLimits } from '../grpc/per-user-limits.ts';
 import type { LocalNode } from '../local-node.ts';
 import { withoutStack } from '../without-stack.ts';
 import type { LeaseRights } from './lease-rights.ts';
+import type { ServiceLimits } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
 
 const limits = {
@@ -78,6 +78,12 @@ export class StoreWrites {
     this.#node.submit(command, decided, sequence);
   }
 
+  /** Whether writes that add to the store are refused. */
+  get isFull(): boolean {
+    const { storeBytesMax } = this.#limits;
+    return storeBytesMax > 0 && this.#node.storeBytes >= storeBytesMax;
+  }
+
   /** To be called when the node has answered every write. */
   close(): void {
     this.#waits.close();
@@ -96,13 +102,10 @@ export class StoreWrites {
   }
 
   #refusalToGrow(command: Command): MokvError | undefined {
-    const { storeBytesMax } = this.#limits;
-    if (storeBytesMax === 0 || !grows(command)) return undefined;
-    const { storeBytes } = this.#node;
-    if (storeBytes < storeBytesMax) return undefined;
+    if (!(this.isFull && grows(command))) return undefined;
     return withoutStack(
       'RESOURCE_EXHAUSTED',
-      `the store holds ${storeBytes} bytes, at most ${storeBytesMax} are allowed`,
+      `the store holds ${this.#node.storeBytes} bytes, at most ${this.#limits.storeBytesMax} are allowed`,
       {
         hint: 'delete keys or leases, or raise store-bytes-max on every node',
         metadata: { reason: 'store-full' },

@@ -1,23 +1,23 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
-import { contains, type KeyBounds } from '../access/key-bounds.ts';
+import { contains, type KeyRange } from '../../kv/key-range.ts';
 import { RangeIndex } from './range-index.ts';
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 3 }).map(byteStringOfText);
-const range = fc.record({
-  bounds: fc.record({ lo: key, hi: fc.option(key, { nil: undefined }) }),
+const member = fc.record({
+  range: fc.record({ start: key, end: fc.option(key, { nil: undefined }) }),
 });
 
 it('finds exactly the ranges that contain a key, whatever came and went before', () => {
   fc.assert(
     fc.property(
-      fc.array(range, { maxLength: 40 }),
+      fc.array(member, { maxLength: 40 }),
       fc.array(fc.nat(39), { maxLength: 30 }),
       fc.array(key, { minLength: 1, maxLength: 10 }),
       (added, removed, keys) => {
-        const index = new RangeIndex<{ readonly bounds: KeyBounds }>();
-        const present = new Set<{ readonly bounds: KeyBounds }>();
+        const index = new RangeIndex<{ readonly range: KeyRange }>();
+        const present = new Set<{ readonly range: KeyRange }>();
         for (const one of added) {
           index.add(one);
           present.add(one);
@@ -32,7 +32,7 @@ it('finds exactly the ranges that contain a key, whatever came and went before',
           const found = index.containing(one);
           expect(found.length).toBe(new Set(found).size);
           expect(new Set(found)).toEqual(
-            new Set([...present].filter(({ bounds }) => contains(bounds, one))),
+            new Set([...present].filter(({ range }) => contains(range, one))),
           );
         }
       },

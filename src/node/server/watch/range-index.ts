@@ -1,113 +1,109 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
+import type { KeyRange } from '../../kv/key-range.ts';
 
-export interface IndexedRange {
-  readonly bounds: KeyBounds;
+export interface Indexed {
+  readonly range: KeyRange;
 }
 
-/** A node of a treap, which is ordered by `lo` and arrival, and balanced by random priorities. */
-interface Branch<Range> {
-  readonly range: Range;
+/** A node of a treap, which is ordered by `start` and arrival, and balanced by random priorities. */
+interface Branch<Member> {
+  readonly member: Member;
   readonly arrival: number;
   readonly priority: number;
-  left: Tree<Range>;
-  right: Tree<Range>;
-  /** The highest `hi` in this branch; undefined when a range in it has no end. */
+  left: Tree<Member>;
+  right: Tree<Member>;
+  /** The highest `end` in this branch; undefined when a range in it has no end. */
   highest: ByteString | undefined;
 }
 
-type Tree<Range> = Branch<Range> | undefined;
+type Tree<Member> = Branch<Member> | undefined;
 
 /** Finds the ranges that contain a key, in O(log n) for each. */
-export class RangeIndex<Range extends IndexedRange> {
-  readonly #arrivals = new Map<Range, number>();
-  #root: Tree<Range>;
+export class RangeIndex<Member extends Indexed> {
+  readonly #arrivals = new Map<Member, number>();
+  #root: Tree<Member>;
   #lastArrival = 0;
 
-  add(range: Range): void {
+  add(member: Member): void {
     this.#lastArrival += 1;
-    this.#arrivals.set(range, this.#lastArrival);
-    const { lo, hi } = range.bounds;
-    const added: Branch<Range> = {
-      range,
+    this.#arrivals.set(member, this.#lastArrival);
+    const { start, end } = member.range;
+    const added: Branch<Member> = {
+      member,
       arrival: this.#lastArrival,
       priority: Math.random(),
       left: undefined,
       right: undefined,
-      highest: hi,
+      highest: end,
     };
-    const [before, behind] = split(this.#root, lo, this.#lastArrival);
-    this.#root = merged(merged(before, added), behind);
+    const [before, after] = split(this.#root, start, this.#lastArrival);
+    this.#root = merged(merged(before, added), after);
   }
 
-  remove(range: Range): void {
-    const arrival = this.#arrivals.get(range);
+  remove(member: Member): void {
+    const arrival = this.#arrivals.get(member);
     if (arrival === undefined) return;
-    this.#arrivals.delete(range);
-    const { lo } = range.bounds;
-    const [before, rest] = split(this.#root, lo, arrival);
-    const [, behind] = split(rest, lo, arrival + 1);
-    this.#root = merged(before, behind);
+    this.#arrivals.delete(member);
+    const { start } = member.range;
+    const [before, rest] = split(this.#root, start, arrival);
+    const [, after] = split(rest, start, arrival + 1);
+    this.#root = merged(before, after);
   }
 
-  containing(key: ByteString): Range[] {
-    const found: Range[] = [];
+  containing(key: ByteString): Member[] {
+    const found: Member[] = [];
     visit(this.#root, key, found);
     return found;
   }
 }
 
-function visit<Range extends IndexedRange>(
-  tree: Tree<Range>,
-  key: ByteString,
-  found: Range[],
-): void {
+function visit<Member extends Indexed>(tree: Tree<Member>, key: ByteString, found: Member[]): void {
   if (tree === undefined || !reaches(tree.highest, key)) return;
   visit(tree.left, key, found);
-  const { lo, hi } = tree.range.bounds;
-  if (lo > key) return;
-  if (reaches(hi, key)) found.push(tree.range);
+  const { start, end } = tree.member.range;
+  if (start > key) return;
+  if (reaches(end, key)) found.push(tree.member);
   visit(tree.right, key, found);
 }
 
-function reaches(hi: ByteString | undefined, key: ByteString): boolean {
-  return hi === undefined || hi > key;
+function reaches(end: ByteString | undefined, key: ByteString): boolean {
+  return end === undefined || end > key;
 }
 
-/** Splits a tree into the ranges before (lo, arrival) and the others. */
-function split<Range extends IndexedRange>(
-  tree: Tree<Range>,
-  lo: ByteString,
+/** Splits a tree into the ranges before (start, arrival) and the others. */
+function split<Member extends Indexed>(
+  tree: Tree<Member>,
+  start: ByteString,
   arrival: number,
-): [before: Tree<Range>, rest: Tree<Range>] {
+): [before: Tree<Member>, rest: Tree<Member>] {
   if (tree === undefined) return [undefined, undefined];
-  const at = tree.range.bounds.lo;
-  if (at < lo || (at === lo && tree.arrival < arrival)) {
-    const [before, rest] = split(tree.right, lo, arrival);
+  const at = tree.member.range.start;
+  if (at < start || (at === start && tree.arrival < arrival)) {
+    const [before, rest] = split(tree.right, start, arrival);
     tree.right = before;
     return [refreshed(tree), rest];
   }
-  const [before, rest] = split(tree.left, lo, arrival);
+  const [before, rest] = split(tree.left, start, arrival);
   tree.left = rest;
   return [before, refreshed(tree)];
 }
 
-function merged<Range extends IndexedRange>(before: Tree<Range>, behind: Tree<Range>): Tree<Range> {
-  if (before === undefined || behind === undefined) return before ?? behind;
-  if (before.priority > behind.priority) {
-    before.right = merged(before.right, behind);
+function merged<Member extends Indexed>(before: Tree<Member>, after: Tree<Member>): Tree<Member> {
+  if (before === undefined || after === undefined) return before ?? after;
+  if (before.priority > after.priority) {
+    before.right = merged(before.right, after);
     return refreshed(before);
   }
-  behind.left = merged(before, behind.left);
-  return refreshed(behind);
+  after.left = merged(before, after.left);
+  return refreshed(after);
 }
 
-function refreshed<Range extends IndexedRange>(branch: Branch<Range>): Branch<Range> {
-  let { hi } = branch.range.bounds;
+function refreshed<Member extends Indexed>(branch: Branch<Member>): Branch<Member> {
+  let { end } = branch.member.range;
   for (const child of [branch.left, branch.right]) {
-    if (child === undefined || hi === undefined) continue;
-    hi = child.highest === undefined || child.highest > hi ? child.highest : hi;
+    if (child === undefined || end === undefined) continue;
+    end = child.highest === undefined || child.highest > end ? child.highest : end;
   }
-  branch.highest = hi;
+  branch.highest = end;
   return branch;
 }

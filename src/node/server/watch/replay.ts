@@ -1,5 +1,5 @@
 import type { RevisionChange } from '../../kv/history.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
+import type { KeyRange } from '../../kv/key-range.ts';
 import type { LocalNode } from '../local-node.ts';
 import { compacted } from '../refusals.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';
@@ -17,24 +17,24 @@ export class Replay {
   #revision: number;
 
   /** The revisions from `first` to `last`. Its `next` throws COMPACTED when the history has dropped one. */
-  static ofHistory(node: LocalNode, bounds: KeyBounds, first: number, last: number): Replay {
-    return new Replay(remembered(node, first, last), bounds, first, 0);
+  static ofHistory(node: LocalNode, range: KeyRange, first: number, last: number): Replay {
+    return new Replay(remembered(node, first, last), range, first, 0);
   }
 
   /** A revision may have millions of events, and be too large for the history. */
-  static ofRevision(change: RevisionChange, bounds: KeyBounds): Replay {
-    return new Replay([change], bounds, change.revision, change.events.bytes);
+  static ofRevision(change: RevisionChange, range: KeyRange): Replay {
+    return new Replay([change], range, change.revision, change.events.bytes);
   }
 
   private constructor(
     changes: Iterable<RevisionChange>,
-    bounds: KeyBounds,
+    range: KeyRange,
     first: number,
     bytes: number,
   ) {
     this.bytes = bytes;
     this.#revision = first;
-    this.#batches = this.#cut(changes, bounds);
+    this.#batches = this.#cut(changes, range);
   }
 
   /** The revision that it has reached. */
@@ -49,7 +49,7 @@ export class Replay {
 
   *#cut(
     changes: Iterable<RevisionChange>,
-    { lo, hi }: KeyBounds,
+    { start, end }: KeyRange,
   ): Generator<EventBatch, EventBatch> {
     let batch = new EventBatch();
     let steps = 0;
@@ -61,7 +61,7 @@ export class Replay {
         steps = 0;
       }
       steps += events.parts.length;
-      for (const event of events.between(lo, hi)) {
+      for (const event of events.between(start, end)) {
         const before = batch;
         batch = batch.add(watchedEvent(event, revision));
         if (batch !== before) yield before;

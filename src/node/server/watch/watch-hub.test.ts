@@ -5,7 +5,7 @@ import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { Store } from '../../kv/store.ts';
-import { boundsOf } from '../access/key-bounds.ts';
+import { namedRange } from '../store/key-uses.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { Watch, WatchEncoder } from './watch.ts';
 import { WatchHub } from './watch-hub.ts';
@@ -179,7 +179,7 @@ class Reader implements WatchEncoder {
   #room: PromiseWithResolvers<void> | undefined;
 
   constructor(hub: WatchHub, prefix: string, first: number) {
-    this.watch = hub.open(boundsOf({ prefix }), first, this);
+    this.watch = hub.open(namedRange({ prefix }), first, this);
   }
 
   pause(): this {

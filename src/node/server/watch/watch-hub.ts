@@ -2,8 +2,8 @@ import type { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode } from '../../../shared/leader-errors.ts';
 import { within } from '../../../shared/within.ts';
 import type { RevisionChange } from '../../kv/history.ts';
+import type { KeyRange } from '../../kv/key-range.ts';
 import type { Pacer, Priority } from '../../pacer/pacer.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
 import type { LocalNode } from '../local-node.ts';
 import { behindNode, removedNode } from '../refusals.ts';
 import { EventBatch, type WatchedEvent, watchedEvent } from './event-batch.ts';
@@ -62,9 +62,9 @@ export class WatchHub {
   }
 
   /** Gives the encoder every change of the range from this revision on, beginning after this call has returned. */
-  open(bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder): Watch {
+  open(range: KeyRange, firstRevision: number, encoder: WatchEncoder): Watch {
     this.#following ??= this.#follow();
-    const watch = new Watch(this.#host, bounds, firstRevision, encoder);
+    const watch = new Watch(this.#host, range, firstRevision, encoder);
     this.#watches.add(watch);
     return watch;
   }
@@ -135,8 +135,8 @@ export class WatchHub {
   }
 
   #join(watch: Watch): Disposable {
-    const name = JSON.stringify([watch.bounds.lo, watch.bounds.hi]);
-    const group = this.#groups.get(name) ?? new Group(watch.bounds);
+    const name = JSON.stringify([watch.range.start, watch.range.end]);
+    const group = this.#groups.get(name) ?? new Group(watch.range);
     if (group.members.size === 0) {
       this.#groups.set(name, group);
       this.#index.add(group);
@@ -192,13 +192,13 @@ export class WatchHub {
 
 /** The watches of one range that take its changes as they come. */
 class Group {
-  readonly bounds: KeyBounds;
+  readonly range: KeyRange;
   readonly members = new Set<Watch>();
   /** The last one that the members were offered. */
   #batch: EventBatch | undefined;
 
-  constructor(bounds: KeyBounds) {
-    this.bounds = bounds;
+  constructor(range: KeyRange) {
+    this.range = range;
   }
 
   add(event: WatchedEvent): void {
@@ -210,13 +210,13 @@ class Group {
 
   /** A watch of a single key does not keep the whole revision in memory. */
   addLarge(change: RevisionChange): void {
-    const { lo, hi } = this.bounds;
-    const count = change.events.count(lo, hi);
+    const { start, end } = this.range;
+    const count = change.events.count(start, end);
     if (count > 1) {
       this.endBatch();
       for (const watch of this.members) watch.offerLarge(change);
     } else if (count === 1) {
-      for (const event of change.events.between(lo, hi))
+      for (const event of change.events.between(start, end))
         this.add(watchedEvent(event, change.revision));
     }
   }

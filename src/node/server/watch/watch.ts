@@ -1,6 +1,6 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import type { RevisionChange } from '../../kv/history.ts';
-import type { KeyBounds } from '../access/key-bounds.ts';
+import type { KeyRange } from '../../kv/key-range.ts';
 import type { LocalNode } from '../local-node.ts';
 import { compacted } from '../refusals.ts';
 import { EventBatch } from './event-batch.ts';
@@ -50,7 +50,7 @@ interface Queued {
  * again when its reader has emptied the queue, with a replay of the time between.
  */
 export class Watch implements Disposable {
-  readonly bounds: KeyBounds;
+  readonly range: KeyRange;
   /** The first revision whose changes it sends. It may be still to come. */
   readonly firstRevision: number;
   /** If the node was out of touch when the watch began, its client is told so even if that has passed. */
@@ -68,9 +68,9 @@ export class Watch implements Disposable {
   #isScheduled = false;
   #isClosed = false;
 
-  constructor(host: WatchHost, bounds: KeyBounds, firstRevision: number, encoder: WatchEncoder) {
+  constructor(host: WatchHost, range: KeyRange, firstRevision: number, encoder: WatchEncoder) {
     this.#host = host;
-    this.bounds = bounds;
+    this.range = range;
     this.firstRevision = firstRevision;
     this.#encoder = encoder;
     this.behindAtStart = host.behind();
@@ -101,7 +101,7 @@ export class Watch implements Disposable {
 
   /** A revision that is too large to be shared has events in the range. */
   offerLarge(change: RevisionChange): void {
-    if (this.#staysFor(change.revision)) this.#push(Replay.ofRevision(change, this.bounds));
+    if (this.#staysFor(change.revision)) this.#push(Replay.ofRevision(change, this.range));
   }
 
   /** The group was not told of the changes from this revision to the present one. */
@@ -109,7 +109,7 @@ export class Watch implements Disposable {
     const { node } = this.#host;
     const first = Math.max(revision, this.firstRevision);
     if (first > node.revision) return;
-    this.#push(Replay.ofHistory(node, this.bounds, first, node.revision));
+    this.#push(Replay.ofHistory(node, this.range, first, node.revision));
   }
 
   /** Sends what is next, if the reader has room. Returns a measure of the work. */

@@ -8,7 +8,7 @@ import { notLeader } from '../../../../shared/leader-errors.ts';
 import { allowAll, anonymousAuthentication } from '../../access/insecure-access.ts';
 import { ForwardedCalls } from '../../grpc/forwarded-calls.ts';
 import { failureOf, type LeaderCalls } from '../../grpc/leader-calls.ts';
-import { keyContextOf } from '../../store/store-service.ts';
+import { StoreService } from '../../store/store-service.ts';
 import { executorFor, roundRpcs } from './forwarded-operations.ts';
 import { executeAll } from './operation-executor.ts';
 
@@ -61,9 +61,12 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   leader.proposal = async (command) =>
     refuses.includes(leader.commands.length) ? follower.proposal(command) : leader.apply(command);
   const shared = { authorization: await allowAll(), audit: new FakeAudit() };
-  const contextOf = (node: FakeNode) =>
-    keyContextOf({
-      ...{ ...shared, node, hasCaughtUp: () => true, statistics: { operationEnded: () => {} } },
+  const contextOf = (node: FakeNode) => ({
+    statistics: { operationEnded: () => {} },
+    store: new StoreService({
+      ...shared,
+      node,
+      hasCaughtUp: () => true,
       limits: {
         storeBytesMax: 0,
         writesPerUserMax: 10,
@@ -71,7 +74,8 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
         watchesPerUserMax: 1,
         watchesMax: 1,
       },
-    });
+    }),
+  });
   const gate = {
     ...shared,
     node: leader,
@@ -89,7 +93,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     repeatsItself: false,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,
-    caller: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
+    identity: { user: 'anonymous', peer: '127.0.0.1:1', auth: {} },
   })((error) => expect.fail(String(error)));
   const run = async (operations: readonly mokv.v1.IOperation[]) =>
     (await executeAll(() => executor, operations)).map(

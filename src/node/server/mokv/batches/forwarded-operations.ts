@@ -12,12 +12,13 @@ import {
 } from '../../grpc/leader-calls.ts';
 import { limits as frameLimits } from '../../grpc/message-frames.ts';
 import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
-import { keyAuditor } from '../../store/key-audit.ts';
-import type { KeyContext } from '../../store/store-service.ts';
+import type { LocalNode } from '../../local-node.ts';
+import type { Caller } from '../../store/key-uses.ts';
 import { failureOf } from '../response-of-outcome.ts';
 import { fitting } from './batch.ts';
 import {
   type Answer,
+  type BatchContext,
   type Executor,
   type ExecutorOf,
   executeAll,
@@ -33,21 +34,16 @@ const limits = {
   answerBytesMax: 64 * 1024 * 1024,
 } as const;
 
-type Call = Pick<
-  ServedCall,
-  'method' | 'user' | 'peer' | 'caller' | 'leaderCalls' | 'repeatsItself' | 'deadline' | 'cancelled'
->;
+type Call = Caller & Pick<ServedCall, 'leaderCalls' | 'repeatsItself' | 'deadline' | 'cancelled'>;
 type Operation = mokv.v1.IOperation;
 type Result = mokv.v1.IOperationResult;
 
 /** The executor for a call of Batch, Pipeline or Import. */
-export function executorFor(context: KeyContext, call: Call): ExecutorOf {
-  const { leaderCalls, caller } = call;
-  const audit = keyAuditor(context.audit, call.method, caller);
-  const local: ExecutorOf = (broken) =>
-    new OperationExecutor(context, { user: call.user, peer: call.peer, audit }, broken);
+export function executorFor(context: BatchContext, call: Call): ExecutorOf {
+  const { leaderCalls } = call;
+  const local: ExecutorOf = (broken) => new OperationExecutor(context, call, broken);
   if (leaderCalls === undefined) return local;
-  const route = { node: context.node, call, leaderCalls, local };
+  const route = { node: context.store.node, call, leaderCalls, local };
   return (broken) => new ForwardingExecutor(route, broken);
 }
 
@@ -55,11 +51,11 @@ export function executorFor(context: KeyContext, call: Call): ExecutorOf {
  * What the leader serves to other nodes in place of these three methods: a round of their operations, in the messages
  * of Batch. Under the path of its method, it is logged and audited as what the client has called.
  */
-export function roundRpcs(context: KeyContext): Rpc[] {
+export function roundRpcs(context: BatchContext): Rpc[] {
   return [keysService.batch, keysService.pipeline, keysService.import].map(({ path }) =>
     unary({
       method: { ...keysService.batch, path },
-      // The executor checks the rights to each operation.
+      // The store service checks the rights to each operation.
       requires: { type: 'authenticated' },
       handle: async ({ operations }, _user, call) => {
         const results = await executeAll(executorFor(context, call), operations);
@@ -70,7 +66,7 @@ export function roundRpcs(context: KeyContext): Rpc[] {
 }
 
 interface Route {
-  readonly node: KeyContext['node'];
+  readonly node: LocalNode;
   readonly call: Call;
   readonly leaderCalls: LeaderCalls;
   readonly local: ExecutorOf;

@@ -1,20 +1,16 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../../api/status.ts';
-import { type ByteString, textOf } from '../../../../shared/byte-string.ts';
+import { textOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { afterWrites } from '../../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/command.ts';
+import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
-import { boundsOfKey } from '../../access/key-bounds.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
-import { actsOf, type KeyCaller, keyAuditor, outcomeOf } from '../../store/key-audit.ts';
-import type { KeyContext } from '../../store/store-service.ts';
-import type { WriteListener } from '../../store/store-writes.ts';
-import { checkWrite } from '../check-rights.ts';
+import { expectOutcome } from '../../store/outcomes.ts';
 import { setWriteOf } from '../command-of-request.ts';
-import { expectOutcome, outcomeResultOf } from '../response-of-outcome.ts';
 import { executorFor } from './forwarded-operations.ts';
-import { executeAll } from './operation-executor.ts';
+import { type BatchContext, executeAll } from './operation-executor.ts';
 
 const limits = {
   /** The memory of the new keys that a dry run has seen. */
@@ -26,17 +22,17 @@ const overheadBytes = 60;
 
 /** Sets keys in the order of the stream. When it rejects, the keys that are already set stay. */
 export async function importKeys(
-  context: KeyContext,
+  context: BatchContext,
   call: ServedCall,
   requests: AsyncIterable<mokv.v1.IImportRequest>,
 ): Promise<mokv.v1.IImportResponse> {
   let keys: KeyImport | undefined;
   let place: Disposable | undefined;
-  const slices = context.node.pacer.slices('bulk');
+  const slices = context.store.node.pacer.slices('bulk');
   try {
     for await (const request of requests) {
       // A dry run is not limited like writes, but reads as much as a list.
-      if (keys === undefined && request.dryRun) place = context.lists.take(call.user);
+      if (keys === undefined && request.dryRun) place = context.store.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
       for (const item of request.items ?? []) {
         if (!keys.add(item)) continue;
@@ -52,9 +48,8 @@ export async function importKeys(
 }
 
 class KeyImport {
-  readonly #context: KeyContext;
+  readonly #context: BatchContext;
   readonly #call: ServedCall;
-  readonly #caller: KeyCaller;
   readonly #ifAbsent: boolean;
   readonly #dryRun: boolean;
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
@@ -65,35 +60,23 @@ class KeyImport {
   #written = 0;
   #skipped = 0;
   #revision = 0;
-  /** Why the first write failed that did. */
+  /** The error of the first write that has failed. */
   #failure: unknown;
 
-  constructor(context: KeyContext, call: ServedCall, first: mokv.v1.IImportRequest) {
+  constructor(context: BatchContext, call: ServedCall, first: mokv.v1.IImportRequest) {
     this.#context = context;
     this.#call = call;
-    const audit = keyAuditor(context.audit, call.method, call.caller);
-    this.#caller = { user: call.user, audit };
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
   }
 
   /** Returns whether the batch is full. @throws PERMISSION_DENIED, or what is wrong with the item */
   add(item: mokv.v1.IImportedItem): boolean {
-    const write = this.#checked(item);
+    const write = setWriteOf(item);
+    this.#context.store.admit(this.#call, write);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
     return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
-  }
-
-  #checked(item: mokv.v1.IImportedItem): SetWrite {
-    const { policy } = this.#context.authorization;
-    try {
-      checkWrite({ user: this.#caller.user, policy }, item);
-      return setWriteOf(item);
-    } catch (error) {
-      this.#audit(item.key ?? '', { failure: { code: outcomeOf(error) } });
-      throw error;
-    }
   }
 
   async finishBatch(): Promise<void> {
@@ -111,29 +94,11 @@ class KeyImport {
   }
 
   async #write(batch: readonly SetWrite[]): Promise<void> {
-    const outcomes: CommandOutcome[] = [];
-    const { promise, resolve } = Promise.withResolvers<void>();
-    let open = batch.length;
-    const ended = (key: ByteString, result: () => mokv.v1.IOperationResult): void => {
-      if (this.#caller.audit !== undefined) this.#audit(textOf(key), result());
-      open -= 1;
-      if (open === 0) resolve();
-    };
-    for (const write of batch) {
-      const listener: WriteListener = {
-        applied: (outcome) => {
-          outcomes.push(outcome);
-          ended(write.key, () => outcomeResultOf(outcome, this.#context.node) ?? {});
-        },
-        failed: (error) => {
-          this.#failure ??= error;
-          ended(write.key, () => ({ failure: { code: outcomeOf(error) } }));
-        },
-      };
-      this.#context.writes.begin(this.#caller.user, write, listener, this);
+    const writes = batch.map((write) => this.#context.store.write(this.#call, write, this));
+    for (const ending of await Promise.allSettled(writes)) {
+      if (ending.status === 'fulfilled') this.#count(ending.value);
+      else this.#failure ??= ending.reason;
     }
-    if (open > 0) await promise;
-    for (const outcome of outcomes) this.#count(outcome);
   }
 
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
@@ -150,22 +115,17 @@ class KeyImport {
     }
   }
 
-  #audit(key: string, result: mokv.v1.IOperationResult): void {
-    this.#caller.audit?.(actsOf({ set: { key } }, result));
-  }
-
   #count(outcome: CommandOutcome): void {
     const isSkipped = outcome.type === 'conditionFailed';
     const { revision } = isSkipped ? outcome : expectOutcome(outcome, 'set');
-    // An outcome with a large value comes after later ones.
-    this.#revision = Math.max(this.#revision, revision);
+    this.#revision = revision;
     if (isSkipped) this.#skipped += 1;
     else this.#written += 1;
   }
 
   async #look(batch: readonly SetWrite[]): Promise<void> {
-    const { node, reads } = this.#context;
-    await reads.barrierFor(batch.map(({ key }) => boundsOfKey(key)));
+    const { node, reads } = this.#context.store;
+    await reads.barrierFor(batch.map(({ key }) => rangeOfKey(key)));
     for (const { key } of batch) {
       const exists = node.get(key) !== undefined || this.#wouldExist.has(key);
       if (this.#ifAbsent && exists) this.#skipped += 1;

@@ -1,12 +1,11 @@
 import type { ByteString } from '../../../../shared/byte-string.ts';
 import { ChurningMap } from '../../../../shared/churning-map.ts';
-import { contains, type KeyBounds } from '../../access/key-bounds.ts';
-import { Completion } from './completion.ts';
+import { contains, type KeyRange } from '../../../kv/key-range.ts';
 
 /** The keys that a write may change. */
 export interface WriteScope {
   readonly keys: readonly ByteString[];
-  readonly ranges: readonly KeyBounds[];
+  readonly ranges: readonly KeyRange[];
 }
 
 /** The unanswered operations of a key. */
@@ -18,7 +17,7 @@ interface KeyState {
 }
 
 interface RangeState {
-  readonly bounds: KeyBounds;
+  readonly range: KeyRange;
   readonly answered: Completion;
 }
 
@@ -45,8 +44,8 @@ export class KeyOrder {
     const state = this.#keys.get(key);
     const reads = state?.reads === shared ? undefined : state?.reads;
     let before = both(state?.writes?.whenComplete, reads?.whenComplete);
-    for (const { bounds, answered } of this.#ranges) {
-      if (contains(bounds, key)) before = both(before, answered.whenComplete);
+    for (const { range, answered } of this.#ranges) {
+      if (contains(range, key)) before = both(before, answered.whenComplete);
     }
     return before;
   }
@@ -88,10 +87,10 @@ export class KeyOrder {
       const state = this.#stateOf(key);
       state.writes = this.#joined(key, state.writes, answered);
     }
-    for (const bounds of scope.ranges) {
-      const range: RangeState = { bounds, answered };
-      this.#ranges.add(range);
-      void answered.whenComplete.then(() => this.#ranges.delete(range));
+    for (const range of scope.ranges) {
+      const state: RangeState = { range, answered };
+      this.#ranges.add(state);
+      void answered.whenComplete.then(() => this.#ranges.delete(state));
     }
   }
 
@@ -136,4 +135,33 @@ function both(
 ): Promise<void> | undefined {
   if (a === undefined || b === undefined || a === b) return a ?? b;
   return Promise.all([a, b]).then(() => {});
+}
+
+/**
+ * Tells whether an operation is complete. The promise is only created when somebody waits for it, because most of the
+ * time nobody does.
+ */
+export class Completion {
+  #isComplete = false;
+  #waited: PromiseWithResolvers<void> | undefined;
+
+  /** Completes when the promise resolves. */
+  static of(promise: Promise<unknown>): Completion {
+    const completion = new Completion();
+    void promise.then(() => completion.complete());
+    return completion;
+  }
+
+  complete(): void {
+    this.#isComplete = true;
+    this.#waited?.resolve();
+  }
+
+  get whenComplete(): Promise<void> {
+    if (this.#waited === undefined) {
+      this.#waited = Promise.withResolvers<void>();
+      if (this.#isComplete) this.#waited.resolve();
+    }
+    return this.#waited.promise;
+  }
 }

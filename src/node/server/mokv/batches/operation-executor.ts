@@ -1,17 +1,13 @@
 import type { api, mokv } from '../../../../api/gen/messages.js';
 import type { ByteString } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
-import type { Command } from '../../../kv/command.ts';
-import type { OperationKind } from '../../../observability/operation-statistics.ts';
+import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
 import { withClientAddress } from '../../grpc/call-context.ts';
-import { actsOf, type KeyCaller } from '../../store/key-audit.ts';
-import { isPlainRead } from '../../store/store-reads.ts';
-import type { KeyContext } from '../../store/store-service.ts';
-import { checkOperation } from '../check-rights.ts';
-import { commandFor, keyOf, RequestKeys, transactionOf, writeOf } from '../command-of-request.ts';
-import { failureOf } from '../response-of-outcome.ts';
-import { Completion } from './completion.ts';
-import { KeyOrder } from './key-order.ts';
+import type { Caller } from '../../store/key-uses.ts';
+import type { KeyReader, StoreService } from '../../store/store-service.ts';
+import { commandOf, consistencyOf, isPlainRead, keyOf } from '../command-of-request.ts';
+import { failureOf, getResponseOf } from '../response-of-outcome.ts';
+import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
 
 const limits = {
@@ -47,114 +43,129 @@ export function executeAll(
   });
 }
 
-/** Makes the result of an operation that ended with this error. */
-type Failed = (error: unknown) => Result;
+export interface BatchContext {
+  readonly store: StoreService;
+  /** Counts each operation like a call. */
+  readonly statistics: Pick<Statistics, 'operationEnded'>;
+}
+
+/** Gets that share a reader. The linearizable ones of a message do, and so pass one barrier. */
+interface SharedGets {
+  readonly reader: Promise<KeyReader>;
+  /** Those that wait for nothing else. They are answered together. */
+  readonly free: Get[];
+  readonly answered: Completion;
+}
+
+interface Get {
+  readonly position: number;
+  readonly key: ByteString;
+  readonly request: api.IGetRequest;
+}
 
 /**
  * Executes the operations of one caller, of which each may fail on its own. A get sees all writes of its key that
  * were submitted before it. Operations that are submitted together share an entry of the log and a read index.
  */
 export class OperationExecutor {
-  readonly #context: KeyContext;
-  readonly #user: string;
-  readonly #peer: string;
-  readonly #audit: KeyCaller['audit'];
+  readonly #context: BatchContext;
+  readonly #caller: Caller;
   readonly #order = new KeyOrder();
   readonly #writeOrder = new WriteOrder(this.#order);
-  readonly #failed: Failed;
-  readonly #requests: RequestKeys;
+  readonly #failed: Submission['failed'];
 
-  constructor(
-    context: KeyContext,
-    { user, peer, audit }: KeyCaller & { readonly peer: string },
-    broken: (error: unknown) => void,
-  ) {
+  constructor(context: BatchContext, caller: Caller, broken: (error: unknown) => void) {
     this.#context = context;
-    this.#user = user;
-    this.#peer = peer;
-    this.#audit = audit;
-    this.#requests = new RequestKeys(user);
+    this.#caller = caller;
     this.#failed = (error) => {
       if (!(error instanceof MokvError)) broken(error);
-      const told = withClientAddress(error, context.node);
+      const told = withClientAddress(error, context.store.node);
       return { failure: failureOf(told instanceof MokvError ? told : internal()) };
     };
   }
 
   submit(operations: readonly mokv.v1.IOperation[], take: Answer): void {
     const startedMs = performance.now();
-    const { statistics } = this.#context;
+    const { store, statistics } = this.#context;
     const answer: Submission['answer'] = (position, result, done = result) => {
       const kind = kindOf(operations[position]);
       statistics.operationEnded(kind, performance.now() - startedMs, done.failure ?? undefined);
-      this.#audit?.(actsOf(operations[position] ?? {}, done));
       take(position, result);
     };
-    const reads = new SharedReads({
-      context: this.#context,
-      peer: this.#peer,
-      order: this.#order,
-      failed: this.#failed,
-      answer,
-    });
-    const rights = { user: this.#user, policy: this.#context.authorization.policy };
-    const submission: Submission = {
+    const submission = {
       operations,
       answer,
       failed: this.#failed,
-      clock: this.#context.node,
+      clock: store.node,
       order: this.#writeOrder,
     };
-    operations.forEach((operation, position) => {
-      try {
-        checkOperation(rights, operation);
-        if (operation.get) this.#get(operation.get, { position, answer, reads });
-        else this.#write(commandOf(this.#requests, operation), position, submission);
-      } catch (error) {
-        answer(position, this.#failed(error));
+    let shared: SharedGets | undefined;
+    for (const [position, operation] of operations.entries()) {
+      const request = operation.get;
+      if (!request) {
+        this.#write(operation, position, submission);
+        continue;
       }
-    });
+      const isPlain = isPlainRead(request);
+      if (isPlain)
+        shared ??= { reader: store.reader(this.#caller), free: [], answered: new Completion() };
+      this.#get(
+        { position, key: keyOf(request.key), request },
+        isPlain ? shared : undefined,
+        answer,
+      );
+    }
+    if (shared !== undefined) void this.#answerTogether(shared, answer);
   }
 
-  #get(
-    request: api.IGetRequest,
-    { position, answer, reads }: { position: number; answer: Answer; reads: SharedReads },
-  ): void {
-    const key = keyOf(request.key);
+  #write(operation: mokv.v1.IOperation, position: number, submission: Submission): void {
+    const { store } = this.#context;
+    try {
+      const command = commandOf(this.#caller.user, operation);
+      const write = new PendingWrite(command, position, submission);
+      const before = this.#writeOrder.add(write);
+      if (before === undefined) store.begin(this.#caller, command, write, this);
+      else void before.then(() => store.begin(this.#caller, command, write, this));
+    } catch (error) {
+      submission.answer(position, this.#failed(error));
+    }
+  }
+
+  #get(get: Get, shared: SharedGets | undefined, answer: Answer): void {
     this.#writeOrder.indexAll();
-    const isPlain = isPlainRead(request);
-    const before = this.#order.beforeRead(key, isPlain ? reads.answered : undefined);
-    if (isPlain && before === undefined) {
-      reads.add({ position, key, text: request.key ?? '' });
+    const before = this.#order.beforeRead(get.key, shared?.answered);
+    if (shared !== undefined && before === undefined) {
+      shared.free.push(get);
+      this.#order.addRead(get.key, shared.answered);
       return;
     }
     const answered = new Completion();
-    const read = async (): Promise<void> => {
+    const alone: KeyReader = (key) =>
+      this.#context.store.get(this.#caller, key, consistencyOf(get.request));
+    const reader = Promise.resolve(before).then(() => shared?.reader ?? alone);
+    this.#order.addRead(get.key, answered);
+    void this.#answerTogether({ reader, free: [get], answered }, answer);
+  }
+
+  async #answerTogether({ reader, free, answered }: SharedGets, answer: Answer): Promise<void> {
+    const { node } = this.#context.store;
+    const read = await reader;
+    if (free.length >= limits.heavyGetsMin) await node.pacer.heavyStep(this.#caller.peer);
+    for (const { position, key, request } of free) {
       let result: Result;
       try {
-        await Promise.all([before, isPlain ? reads.barrier() : undefined]);
+        const found = read(key);
         result = {
-          get: isPlain
-            ? await this.#context.reads.getPresent(request.key ?? '', this.#peer)
-            : await this.#context.reads.get(request, this.#peer),
+          get: getResponseOf(request, found instanceof Promise ? await found : found, node),
         };
       } catch (error) {
         result = this.#failed(error);
       }
       answer(position, result);
-      this.#order.ended(key, answered);
-      answered.complete();
-    };
-    this.#order.addRead(key, answered);
-    void read();
-  }
-
-  #write(command: Command, position: number, submission: Submission): void {
-    const { writes } = this.#context;
-    const write = new PendingWrite(command, position, submission);
-    const before = this.#writeOrder.add(write);
-    if (before === undefined) writes.begin(this.#user, command, write, this);
-    else void before.then(() => writes.begin(this.#user, command, write, this));
+    }
+    // Not before the last one: a key may come again after a pause.
+    for (const { key } of free) this.#order.ended(key, answered);
+    answered.complete();
   }
 }
 
@@ -163,84 +174,6 @@ function kindOf(operation: mokv.v1.IOperation | undefined): OperationKind {
   if (operation?.set || operation?.touch) return 'set';
   if (operation?.delete || operation?.deleteRange) return 'delete';
   return 'txn';
-}
-
-interface PlainGet {
-  readonly position: number;
-  readonly key: ByteString;
-  readonly text: string;
-}
-
-interface SharedReadsOptions {
-  readonly context: KeyContext;
-  readonly peer: string;
-  readonly order: KeyOrder;
-  readonly failed: Failed;
-  readonly answer: Answer;
-}
-
-/** The gets of one message that only wait for their common read index. */
-class SharedReads {
-  readonly #options: SharedReadsOptions;
-  readonly #gets: PlainGet[] = [];
-  readonly answered = new Completion();
-  #barrier: Promise<void> | undefined;
-
-  constructor(options: SharedReadsOptions) {
-    this.#options = options;
-  }
-
-  barrier(): Promise<void> {
-    this.#barrier ??= this.#options.context.reads.barrier();
-    return this.#barrier;
-  }
-
-  add(get: PlainGet): void {
-    if (this.#gets.length === 0) void this.#answerAll();
-    this.#gets.push(get);
-    this.#options.order.addRead(get.key, this.answered);
-  }
-
-  async #answerAll(): Promise<void> {
-    let failure: Result | undefined;
-    try {
-      await this.barrier();
-    } catch (error) {
-      failure = this.#options.failed(error);
-    }
-    const { peer, order, answer } = this.#options;
-    if (this.#gets.length >= limits.heavyGetsMin)
-      await this.#options.context.node.pacer.heavyStep(peer);
-    for (const { position, text } of this.#gets) {
-      const result = failure ?? this.#read(text);
-      answer(position, result instanceof Promise ? await result : result);
-    }
-    // Not before the last one: a key may come again after a pause.
-    for (const { key } of this.#gets) order.ended(key, this.answered);
-    this.answered.complete();
-  }
-
-  #read(key: string): Result | Promise<Result> {
-    const { context, peer, failed } = this.#options;
-    try {
-      const get = context.reads.getPresent(key, peer);
-      return get instanceof Promise ? get.then((later) => ({ get: later }), failed) : { get };
-    } catch (error) {
-      return failed(error);
-    }
-  }
-}
-
-/** @throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for what is too large */
-function commandOf(requests: RequestKeys, operation: mokv.v1.IOperation): Command {
-  const { set, delete: deletion, touch, deleteRange, txn } = operation;
-  if (deleteRange?.dryRun) {
-    throw new MokvError('INVALID_ARGUMENT', 'dry_run goes with DeleteRange alone');
-  }
-  const change = writeOf(operation) ?? (txn && transactionOf(txn));
-  if (!change) throw new MokvError('INVALID_ARGUMENT', 'an operation of no known kind');
-  const requestId = (set ?? deletion ?? touch ?? deleteRange ?? txn)?.requestId;
-  return commandFor(requests, requestId, change);
 }
 
 function internal(): MokvError {

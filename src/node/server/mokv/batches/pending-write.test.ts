@@ -11,7 +11,10 @@ async function answersTo(all: readonly (string | number)[]): Promise<number[]> {
   const order = new WriteOrder(keys);
   const answered: number[] = [];
   const submission: Submission = {
-    ...{ operations: [], clock: { timeMs: 0 }, order, failed: () => ({}) },
+    operations: [],
+    clock: { timeMs: 0 },
+    order,
+    failed: () => ({}),
     answer: (position) => answered.push(position),
   };
   const open: PendingWrite[] = [];
@@ -52,7 +55,9 @@ it('records a transaction as done that has read too much for its answer', () => 
   const order = new WriteOrder(new KeyOrder());
   const answers: unknown[] = [];
   const write = new PendingWrite({ type: 'txn', compares: [], success: [], failure: [] }, 0, {
-    ...{ operations: [{ txn: {} }], clock: { timeMs: 0 }, order },
+    operations: [{ txn: {} }],
+    clock: { timeMs: 0 },
+    order,
     failed: () => ({ failure: { code: 'OUTCOME_UNKNOWN' } }),
     answer: (_, result, done) => answers.push(result, done),
   });

@@ -1,11 +1,12 @@
 import type { mokv } from '../../../../api/gen/messages.js';
-import type { Command, CommandOutcome, Transaction } from '../../../kv/command.ts';
-import type { KeyBounds } from '../../access/key-bounds.ts';
+import type { CommandOutcome } from '../../../kv/command.ts';
 import type { StoreClock } from '../../local-node.ts';
+import { usesOf } from '../../store/key-uses.ts';
+import type { KeyCommand } from '../../store/store-service.ts';
 import type { WriteListener } from '../../store/store-writes.ts';
 import { outcomeResultOf, resultOfOutcome } from '../response-of-outcome.ts';
-import { Completion } from './completion.ts';
 import type { KeyOrder, WriteScope } from './key-order.ts';
+import { Completion } from './key-order.ts';
 
 type Result = mokv.v1.IOperationResult;
 
@@ -14,7 +15,7 @@ export interface Submission {
   readonly operations: readonly mokv.v1.IOperation[];
   readonly clock: StoreClock;
   readonly order: WriteOrder;
-  /** `done` is what the audit and the metrics record, if the caller cannot be told that. */
+  /** `done` is what the metrics record, if the caller cannot be told that. */
   answer(position: number, result: Result, done?: Result): void;
   /** Makes the result of an operation that ended with this error. */
   failed(error: unknown): Result;
@@ -30,13 +31,13 @@ interface Place {
 
 /** A write of a batch or a pipeline that is not answered yet. */
 export class PendingWrite implements WriteListener {
-  readonly command: Command;
+  readonly command: KeyCommand;
   place: Place | undefined;
   readonly #position: number;
   readonly #submission: Submission;
   #done: Result | undefined;
 
-  constructor(command: Command, position: number, submission: Submission) {
+  constructor(command: KeyCommand, position: number, submission: Submission) {
     this.command = command;
     this.#position = position;
     this.#submission = submission;
@@ -117,31 +118,11 @@ export class WriteOrder {
   }
 }
 
-const noKeys: WriteScope['keys'] = [];
-const noRanges: WriteScope['ranges'] = [];
-
-function scopeOf(command: Command): WriteScope {
-  switch (command.type) {
-    case 'set':
-    case 'delete':
-    case 'touch':
-      return { keys: [command.key], ranges: noRanges };
-    case 'deleteRange':
-      return { keys: noKeys, ranges: [{ lo: command.start, hi: command.end }] };
-    case 'txn':
-      return scopeOfTransaction(command);
-    default:
-      return { keys: noKeys, ranges: noRanges };
-  }
-}
-
-/** Includes the keys that it only reads, so that later operations on them wait for it. */
-function scopeOfTransaction({ compares, success, failure }: Transaction): WriteScope {
-  const keys = new Set(compares.map(({ key }) => key));
-  const ranges: KeyBounds[] = [];
-  for (const operation of [...success, ...failure]) {
-    if ('key' in operation) keys.add(operation.key);
-    else if ('start' in operation) ranges.push({ lo: operation.start, hi: operation.end });
-  }
-  return { keys: [...keys], ranges };
+/** Includes the keys that a transaction only reads, so that later operations on them wait for it. */
+function scopeOf(command: KeyCommand): WriteScope {
+  const used = [...new Set(usesOf(command).map(({ keys }) => keys))];
+  return {
+    keys: used.filter((keys) => typeof keys === 'string'),
+    ranges: used.filter((keys) => typeof keys === 'object'),
+  };
 }

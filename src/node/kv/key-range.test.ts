@@ -1,21 +1,21 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type ByteString, byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
+import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import {
-  boundsOf,
-  boundsOfKey,
-  boundsOfPrefix,
   contains,
   covers,
   intersection,
-} from './key-bounds.ts';
+  rangeOfKey,
+  rangeOfName,
+  rangeOfPrefix,
+} from './key-range.ts';
 
 const key = fc
   .uint8Array({ maxLength: 4 })
   .map((bytes) => byteStringOf(bytes.map((byte) => [0, 1, 97, 254, 255][byte % 5] ?? 0)));
-const bounds = fc.record({ lo: key, hi: fc.option(key, { nil: undefined }) });
+const bounds = fc.record({ start: key, end: fc.option(key, { nil: undefined }) });
 
-describe('bounds of keys', () => {
+describe('ranges of keys', () => {
   it.each([
     [{}, '', undefined],
     [{ prefix: 'a/' }, 'a/', 'a0'],
@@ -25,17 +25,17 @@ describe('bounds of keys', () => {
     [{ prefix: 'a/', start: 'A', end: 'b' }, 'a/', 'a0'],
     [{ prefix: 'a/', end: 'a/m' }, 'a/', 'a/m'],
     [{ start: 'd', end: 'b' }, 'd', 'b'],
-  ])('of %j are from %j up to %j', (range, lo, hi) => {
-    expect(boundsOf(range)).toEqual({
-      lo: byteStringOfText(lo),
-      hi: hi === undefined ? undefined : byteStringOfText(hi),
+  ])('of %j are from %j up to %j', (range, start, end) => {
+    expect(rangeOfName(range)).toEqual({
+      start: byteStringOfText(start),
+      end: end === undefined ? undefined : byteStringOfText(end),
     });
   });
 
   it('of a prefix hold exactly the keys that start with it', () => {
     fc.assert(
       fc.property(key, key, (prefix, one) => {
-        expect(contains(boundsOfPrefix(prefix), one)).toBe(one.startsWith(prefix));
+        expect(contains(rangeOfPrefix(prefix), one)).toBe(one.startsWith(prefix));
       }),
     );
   });
@@ -43,7 +43,7 @@ describe('bounds of keys', () => {
   it('of a key hold that key alone', () => {
     fc.assert(
       fc.property(key, key, (known, one) => {
-        expect(contains(boundsOfKey(known), one)).toBe(one === known);
+        expect(contains(rangeOfKey(known), one)).toBe(one === known);
       }),
     );
   });

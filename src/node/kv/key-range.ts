@@ -1,0 +1,71 @@
+import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+
+/** The keys from `start` to before `end` in byte order. Without `end` the range reaches to the last key. */
+export interface KeyRange {
+  readonly start: ByteString;
+  readonly end: ByteString | undefined;
+}
+
+/** A range as people write it: the keys that match every given field; without any field, all keys. */
+export interface RangeName {
+  readonly prefix?: string | null;
+  readonly start?: string | null;
+  readonly end?: string | null;
+}
+
+export function rangeOfName(name: RangeName): KeyRange {
+  const ofPrefix = rangeOfPrefix(byteStringOfText(name.prefix ?? ''));
+  return {
+    start: higher(ofPrefix.start, byteStringOfText(name.start ?? '')),
+    end: lower(ofPrefix.end, name.end ? byteStringOfText(name.end) : undefined),
+  };
+}
+
+export function rangeOfPrefix(prefix: ByteString): KeyRange {
+  return { start: prefix, end: afterPrefix(prefix) };
+}
+
+export function rangeOfKey(key: ByteString): KeyRange {
+  return { start: key, end: `${key}\0` as ByteString };
+}
+
+export function contains({ start, end }: KeyRange, key: ByteString): boolean {
+  return key >= start && (end === undefined || key < end);
+}
+
+/** Whether no key can be in the range. */
+export function isEmpty({ start, end }: KeyRange): boolean {
+  return end !== undefined && start >= end;
+}
+
+/** Whether `outer` has every key of `inner`. */
+export function covers(outer: KeyRange, inner: KeyRange): boolean {
+  if (inner.start < outer.start) return false;
+  return outer.end === undefined || (inner.end !== undefined && inner.end <= outer.end);
+}
+
+/** The keys that are in both; undefined when no key can be. */
+export function intersection(a: KeyRange, b: KeyRange): KeyRange | undefined {
+  const start = higher(a.start, b.start);
+  const common = { start, end: lower(a.end, b.end) };
+  return isEmpty(common) ? undefined : common;
+}
+
+function higher(a: ByteString, b: ByteString): ByteString {
+  if (a > b) return a;
+  return b;
+}
+
+function lower(a: ByteString | undefined, b: ByteString | undefined): ByteString | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return a < b ? a : b;
+}
+
+/** The first byte string after all strings with the prefix; undefined if there is none. */
+function afterPrefix(prefix: ByteString): ByteString | undefined {
+  for (let last = prefix.length - 1; last >= 0; last -= 1) {
+    const byte = prefix.charCodeAt(last);
+    if (byte < 0xff) return (prefix.slice(0, last) + String.fromCharCode(byte + 1)) as ByteString;
+  }
+  return undefined;
+}

@@ -1,0 +1,75 @@
+import { MokvError } from '../../../shared/errors.ts';
+import type { CommandOutcome, TransactionOperation } from '../../kv/command.ts';
+import type { RangeName } from '../../kv/key-range.ts';
+import type { AuditRule } from '../grpc/call-audit.ts';
+import type { Requirement } from '../grpc/call-context.ts';
+import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
+import type { StoreClock } from '../local-node.ts';
+import { type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
+import { commandFor, type RequestId } from '../store/sessions.ts';
+import type { KeyCommand, StoreService } from '../store/store-service.ts';
+
+/** The rules of the gate for a method whose rights and records are left to the store service. */
+interface KeyRules<Request> {
+  readonly requires: Requirement<Request>;
+  readonly audit: AuditRule<Request>;
+}
+
+interface WriteRequest {
+  readonly requestId?: RequestId | null;
+}
+
+/** A method that is one write. It consists of the two translations. */
+export function writeRpc<Request extends WriteRequest, Response>(
+  store: StoreService,
+  method: ServedMethod<Request, Response>,
+  writeOf: (request: Request) => KeyCommand,
+  responseOf: (request: Request, outcome: CommandOutcome, clock: StoreClock) => Response,
+): Rpc {
+  return unary({
+    method,
+    onLeader: true,
+    ...operationRules(writeOf),
+    handle: (request, user, call) =>
+      store
+        .write(call, commandFor(user, request.requestId, writeOf(request)))
+        .then((outcome) => responseOf(request, outcome, store.node)),
+  });
+}
+
+export function operationRules<Request extends object>(
+  operationOf: (request: Request) => TransactionOperation,
+): KeyRules<Request> {
+  return {
+    requires: {
+      type: 'keys',
+      keyOf: (request) => ('key' in request ? `${request.key}` : undefined),
+    },
+    audit: {
+      type: 'keys',
+      usesOf: (request) => (request ? usesIfValid(() => operationOf(request)) : []),
+    },
+  };
+}
+
+export function rangeRules(
+  operation: 'list' | 'watch',
+): KeyRules<{ readonly range?: RangeName | null }> {
+  return {
+    requires: { type: 'keys' },
+    audit: {
+      type: 'keys',
+      usesOf: (request) => (request ? [readOf(operation, namedRange(request.range))] : []),
+    },
+  };
+}
+
+/** A request that cannot be translated uses no key. */
+export function usesIfValid(translate: () => TransactionOperation): KeyUse[] {
+  try {
+    return usesOf(translate());
+  } catch (error) {
+    if (error instanceof MokvError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,94 @@
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { isEmpty, type KeyRange } from '../../kv/key-range.ts';
+import { type Authorization, permissionDenied } from '../access/authorization.ts';
+import type { Policy } from '../access/policy.ts';
+import type { KeyAction } from '../access/policy-file.ts';
+import { type KeyUse, type NamedRange, nameOfRange } from './key-uses.ts';
+
+/**
+ * What a read of a range does about keys that its user may not read. mokv's lists leave them out. etcd's API refuses
+ * the range, because its clients take an answer for complete: a lock whose holder was left out would be taken twice.
+ */
+export type ForbiddenKeys = 'leaveOut' | 'refuse';
+
+/** @throws PERMISSION_DENIED */
+export function checkUses(policy: Policy, user: string, uses: readonly KeyUse[]): void {
+  for (const { keys, writes, reads } of uses) {
+    invariant(keys !== undefined, 'an operation names its keys');
+    if (writes) checkRight(policy, user, 'produce', keys);
+    if (reads) checkRight(policy, user, 'consume', keys);
+  }
+}
+
+function checkRight(
+  policy: Policy,
+  user: string,
+  action: KeyAction,
+  keys: ByteString | NamedRange,
+): void {
+  if (typeof keys === 'string') {
+    const key = textOf(keys);
+    if (!policy.mayKey(user, action, key)) throw permissionDenied(user, action, key);
+  } else if (!mayAll(policy, user, action, keys)) throw rangeDenied(user, action, keys);
+}
+
+/** A range in which no key can be is open to all who have a right to any key. */
+function mayAll(policy: Policy, user: string, action: KeyAction, range: KeyRange): boolean {
+  if (!isEmpty(range)) return policy.mayRange(user, action, range);
+  return policy.maySomeKey(user, 'consume') || policy.maySomeKey(user, 'produce');
+}
+
+/** The right to read a range for as long as a list or a watch lasts. It follows each change of the policy at once. */
+export class ReadRight {
+  readonly range: NamedRange;
+  readonly #authorization: Pick<Authorization, 'policy'>;
+  readonly #user: string;
+  readonly #forbidden: ForbiddenKeys;
+  /** The policy that was checked last, and whether it allows the whole range. */
+  #checked: Policy | undefined;
+  #allowsAll = false;
+
+  constructor(
+    authorization: Pick<Authorization, 'policy'>,
+    user: string,
+    range: NamedRange,
+    forbidden: ForbiddenKeys,
+  ) {
+    this.range = range;
+    this.#authorization = authorization;
+    this.#user = user;
+    this.#forbidden = forbidden;
+  }
+
+  /** Returns whether the user may read every key of the range. @throws PERMISSION_DENIED if the read may not go on */
+  check(): boolean {
+    const { policy } = this.#authorization;
+    if (policy === this.#checked) return this.#allowsAll;
+    const allowsAll = mayAll(policy, this.#user, 'consume', this.range);
+    const goesOn =
+      this.#forbidden === 'refuse'
+        ? allowsAll
+        : policy.maySomeOf(this.#user, 'consume', this.range);
+    if (!goesOn) throw rangeDenied(this.#user, 'consume', this.range);
+    this.#checked = policy;
+    this.#allowsAll = allowsAll;
+    return allowsAll;
+  }
+
+  allows(key: ByteString): boolean {
+    const { policy } = this.#authorization;
+    if (this.#allowsAll && policy === this.#checked) return true;
+    return policy.mayKey(this.#user, 'consume', textOf(key));
+  }
+}
+
+function rangeDenied(user: string, action: KeyAction, range: NamedRange): MokvError {
+  const { prefix, start, end } = nameOfRange(range);
+  const pattern = `${prefix ?? ''}*`;
+  const keys = start || end ? 'this range of keys' : `the keys ${quoted(pattern)}`;
+  const { hint } = permissionDenied(user, action, pattern);
+  return new MokvError('PERMISSION_DENIED', `user "${user}" may not ${action} ${keys}`, { hint });
+}

@@ -1,0 +1,69 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import type { CommandOutcome } from '../../kv/command.ts';
+import type { Item } from '../../kv/packed-item.ts';
+import { withoutStack } from '../without-stack.ts';
+
+export type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
+
+/** Returns the outcome with the type of the command, and throws any refusal. */
+export function expectOutcome<Type extends CommandOutcome['type']>(
+  outcome: CommandOutcome,
+  type: Type,
+  key?: string,
+): Outcome<Type> {
+  const refusal = refusalOf(outcome, key);
+  if (refusal !== undefined) throw refusal;
+  invariant(outcome.type === type, `a ${type} was answered with ${outcome.type}`);
+  return outcome as Outcome<Type>;
+}
+
+export function keyNotFound(key: string): MokvError {
+  return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`);
+}
+
+export function leaseNotFound(): MokvError {
+  return new MokvError('NOT_FOUND', 'the lease does not exist, or has ended', {
+    metadata: { reason: 'no-lease' },
+  });
+}
+
+/** The error for an outcome that says that nothing was done. `key` is named when it does not exist. */
+export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | undefined {
+  switch (outcome.type) {
+    case 'rejected':
+      return new MokvError('INVALID_ARGUMENT', outcome.reason);
+    case 'conditionFailed':
+      return withoutStack('CONDITION_FAILED', whyConditionFailed(outcome.current), {
+        hint: 'nothing was written; read the key, decide again',
+        metadata: {
+          revision: String(outcome.revision),
+          current_revision: String(outcome.current?.modRevision ?? 0),
+        },
+      });
+    case 'notFound':
+      if (outcome.what === 'lease') return leaseNotFound();
+      return key ? keyNotFound(key) : new MokvError('NOT_FOUND', 'the key was not found');
+    case 'requestReused':
+      return new MokvError('ALREADY_EXISTS', 'the request id was used for another write', {
+        hint: 'nothing was written; give each write an id of its own',
+      });
+    case 'requestForgotten':
+      return new MokvError('OUTCOME_UNKNOWN', 'what became of this request is no longer known', {
+        hint: 'read the key to find out',
+      });
+    case 'leaseExists':
+      return new MokvError('CONDITION_FAILED', 'the lease exists already');
+    case 'noRevision':
+      return new MokvError('COMPACTED', 'the store does not have this revision');
+    default:
+      return undefined;
+  }
+}
+
+function whyConditionFailed(current: Item | undefined): string {
+  return current === undefined
+    ? 'the condition does not hold: the key does not exist'
+    : `the condition does not hold: the key was last changed at revision ${current.modRevision}`;
+}

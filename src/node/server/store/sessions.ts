@@ -1,0 +1,101 @@
+import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
+import type { ClientSession } from '../../kv/client-sessions.ts';
+import type { Command, RequestKey } from '../../kv/command.ts';
+import type { LocalNode } from '../local-node.ts';
+import { invalid } from './store-limits.ts';
+
+const limits = {
+  clientNameBytesMax: 64,
+  /** Sessions in one answer. */
+  listMax: 1000,
+} as const;
+
+/** How a client names a request, so that it is applied once however often it is sent. */
+export interface RequestId {
+  readonly client?: string | null;
+  readonly sequence?: number | null;
+  readonly firstOpen?: number | null;
+}
+
+/** The command with the request that it answers, if the user has named one. @throws INVALID_ARGUMENT */
+export function commandFor<Change extends Command>(
+  user: string,
+  requestId: RequestId | null | undefined,
+  change: Change,
+): Change {
+  return requestId ? { ...change, request: requestKeyOf(user, requestId) } : change;
+}
+
+/** The key under which the state machine remembers a request. @throws INVALID_ARGUMENT */
+export function requestKeyOf(user: string, { client, sequence, firstOpen }: RequestId): RequestKey {
+  const name = byteStringOfText(client ?? '');
+  if (name.length === 0 || name.length > limits.clientNameBytesMax) {
+    throw invalid(
+      `the client of a request id has ${name.length} bytes, 1 to ${limits.clientNameBytesMax} are allowed`,
+    );
+  }
+  if (!sequence) throw invalid('the sequence of a request id starts at 1');
+  if (firstOpen && firstOpen > sequence)
+    throw invalid('first_open of a request id is above its sequence');
+  return { client: (prefixOf(user) + name) as ByteString, sequence, firstOpen: firstOpen ?? 0 };
+}
+
+/** No name of a user holds a NUL, so the ids of two users always differ. */
+function prefixOf(user: string): string {
+  return `${byteStringOfText(user)}\0`;
+}
+
+export interface SessionList {
+  readonly sessions: SessionSummary[];
+  readonly total: number;
+}
+
+interface SessionSummary {
+  readonly user: string;
+  readonly client: string;
+  readonly lastSequence: number;
+  /** How many the store remembers. */
+  readonly answers: number;
+  readonly idleMs: number;
+}
+
+/** The sessions that were used last, of one user or of all. A limit of 0 stands for the highest. */
+export async function latestSessions(
+  node: LocalNode,
+  user: string | undefined,
+  limit: number,
+): Promise<SessionList> {
+  const prefix = user === undefined ? '' : prefixOf(user);
+  const listMax = Math.min(limit || limits.listMax, limits.listMax);
+  const slices = node.pacer.slices('call');
+  let latest: ClientSession[] = [];
+  let total = 0;
+  for (const session of node.sessions()) {
+    if (session.client.startsWith(prefix)) {
+      total += 1;
+      if (latest.push(session) >= 2 * listMax) latest = latestOf(latest, listMax);
+    }
+    if (slices.isOver()) await slices.next();
+  }
+  const { timeMs } = node;
+  return {
+    sessions: latestOf(latest, listMax).map((one) => summaryOf(one, timeMs)),
+    total,
+  };
+}
+
+function latestOf(sessions: ClientSession[], count: number): ClientSession[] {
+  return sessions.sort((one, other) => other.seenMs - one.seenMs).slice(0, count);
+}
+
+function summaryOf(session: ClientSession, timeMs: number): SessionSummary {
+  const { client, firstOpen, seenMs, requests } = session;
+  const [user = '', ...name] = textOf(client).split('\0');
+  return {
+    user,
+    client: name.join('\0'),
+    lastSequence: requests.at(-1)?.sequence ?? Math.max(firstOpen - 1, 0),
+    answers: requests.length,
+    idleMs: Math.max(timeMs - seenMs, 0),
+  };
+}

@@ -1,0 +1,155 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import type { CommandOutcome } from '../../kv/command.ts';
+import type { Lease, LeaseName } from '../../kv/leases.ts';
+import { byteOrder } from '../../kv/ordered-map.ts';
+import type { AuditRecorder } from '../audit.ts';
+import type { LocalNode } from '../local-node.ts';
+import { type Ending, recordUses } from './key-audit.ts';
+import type { Caller, KeyUse } from './key-uses.ts';
+import type { LeaseRights } from './lease-rights.ts';
+import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
+import { commandFor, type RequestId } from './sessions.ts';
+import type { StoreReads } from './store-reads.ts';
+import type { StoreWrites } from './store-writes.ts';
+
+const limits = {
+  /** How many keys of a lease are recorded at once, and the pause before the next ones. */
+  auditedKeysMax: 5000,
+  auditPauseMs: 100,
+} as const;
+
+interface Parts {
+  readonly node: LocalNode;
+  readonly rights: LeaseRights;
+  readonly reads: StoreReads;
+  readonly writes: StoreWrites;
+  readonly audit: AuditRecorder;
+}
+
+/** A caller who is refused learns no keys, so its record has none. */
+export const revocation: KeyUse = { operation: 'revokeLease', writes: true, reads: false };
+
+/** The leases of the store service. To a caller who may not see a lease, it does not exist. */
+export class StoreLeases {
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Without a name the lease gets the next free id. Each API has its own limits for the time. */
+  grant(
+    { user }: Caller,
+    terms: LeaseName & { readonly ttlMs: number },
+    requestId?: RequestId | null,
+  ): Promise<CommandOutcome> {
+    const grant = { type: 'grantLease', owner: byteStringOfText(user), ...terms } as const;
+    return this.#parts.writes.propose(user, commandFor(user, requestId, grant));
+  }
+
+  /** Rejects with NOT_FOUND and PERMISSION_DENIED. */
+  async keep({ user }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
+    if ((await this.#own(user, leaseId)) === undefined) throw leaseNotFound();
+    return expectOutcome(
+      await this.#parts.writes.propose(user, { type: 'keepLease', leaseId }),
+      'lease',
+    );
+  }
+
+  /** Rejects like `keep`. */
+  async revoke(
+    caller: Caller,
+    leaseId: number,
+    requestId?: RequestId | null,
+  ): Promise<Outcome<'revoked'>> {
+    const { node, writes, audit } = this.#parts;
+    const lease = await this.#own(caller.user, leaseId).catch((error: unknown) => {
+      recordUses(audit, caller, [revocation], { error });
+      throw error;
+    });
+    // A repeated request finds no lease, but the state machine remembers its answer.
+    if (lease === undefined && !requestId) throw leaseNotFound();
+    const command = commandFor(caller.user, requestId, { type: 'revokeLease', leaseId } as const);
+    const keys = audit.writes ? [...(node.lease(leaseId)?.keys ?? [])] : [];
+    try {
+      const outcome = expectOutcome(await writes.propose(caller.user, command), 'revoked');
+      void this.#recordEnd(caller, keys, outcome);
+      return outcome;
+    } catch (error) {
+      void this.#recordEnd(caller, keys, { error });
+      throw error;
+    }
+  }
+
+  /** Finds a lease by its id or alias. */
+  async find({ user }: Caller, name: number | string): Promise<Lease | undefined> {
+    const { node, reads, rights } = this.#parts;
+    await reads.barrier();
+    const lease = node.lease(name);
+    return lease && rights.maySee(user, lease) ? lease : undefined;
+  }
+
+  async list({ user }: Caller, limit = Number.POSITIVE_INFINITY): Promise<Lease[]> {
+    const { node, reads, rights } = this.#parts;
+    await reads.barrier();
+    return node.pacer.run(first(node.leases(), (lease) => rights.maySee(user, lease), limit));
+  }
+
+  /** The keys of the lease that the caller may read, in byte order. */
+  async keysOf(
+    { user }: Caller,
+    { keys }: Lease,
+    limit = Number.POSITIVE_INFINITY,
+  ): Promise<ByteString[]> {
+    const { node, rights } = this.#parts;
+    const readable = await node.pacer.run(first(keys, (key) => rights.maySeeKey(user, key), limit));
+    return readable.sort(byteOrder);
+  }
+
+  remainingMs({ expiresAtMs }: Lease): number {
+    const { node } = this.#parts;
+    // Before this version leases run by the clock of the store.
+    const hasOwnClock = node.clusterVersion >= clusterVersions.etcd;
+    const sinceBatchMs = hasOwnClock ? node.elapsedMs : node.timeMs - node.lastBatchMs;
+    return Math.max(expiresAtMs - node.leaseClockMs - sinceBatchMs, 0);
+  }
+
+  /** A lease that the user may revoke; undefined when there is none. */
+  async #own(user: string, leaseId: number): Promise<Lease | undefined> {
+    const { node, reads, rights } = this.#parts;
+    // Keys that were attached a moment ago count, too, even under another leader.
+    await reads.barrier();
+    const lease = node.lease(leaseId);
+    if (lease === undefined) return undefined;
+    if (!rights.isOwn(user, lease)) throw leaseNotFound();
+    await rights.checkKeys(user, lease);
+    return lease;
+  }
+
+  /** Records the keys in parts, so that the audit log can keep pace. The call does not wait for that. */
+  async #recordEnd(caller: Caller, keys: readonly ByteString[], ending: Ending): Promise<void> {
+    for (let at = 0; at < keys.length; at += limits.auditedKeysMax) {
+      if (at > 0) await delay(limits.auditPauseMs);
+      const uses = keys
+        .slice(at, at + limits.auditedKeysMax)
+        .map((key) => ({ ...revocation, keys: key }));
+      recordUses(this.#parts.audit, caller, uses, ending);
+    }
+  }
+}
+
+/** Returns the first parts that pass the test, and takes a step for each that it looks at. */
+function* first<Part>(
+  parts: Iterable<Part>,
+  test: (part: Part) => boolean,
+  limit: number,
+): Generator<void, Part[]> {
+  const passed: Part[] = [];
+  for (const part of parts) {
+    if (test(part) && passed.push(part) >= limit) break;
+    yield;
+  }
+  return passed;
+}
