@@ -203,7 +203,7 @@ class TestNode {
       method: kvService.set,
       requires: { type: 'authenticated' },
       onLeader: true,
-      handle: async (_, _user, call) => {
+      handle: async (_, call) => {
         this.executed.push(call.identity);
         if (this.fails === 'never') await new Promise(() => {});
         if (this.fails instanceof MokvError) throw this.fails;

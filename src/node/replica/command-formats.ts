@@ -21,7 +21,7 @@ export class CommandFormats {
   }
 
   /** A follower has no connections to judge by, and need not: its proposals are refused. */
-  get next(): CommandFormat {
+  choose(): CommandFormat {
     if (!this.#raft.isLeader || this.#hasRecentBatch()) return 'batch';
     const { servers } = this.#raft.configuration;
     return servers.every(({ id }) => this.#readsBatches(id)) ? 'batch' : 'single';

@@ -72,7 +72,7 @@ interface Times {
 }
 
 /**
- * The time of the batches that a leader proposes, Unix milliseconds. When the wall clock of the leader is behind the
+ * The time of the batches that a leader proposes, Unix milliseconds. When the wall clock of the leader is slower than the
  * clock of the state machine, which never goes back, time goes on from the latter. Otherwise nothing would expire
  * until the wall clock has caught up with that of an earlier leader.
  */

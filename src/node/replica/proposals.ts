@@ -16,7 +16,7 @@ const limits = {
   entryCommandsMax: 1024,
   /** What one turn encodes and one write carries, beside a last command. The rest waits for the next write. */
   turnBytesMax: 2 * 1024 * 1024,
-  /** Small commands need not wait behind the rest, until so many bytes of them have overtaken it in one write. */
+  /** Small commands need not wait for the rest, until so many bytes of them have overtaken it in one write. */
   overtakingBytesMax: 64 * 1024,
   /** Commands that wait to be proposed, and their bytes; more are refused. */
   waitingMax: 65_536,

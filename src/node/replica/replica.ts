@@ -330,7 +330,7 @@ export class Replica {
    */
   #propose(now: number): void {
     if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
-    const format = this.#formats.next;
+    const format = this.#formats.choose();
     const batches = this.#nextBatches(format, now);
     for (const [place, waiting] of batches.entries()) {
       const commands = waiting.map(({ command }) => command);

@@ -54,7 +54,7 @@ export class Snapshots {
   #appliedTerm = 0;
   #bytesSince = 0;
   #entriesSince = 0;
-  /** That of the store when the count began. */
+  /** The revision of the store when the count began. */
   #revisionBefore: number | undefined;
   #saving = false;
   #burst = new Burst();

@@ -19,12 +19,12 @@ export interface StoreClock {
 export interface LocalNode extends StoreClock {
   readonly id: string;
   readonly pacer: Pacer;
-  /** Of the cluster that it belongs to; undefined while that has none, or this node does not know it yet. */
+  /** Undefined while its cluster has no id, or this node does not know it yet. */
   readonly clusterId: string | undefined;
   /** May be this node. Undefined while none is known. */
   readonly leader: Leader | undefined;
   readonly term: number;
-  /** The one in force. The time for an election, or for an answer of the leader, grows with it. */
+  /** The timeout in force. The time for an election, or for an answer of the leader, grows with it. */
   readonly electionTimeoutMs: number;
   /** The same as in `status()`, which costs more. */
   readonly currency: OwnCurrency;
@@ -54,9 +54,8 @@ export interface LocalNode extends StoreClock {
   readBarrier(): Promise<void>;
   /** The leader's clock when it confirmed the last barrier. Unlike `timeMs`, it is no estimate that could be ahead. */
   readonly barrierTimeMs: number;
-  /** Of the store as it stands. */
   readonly revision: number;
-  /** When its last batch was proposed, by the clock of that leader, Unix milliseconds; 0: none was. */
+  /** When the last applied batch was proposed, by the clock of that leader, Unix milliseconds; 0: none was. */
   readonly lastBatchMs: number;
   /** The clock that leases run by, at that batch. */
   readonly leaseClockMs: number;
@@ -64,7 +63,7 @@ export interface LocalNode extends StoreClock {
   readonly elapsedMs: number;
   /** The rules that the store follows. */
   readonly clusterVersion: number;
-  /** Bytes of the keys and values in it. */
+  /** Bytes of the keys and values in the store. */
   readonly storeBytes: number;
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */

@@ -294,7 +294,7 @@ export class ModelServer {
           type: 'serverStream',
           isEndless: handler.isEndless,
           handle: async (call, request) => {
-            const fate = begin(call);
+            const fate = begin(call.transport);
             // The first message of a watch has no items.
             const messagesMax = fate === 'die' ? 2 : this.streamMessagesMax;
             if (fate !== 'answer' && fate !== 'die') return;
@@ -304,9 +304,9 @@ export class ModelServer {
       case 'clientStream':
         return {
           type: 'clientStream',
-          handle: (call, answer) => {
+          handle: (call) => {
             this.calls.push(method);
-            return handler.handle(call, answer);
+            return handler.handle(call);
           },
         };
       case 'bidi':
@@ -324,7 +324,8 @@ export class ModelServer {
 /** Answers as a server of grpc-go that does not have the method. */
 const unknown: Handler<unknown, unknown> = {
   type: 'bidi',
-  handle: async (call) => call.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' }),
+  handle: async (call) =>
+    call.transport.sendStatus({ code: status.UNIMPLEMENTED, details: 'unknown' }),
 };
 
 type UnaryHandler = Extract<Handler<unknown, unknown>, { type: 'unary' }>;

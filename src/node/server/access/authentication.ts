@@ -9,7 +9,7 @@ export type CallerCertificate = Pick<PeerCertificate, 'ca' | 'subject' | 'valid_
 
 /** Who is at the other end of a call. */
 export interface AuthContext {
-  /** Of the TLS session. */
+  /** The certificate that the client has shown in its TLS handshake. */
   readonly sslPeerCertificate?: PeerCertificate;
   /** The error for every call of this connection, whatever its certificate contains. */
   readonly refusal?: MokvError | undefined;

@@ -175,7 +175,7 @@ describe('openAuthorization', () => {
     expect(opened.policy.mayKey('bob', 'consume', 'a')).toBe(false);
     expect(log.lines.at(-1)).toMatchObject({
       level: 'error',
-      facts: { reason: expect.stringContaining('policy.csv:2: 1 fields behind "p"') },
+      facts: { reason: expect.stringContaining('policy.csv:2: 1 fields after "p"') },
     });
     await promises.writeFile(files.policyFile, 'p, bob, a, consume\n');
     await until('the repaired policy', () => !mayConsume(opened) || undefined);

@@ -49,9 +49,9 @@ describe('parsePolicy', () => {
   });
 
   it.each([
-    ['p, root', '1 fields behind "p", the model has 3'],
-    ['p, root, *, produce, allow', '4 fields behind "p", the model has 3'],
-    ['p', '0 fields behind "p", the model has 3'],
+    ['p, root', '1 fields after "p", the model has 3'],
+    ['p, root, *, produce, allow', '4 fields after "p", the model has 3'],
+    ['p', '0 fields after "p", the model has 3'],
     ['p, root, , produce', 'field 3 is empty'],
     ['p, root, "", produce', 'field 3 is empty'],
     ['p, root, *, produce,', 'field 5 is empty'],

@@ -106,7 +106,7 @@ const expectedForm =
 function parseRule(line: Line, fields: readonly string[], model: AclModel): Rule {
   const expected = model.denies ? 4 : 3;
   if (fields.length !== expected) {
-    throw refused(line, `${fields.length} fields behind "p", the model has ${expected}`);
+    throw refused(line, `${fields.length} fields after "p", the model has ${expected}`);
   }
   const [subject = '', object = '', action = '', effect = 'allow'] = fields;
   checkSubject(line, subject);
@@ -141,7 +141,7 @@ function addRole(
   model: AclModel,
 ): void {
   if (!model.roles) throw refused(line, 'the model has no [role_definition]');
-  if (fields.length !== 2) throw refused(line, `${fields.length} fields behind "g", expected 2`);
+  if (fields.length !== 2) throw refused(line, `${fields.length} fields after "g", expected 2`);
   const [member = '', role = ''] = fields;
   checkSubject(line, member);
   checkSubject(line, role);

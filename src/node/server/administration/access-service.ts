@@ -20,6 +20,7 @@ import {
   rolesOf,
 } from '../access/policy-file.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
+import { invalid } from '../refusals.ts';
 
 const limits = { policyBytesMax: 3 * 1024 * 1024 } as const;
 
@@ -30,7 +31,7 @@ export function accessRpcs(nodeId: string, authorization: Authorization): Rpc[] 
     unary({
       method: accessService.whoAmI,
       requires: { type: 'authenticated' },
-      handle: (_, user) => whoAmI(nodeId, authorization, user),
+      handle: (_, { user }) => whoAmI(nodeId, authorization, user),
     }),
     unary({
       method: accessService.explain,
@@ -61,9 +62,9 @@ export function accessRpcs(nodeId: string, authorization: Authorization): Rpc[] 
           ...(validateOnly ? { dry_run: true } : {}),
         }),
       },
-      handle: async (request, user, call) => {
+      handle: async (request, call) => {
         const { policy } = await authorization.files();
-        const answer = await setPolicy(authorization, request, user);
+        const answer = await setPolicy(authorization, request, call.user);
         call.auditDetail = policyChange(policy, request.policy);
         return answer;
       },
@@ -150,8 +151,4 @@ async function checkDigest(authorization: Authorization, expected: string): Prom
   throw new MokvError('CONDITION_FAILED', 'the policy has changed in the meantime', {
     hint: "look at it with 'mokv acl policy get' and change it anew",
   });
-}
-
-function invalid(message: string): MokvError {
-  return new MokvError('INVALID_ARGUMENT', message);
 }

@@ -54,7 +54,7 @@ export function clusterRpcs(options: ClusterServiceOptions): Rpc[] {
     unary({
       method: clusterService.status,
       requires: { type: 'cluster', actions: ['observe', 'admin'] },
-      handle: async ({ ofLeader }, _user, call) =>
+      handle: async ({ ofLeader }, call) =>
         (ofLeader ? await statusOfLeader(options, call) : undefined) ??
         statusResponse(options, performance.now() - startedMs),
     }),
@@ -134,7 +134,7 @@ function membershipRpcs({ membership, journal }: ClusterServiceOptions): Rpc[] {
         type: 'admin',
         objectOf: ({ targetId }) => (targetId ? { member: targetId } : {}),
       },
-      handle: async ({ targetId }, user) => ({
+      handle: async ({ targetId }, { user }) => ({
         leaderId: await transferLeadership({ membership, journal }, targetId || undefined, user),
       }),
     }),
@@ -176,7 +176,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     leaderAddr: raft.leader?.address ?? '',
     term: raft.term,
     commitIndex: raft.commitIndex,
-    appliedIndex: appliedIndex,
+    appliedIndex,
     lastIndex: raft.lastIndex,
     servers: raft.configuration.servers.map((server) => ({
       id: server.id,
@@ -186,7 +186,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     })),
     revision,
     keys,
-    storeBytes: storeBytes,
+    storeBytes,
     logBytes: raft.logBytes,
     snapshotIndex: raft.snapshotIndex,
     uptimeMs: Math.round(uptimeMs),

@@ -66,7 +66,7 @@ export function observationRpcs(options: ObservationOptions): Rpc[] {
     unary({
       method: clusterService.nodeInfo,
       requires,
-      handle: ({ logLines }, user) => nodeInfo(options, logLinesFor(options, user, logLines)),
+      handle: ({ logLines }, { user }) => nodeInfo(options, logLinesFor(options, user, logLines)),
     }),
     unary({
       method: clusterService.okToStop,

@@ -40,7 +40,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       method: clusterService.restoreSnapshot,
       requires,
       audit: { type: 'admin' },
-      handle: async (requests, user, call) => {
+      handle: async (requests, call) => {
         const restore = new Restore(node, restoreStepOf(node, call), () => {
           call.auditDetail = { dry_run: true };
         });
@@ -50,7 +50,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
         call.auditDetail = { ...call.auditDetail, keys: keys ?? 0 };
         if (!isDryRun) {
           const text = `${keys} keys of a snapshot took the place of the store at revision ${revision}`;
-          journal.record({ type: 'restore', text, cause: `${user} asked for it` });
+          journal.record({ type: 'restore', text, cause: `${call.user} asked for it` });
         }
         return restored;
       },

@@ -20,7 +20,7 @@ export const clusterMethods = {
 
 export interface ClusterContext extends EtcdContext {
   readonly membership: ClusterMembership;
-  /** Of the URLs of all members. */
+  /** All members have it in their URLs. */
   readonly scheme: 'http' | 'https';
 }
 
@@ -52,12 +52,12 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
       ...change,
       method: clusterMethods.add,
       audit: { type: 'admin' },
-      handle: (request, _, call) => add(context, request, call),
+      handle: (request, call) => add(context, request, call),
     }),
     unary({
       ...change,
       method: clusterMethods.remove,
-      handle: async ({ ID }, _, call) => {
+      handle: async ({ ID }, call) => {
         await membership.remove(changedServer(node, ID, call).id, true);
         return memberList(context);
       },
@@ -65,7 +65,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
     unary({
       ...change,
       method: clusterMethods.update,
-      handle: async ({ ID, peerURLs }, _, call) => {
+      handle: async ({ ID, peerURLs }, call) => {
         const { id, suffrage } = changedServer(node, ID, call);
         const { address } = peerOf(peerURLs);
         call.auditDetail = { member: id, address };
@@ -77,7 +77,7 @@ export function etcdClusterRpcs(context: ClusterContext): Rpc[] {
     unary({
       ...change,
       method: clusterMethods.promote,
-      handle: async ({ ID }, _, call) => {
+      handle: async ({ ID }, call) => {
         const { id, suffrage } = changedServer(node, ID, call);
         if (suffrage === 'voter') {
           throw etcdError('CONDITION_FAILED', 'can only promote a learner member');

@@ -50,27 +50,27 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       relay,
       ...usesKeys('list'),
       awaitsLog: (requestRange) => !isSerializable(requestRange) || member.lacksRelayed,
-      handle: (requestRange, _, call) =>
+      handle: (requestRange, call) =>
         answer(context, call, { requestRange }, rangeOf(requestRange)),
     }),
     serverStream({
       method: kvMethods.rangeStream,
       ...usesKeys('list'),
-      handle: (request, stream, _, call) => streamRange(context, call, request, stream),
+      handle: (request, stream, call) => streamRange(context, call, request, stream),
     }),
     unary({
       method: kvMethods.put,
       onLeader: true,
       relay,
       ...usesKeys('set'),
-      handle: (requestPut, _, call) => answer(context, call, { requestPut }, setOf(requestPut)),
+      handle: (requestPut, call) => answer(context, call, { requestPut }, setOf(requestPut)),
     }),
     unary({
       method: kvMethods.deleteRange,
       onLeader: true,
       relay,
       ...usesKeys('deleteRange'),
-      handle: (request, _, call) =>
+      handle: (request, call) =>
         answer(context, call, { requestDeleteRange: request }, deletionOf(request)),
     }),
     unary({
@@ -79,7 +79,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       awaitsLog: (requestTxn) => !readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed,
       relay,
       ...usesKeys('txn'),
-      handle: (requestTxn, _, call) =>
+      handle: (requestTxn, call) =>
         answer(context, call, { requestTxn }, transactionOf(requestTxn)),
     }),
     unary({
@@ -88,7 +88,7 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
       relay,
       requires: { type: 'cluster', actions: ['admin'] },
       audit: { type: 'admin', objectOf: ({ revision }) => ({ compact_revision: revision }) },
-      handle: async ({ revision }, _, call) => {
+      handle: async ({ revision }, call) => {
         await member.ready(call);
         const outcome: CommandOutcome =
           revision < 0

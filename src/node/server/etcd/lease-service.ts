@@ -57,13 +57,13 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
       method: leaseMethods.grant,
       ...onLeader,
       requires: { type: 'someKey', actions: ['produce'] },
-      handle: (request, _, call) => grant(context, call, request),
+      handle: (request, call) => grant(context, call, request),
     }),
     unary({
       method: leaseMethods.revoke,
       ...onLeader,
       audit: { type: 'keys', usesOf: () => [revocation] },
-      handle: async ({ ID }, _, call) => {
+      handle: async ({ ID }, call) => {
         const lease = await find(context, call, ID);
         if (lease === undefined) throw leaseNotFound();
         const { revision } = await store.leases.revoke(call, lease.id);
@@ -73,17 +73,17 @@ export function leaseRpcs(context: EtcdContext): Rpc[] {
     bidiStream({
       method: leaseMethods.keepAlive,
       requires: { type: 'anyGrant' },
-      handle: (requests, stream, _, call) => keepAlive(context, call, requests, stream),
+      handle: (requests, stream, call) => keepAlive(context, call, requests, stream),
     }),
     unary({
       method: leaseMethods.timeToLive,
       ...onLeader,
-      handle: (request, _, call) => timeToLive(context, call, request),
+      handle: (request, call) => timeToLive(context, call, request),
     }),
     unary({
       method: leaseMethods.leases,
       ...onLeader,
-      handle: async (_request, _user, call) => {
+      handle: async (_, call) => {
         await member.ready(call);
         const leases = await store.leases.list(call);
         leases.sort((one, other) => one.expiresAtMs - other.expiresAtMs);

@@ -77,7 +77,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: lockMethods.lock,
       ...rules,
-      handle: async (request, _, call) => {
+      handle: async (request, call) => {
         const { header, leader } = await as(call).campaign(request);
         return { header, key: leader.key };
       },
@@ -85,18 +85,17 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: lockMethods.unlock,
       ...rules,
-      handle: ({ key }, _, call) =>
-        as(call).transact({ success: [{ requestDeleteRange: { key } }] }),
+      handle: ({ key }, call) => as(call).transact({ success: [{ requestDeleteRange: { key } }] }),
     }),
     unary({
       method: lockMethods.campaign,
       ...rules,
-      handle: (request, _, call) => as(call).campaign(request),
+      handle: (request, call) => as(call).campaign(request),
     }),
     unary({
       method: lockMethods.proclaim,
       ...rules,
-      handle: async ({ leader, value }, _, call) => {
+      handle: async ({ leader, value }, call) => {
         const response = await as(call).ifQueued(leader, { requestPut: { ...leader, value } });
         if (!response.succeeded) throw recipeError('election: not leader');
         return response;
@@ -105,7 +104,7 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: lockMethods.leader,
       ...rules,
-      handle: async ({ name }, _, call) => {
+      handle: async ({ name }, call) => {
         const response = await as(call).first(name);
         if (response.kv === null) throw recipeError('election: no leader');
         return response;
@@ -115,12 +114,12 @@ export function lockRpcs(context: EtcdContext): Rpc[] {
       method: lockMethods.observe,
       isEndless: true,
       ...rules,
-      handle: ({ name }, stream, _, call) => as(call).observe(name, stream),
+      handle: ({ name }, stream, call) => as(call).observe(name, stream),
     }),
     unary({
       method: lockMethods.resign,
       ...rules,
-      handle: ({ leader }, _, call) =>
+      handle: ({ leader }, call) =>
         as(call).ifQueued(leader, { requestDeleteRange: { ...leader } }),
     }),
   ];

@@ -52,7 +52,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
     unary({
       method: maintenanceMethods.status,
       requires: { type: 'anyGrant' },
-      handle: (_request, _user, call) => status(context, call),
+      handle: (_, call) => status(context, call),
     }),
     unary({
       method: maintenanceMethods.alarm,
@@ -62,17 +62,17 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
         objectOf: ({ action }) =>
           action === AlarmAction.GET ? undefined : { action: AlarmAction[action] ?? action },
       },
-      handle: (request, user) => alarm(context, request, user),
+      handle: (request, { user }) => alarm(context, request, user),
     }),
     unary({
       method: maintenanceMethods.hash,
       requires: observes,
-      handle: (_request, _user, call) => hashAt(context, 0, call),
+      handle: (_, call) => hashAt(context, 0, call),
     }),
     unary({
       method: maintenanceMethods.hashKv,
       requires: observes,
-      handle: ({ revision }, _, call) => hashAt(context, revision, call),
+      handle: ({ revision }, call) => hashAt(context, revision, call),
     }),
     serverStream({
       ...administration,
@@ -83,7 +83,7 @@ export function maintenanceRpcs(context: MaintenanceContext): Rpc[] {
       ...administration,
       method: maintenanceMethods.moveLeader,
       onLeader: true,
-      handle: ({ targetID }, _, call) => moveLeader(context, targetID, call),
+      handle: ({ targetID }, call) => moveLeader(context, targetID, call),
     }),
     // The store is in memory, and the log frees its space by itself.
     unary({ ...administration, method: maintenanceMethods.defragment, handle: () => ({}) }),

@@ -21,7 +21,7 @@ import { etcdError } from './errors.ts';
 // here throw INVALID_ARGUMENT.
 
 const limits = {
-  /** Of nested transactions. It is well below what the decoder of the log takes. */
+  /** How deep transactions may be nested. It is well below what the decoder of the log takes. */
   depthMax: 32,
   /** Comparisons and operations of a transaction, the nested ones too. */
   partsMax: 4096,

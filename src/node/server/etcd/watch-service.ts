@@ -6,8 +6,7 @@ import { isEmpty } from '../../kv/key-range.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { bidiStream, type Rpc, type ServedCall } from '../grpc/rpc.ts';
-import { checkContents } from '../refusals.ts';
-import { invalid } from '../store/store-limits.ts';
+import { checkContents, invalid } from '../refusals.ts';
 import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
@@ -41,7 +40,7 @@ export function watchRpc(context: EtcdContext): Rpc {
     method: watchMethod,
     isEndless: true,
     ...usesKeys('watch'),
-    handle: (requests, stream, _, call) => new WatchStream(context, call, stream).run(requests),
+    handle: (requests, stream, call) => new WatchStream(context, call, stream).run(requests),
   });
 }
 

@@ -5,7 +5,7 @@ import type { CallServer } from '../grpc/call-server.ts';
 import { FileDescriptors } from '../grpc/file-descriptors.ts';
 import type { HttpExchange, RequestHead } from '../grpc/http-exchange.ts';
 import type { Connection } from '../grpc/transport-call.ts';
-import { HttpCall, type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
+import { HttpCall, type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
 import { jsonOfMessage } from './json-of-message.ts';
 import { messageOfJson } from './message-of-json.ts';
 import { probeForm, probeMethodAt } from './probes.ts';
@@ -56,24 +56,24 @@ export class Gateway {
     }
   }
 
-  /** The page is a refusal. */
-  #routeOf({ method, path: target = '', hasOrigin }: RequestHead): Route | Page {
+  /** The reply is a refusal. */
+  #routeOf({ method, path: target = '', hasOrigin }: RequestHead): Route | Reply {
     // A browser lets any web page post to any address, with the certificate of its user or to a node without TLS.
     if (hasOrigin) {
       const message = 'requests of web pages are refused; send none with the header Origin';
-      return errorPage(403, statusCodes.PERMISSION_DENIED, message);
+      return errorReply(403, statusCodes.PERMISSION_DENIED, message);
     }
     const [, path] = /^\/v3(?:beta)?\/([^?]*)/.exec(target) ?? [];
     if (path !== undefined) {
       const route = this.#routes.get(path);
-      if (route === undefined) return errorPage(404, statusCodes.NOT_FOUND, 'Not Found');
+      if (route === undefined) return errorReply(404, statusCodes.NOT_FOUND, 'Not Found');
       return method === 'POST'
         ? route
-        : errorPage(501, statusCodes.UNIMPLEMENTED, 'Method Not Allowed');
+        : errorReply(501, statusCodes.UNIMPLEMENTED, 'Method Not Allowed');
     }
     const probe = probeMethodAt(target);
-    if (probe === undefined) return textPage(404, '404 page not found\n');
-    if (method !== 'GET') return textPage(405, 'Method Not Allowed\n');
+    if (probe === undefined) return textReply(404, '404 page not found\n');
+    if (method !== 'GET') return textReply(405, 'Method Not Allowed\n');
     return { method: probe, form: probeForm(target) };
   }
 }
@@ -86,9 +86,9 @@ function jsonForm(method: protobuf.Method | undefined): HttpForm {
     requestStream,
     responseStream,
     requestOf: (json) => messageOfJson(request, json),
-    pageOf: (message) => {
+    replyOf: (message) => {
       const json = jsonOfMessage(response, message);
-      return jsonPage(200, responseStream ? resultLine(json) : json);
+      return jsonReply(200, responseStream ? resultLine(json) : json);
     },
   };
 }
@@ -99,11 +99,11 @@ function* resultLine(json: Iterable<string>): Iterable<string> {
   yield '}\n';
 }
 
-function errorPage(status: number, code: number, message: string): Page {
-  return jsonPage(status, [JSON.stringify({ code, message })]);
+function errorReply(status: number, code: number, message: string): Reply {
+  return jsonReply(status, [JSON.stringify({ code, message })]);
 }
 
-function refuse(exchange: HttpExchange, { status, contentType, text }: Page): void {
+function refuse(exchange: HttpExchange, { status, contentType, text }: Reply): void {
   const bytes = Buffer.from([...text].join(''));
   const allow = status === 405 ? { allow: 'GET' } : {};
   exchange.sendHead(status, {

@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 /** A response, or one of a stream. */
-export interface Page {
+export interface Reply {
   readonly status: number;
   readonly contentType: string;
   readonly text: Iterable<string>;
@@ -26,7 +26,7 @@ export interface HttpForm {
   readonly requestStream: boolean;
   readonly responseStream: boolean;
   requestOf(json: Buffer): Uint8Array;
-  pageOf(response: Buffer): Page;
+  replyOf(response: Buffer): Reply;
 }
 
 /** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
@@ -72,14 +72,14 @@ export class HttpCall implements CallStream {
   }
 
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void {
-    const messages = new MessageSplitter((message) => this.#queue(this.#form.pageOf(message)));
+    const messages = new MessageSplitter((message) => this.#queue(this.#form.replyOf(message)));
     if (!this.isOver) messages.push(frames);
     this.#sending = this.#sending.then(sent);
   }
 
   sendEnd(failure: CallStatus | undefined): void {
     this.#stop();
-    if (failure !== undefined) this.#queue(pageOfFailure(failure, this.#form));
+    if (failure !== undefined) this.#queue(replyOfFailure(failure, this.#form));
     void this.#sending.then(() => {
       if (!this.#hasHead) this.#exchange.sendHead(200, {});
       this.#exchange.end();
@@ -109,16 +109,16 @@ export class HttpCall implements CallStream {
     }
   }
 
-  #queue(page: Page): void {
-    this.#sending = this.#sending.then(() => this.#send(page));
+  #queue(reply: Reply): void {
+    this.#sending = this.#sending.then(() => this.#send(reply));
   }
 
-  async #send(page: Page): Promise<void> {
+  async #send(reply: Reply): Promise<void> {
     const slices = this.#pacer.slices('call');
     const parts: Buffer[] = [];
     let heldBytes = 0;
     let text = '';
-    for (const piece of page.text) {
+    for (const piece of reply.text) {
       if (this.#exchange.isClosed) return;
       if (text.length >= limits.textChars) {
         parts.push(Buffer.from(text));
@@ -126,7 +126,7 @@ export class HttpCall implements CallStream {
         text = '';
       }
       if (heldBytes >= limits.chunkBytes) {
-        await this.#sendChunk(page, Buffer.concat(parts.splice(0)), {});
+        await this.#sendChunk(reply, Buffer.concat(parts.splice(0)), {});
         heldBytes = 0;
       }
       text += piece;
@@ -134,11 +134,11 @@ export class HttpCall implements CallStream {
     }
     const last = Buffer.concat([...parts, Buffer.from(text)]);
     const length = this.#form.responseStream ? {} : { 'content-length': `${last.length}` };
-    await this.#sendChunk(page, last, length);
+    await this.#sendChunk(reply, last, length);
   }
 
   /** The status and the headers are those of the first chunk. */
-  async #sendChunk({ status, contentType }: Page, bytes: Buffer, headers: object): Promise<void> {
+  async #sendChunk({ status, contentType }: Reply, bytes: Buffer, headers: object): Promise<void> {
     if (!this.#hasHead)
       this.#exchange.sendHead(status, { 'content-type': contentType, ...headers });
     this.#hasHead = true;
@@ -147,17 +147,20 @@ export class HttpCall implements CallStream {
   }
 }
 
-export function jsonPage(status: number, text: Iterable<string>): Page {
+export function jsonReply(status: number, text: Iterable<string>): Reply {
   return { status, contentType: 'application/json', text };
 }
 
-export function textPage(status: number, text: string): Page {
+export function textReply(status: number, text: string): Reply {
   return { status, contentType: 'text/plain; charset=utf-8', text: [text] };
 }
 
-function pageOfFailure({ code, details: message }: CallStatus, { responseStream }: HttpForm): Page {
+function replyOfFailure(
+  { code, details: message }: CallStatus,
+  { responseStream }: HttpForm,
+): Reply {
   const error = JSON.stringify({ code, message });
-  return jsonPage(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);
+  return jsonReply(httpStatuses[code] ?? 500, [responseStream ? `{"error":${error}}\n` : error]);
 }
 
 /** As google.rpc.Code maps them. */

@@ -8,7 +8,7 @@ import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-ser
 import { memberIdOf } from '../etcd/member.ts';
 import { etcdVersion } from '../etcd/method.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
-import { type HttpForm, jsonPage, type Page, textPage } from './http-call.ts';
+import { type HttpForm, jsonReply, type Reply, textReply } from './http-call.ts';
 
 export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
@@ -37,20 +37,21 @@ const readyChecks: Checks = {
       : 'the node has no vote',
 };
 
-const probes: Readonly<Record<string, (options: ProbeOptions, url: URL) => Promise<Page> | Page>> =
-  {
-    version,
-    health,
-    // `etcdctl check datascale` reads the memory of the process from it.
-    metrics: async ({ metrics }) =>
-      textPage(200, await Registry.merge([processMetrics(), metrics.registry]).metrics()),
-    livez: (options, url) => runChecks(liveChecks, options, url),
-    readyz: (options, url) => runChecks(readyChecks, options, url),
-  };
+const probes: Readonly<
+  Record<string, (options: ProbeOptions, url: URL) => Promise<Reply> | Reply>
+> = {
+  version,
+  health,
+  // `etcdctl check datascale` reads the memory of the process from it.
+  metrics: async ({ metrics }) =>
+    textReply(200, await Registry.merge([processMetrics(), metrics.registry]).metrics()),
+  livez: (options, url) => runChecks(liveChecks, options, url),
+  readyz: (options, url) => runChecks(readyChecks, options, url),
+};
 
 /**
  * etcd's pages for load balancers and clients. They are methods, so that they pass the gate: the request is the path
- * with its query, and the response a page.
+ * with its query, and the response a reply.
  */
 export function probeRpcs(options: ProbeOptions): Rpc[] {
   return Object.entries(probes).map(([name, probe]) =>
@@ -58,7 +59,7 @@ export function probeRpcs(options: ProbeOptions): Rpc[] {
       method: {
         path: `GET /${name}`,
         requestDeserialize: (target) => new URL(`http://node/${target.subarray(1)}`),
-        responseSerialize: (page: Page) => Buffer.from(JSON.stringify(page)),
+        responseSerialize: (reply: Reply) => Buffer.from(JSON.stringify(reply)),
       },
       requires:
         name === 'metrics'
@@ -79,19 +80,19 @@ export function probeForm(target: string): HttpForm {
     requestStream: false,
     responseStream: false,
     requestOf: () => Buffer.from(target),
-    pageOf: (response) => JSON.parse(response.toString()),
+    replyOf: (response) => JSON.parse(response.toString()),
   };
 }
 
-function version(): Page {
+function version(): Reply {
   const versions = { etcdserver: etcdVersion, etcdcluster: etcdVersion, storage: etcdVersion };
-  return jsonPage(200, [JSON.stringify(versions)]);
+  return jsonReply(200, [JSON.stringify(versions)]);
 }
 
-async function health(options: ProbeOptions, { searchParams }: URL): Promise<Page> {
+async function health(options: ProbeOptions, { searchParams }: URL): Promise<Reply> {
   const reason = await illnessOf(options, searchParams);
   const json = JSON.stringify({ health: `${reason === undefined}`, reason: reason ?? '' });
-  return reason === undefined ? textPage(200, json) : textPage(503, `${json}\n`);
+  return reason === undefined ? textReply(200, json) : textReply(503, `${json}\n`);
 }
 
 async function illnessOf(
@@ -119,10 +120,10 @@ function failureToRead({ node, store }: ProbeOptions): Promise<string | undefine
 }
 
 /** The path may name one check, and the query exclude some. */
-async function runChecks(checks: Checks, options: ProbeOptions, url: URL): Promise<Page> {
+async function runChecks(checks: Checks, options: ProbeOptions, url: URL): Promise<Reply> {
   const [, , only] = url.pathname.split('/');
   if (only !== undefined && !Object.hasOwn(checks, only))
-    return textPage(404, '404 page not found\n');
+    return textReply(404, '404 page not found\n');
   let lines = '';
   let hasFailed = false;
   for (const [name, check] of Object.entries(checks)) {
@@ -131,6 +132,6 @@ async function runChecks(checks: Checks, options: ProbeOptions, url: URL): Promi
     lines += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
     hasFailed ||= failure !== undefined;
   }
-  if (hasFailed) return textPage(503, `${lines}\n`);
-  return textPage(200, `${url.searchParams.has('verbose') ? lines : ''}ok\n`);
+  if (hasFailed) return textReply(503, `${lines}\n`);
+  return textReply(200, `${url.searchParams.has('verbose') ? lines : ''}ok\n`);
 }

@@ -5,7 +5,7 @@ import type { UserMemory } from '../grpc/per-user-limits.ts';
 import { ObjectSplitter } from './object-splitter.ts';
 
 const limits = {
-  /** For the whole body of a single request, and in a stream for each request from its first byte on. */
+  /** The time for the whole body of a single request, and in a stream for each request from its first byte on. */
   arrivalMs: 60_000,
 } as const;
 

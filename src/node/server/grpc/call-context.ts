@@ -167,7 +167,7 @@ export class CallContext {
     return this.#call.requiresLeader === true;
   }
 
-  /** For a call that may last for any time, so that others do not wait for its stream. @throws RESOURCE_EXHAUSTED */
+  /** Marks a call that may last for any time, so that others do not wait for its stream. @throws RESOURCE_EXHAUSTED */
   countAsLasting(kind: LastingKind): void {
     this.#call.countAsLasting?.(this.user, kind);
   }

@@ -26,9 +26,6 @@ const limits = {
   abandonedCallsMax: 1000,
 } as const;
 
-/** Sends the only response of a call and ends it with success. Failures are sent as a status. */
-export type Answer<Response> = (response: Response) => void;
-
 /** What serves a method. The type says which side sends several messages. */
 export type Handler<Request, Response> =
   | {
@@ -44,7 +41,7 @@ export type Handler<Request, Response> =
     }
   | {
       readonly type: 'clientStream';
-      handle(call: StreamingCall<Request, Response>, answer: Answer<Response>): Promise<void>;
+      handle(call: StreamingCall<Request, Response>): Promise<void>;
     }
   | {
       readonly type: 'bidi';
@@ -227,7 +224,7 @@ export class CallServer {
       case 'clientStream':
         return (transport) => {
           const call = new StreamingCall(transport, codec, this.pacer);
-          transport.servedUntil(handler.handle(call, answerOf(transport, codec)));
+          transport.servedUntil(handler.handle(call));
         };
       case 'bidi':
         return (transport, connection) => {
@@ -278,13 +275,6 @@ function httpRefusalOf({ method, contentType = '' }: RequestFields): '405' | '41
   if (method !== 'POST') return '405';
   const isGrpc = contentType === 'application/grpc' || /^application\/grpc[+;]/.test(contentType);
   return isGrpc ? undefined : '415';
-}
-
-function answerOf<Response>(
-  call: TransportCall,
-  { serialize }: MessageCodec<unknown, Response>,
-): Answer<Response> {
-  return (response) => call.sendOnly(serialize(response));
 }
 
 const unitMs: Readonly<Record<string, number>> = {

@@ -25,7 +25,7 @@ export interface CallStream {
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void;
   /** Undefined stands for success. */
   sendEnd(failure: CallStatus | undefined): void;
-  /** Ends the call without a status, which would wait behind the responses. Those are dropped. */
+  /** Ends the call without a status, which would have to wait for the responses. Those are dropped. */
   giveUp(): void;
 }
 

@@ -10,7 +10,7 @@ const limits = {
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
-  /** Of the files that the process may open. A node stops when none is left for its log or a snapshot. */
+  /** Connections may take this share of the open files. A node stops when none is left for its log or a snapshot. */
   openFilesShare: 0.75,
 } as const;
 

@@ -11,13 +11,13 @@ import {
   type UnaryCall,
   type UserRequirement,
 } from './call-context.ts';
-import type { Answer, CallServer, Refuse } from './call-server.ts';
+import type { CallServer, Handler, Refuse } from './call-server.ts';
 import { isLeader, isRefusal } from './leader-calls.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 
 /** A method with everything that is needed to serve it. */
-export interface Rpc extends RpcRules {
+export interface Rpc extends Omit<Declaration<never, never>, 'method'> {
   readonly path: string;
   register(server: Pick<CallServer, 'register'>, gate: Gate): void;
 }
@@ -27,10 +27,11 @@ export function servicesOf(rpcs: readonly Pick<Rpc, 'path'>[]): string[] {
   return [...new Set(rpcs.map(({ path }) => path.slice(1, path.lastIndexOf('/'))))].sort();
 }
 
-/** The rights that a method needs, and what the audit log records of its calls. */
-interface RpcRules {
-  readonly requires: Requirement<never>;
-  readonly audit?: AuditRule<never> | undefined;
+/** A method with the rights that it needs, and what the audit log records of its calls. */
+interface Declaration<Request, Response> {
+  readonly method: ServedMethod<Request, Response>;
+  readonly requires: Requirement<Request>;
+  readonly audit?: AuditRule<Request> | undefined;
 }
 
 export type ServedMethod<Request, Response> = Pick<
@@ -40,27 +41,12 @@ export type ServedMethod<Request, Response> = Pick<
   Pick<MessageCodec<Request, Response>, 'dialect' | 'isHeavy' | 'isFramed'>;
 
 /** The parts of a call that a method may use. */
-export type ServedCall = Pick<
+export type ServedCall = Omit<
   CallContext,
-  | 'method'
-  | 'user'
-  | 'peer'
-  | 'identity'
-  | 'auditDetail'
-  | 'cancelled'
-  | 'checkLeader'
-  | 'requiresLeader'
-  | 'countAsLasting'
-  | 'makeRoom'
-  | 'leaderCalls'
-  | 'repeatsItself'
-  | 'deadline'
+  'admit' | 'admitUser' | 'succeeded' | 'forwarded' | 'failed'
 >;
 
-interface UnaryRpc<Request, Response> {
-  readonly method: ServedMethod<Request, Response>;
-  readonly requires: Requirement<Request>;
-  readonly audit?: AuditRule<Request>;
+interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
   /**
    * `true`: only the leader can do it. `ifNeeded`: every node can that reaches a leader. On another node, a call of a
    * client that does not look for the leader itself is passed on as it arrived, and the leader decides on the rights.
@@ -71,120 +57,89 @@ interface UnaryRpc<Request, Response> {
   readonly awaitsLog?: (request: Request) => boolean;
   /** Makes the response of this node from that of the leader. */
   readonly relay?: (response: Buffer) => Buffer;
-  handle(request: Request, user: string, call: ServedCall): Promise<Response> | Response;
+  handle(request: Request, call: ServedCall): Promise<Response> | Response;
 }
 
 /** A method with one request and one response. */
 export function unary<Request, Response>(rpc: UnaryRpc<Request, Response>): Rpc {
-  const { method, requires, audit: rule } = rpc;
-  return {
-    path: method.path,
-    requires,
-    audit: rule,
-    register: (server, gate) => {
-      const served = servedUnary(gate, rpc);
-      server.register(method.path, served.codec, {
-        type: 'unary',
-        handle: (call, message) => serveUnary(served, call, message),
-      });
-    },
-  };
+  return declared(rpc, (gate, audit) => {
+    const served = servedUnary(gate, rpc, audit);
+    return { type: 'unary', handle: (call, message) => serveUnary(served, call, message) };
+  });
 }
 
-interface ServerStreamRpc<Request, Response> {
-  readonly method: ServedMethod<Request, Response>;
-  readonly requires: Requirement<Request>;
-  readonly audit?: AuditRule<Request>;
+interface ServerStreamRpc<Request, Response> extends Declaration<Request, Response> {
   /** The stream continues until its caller disconnects, so the server ends it when the node stops. */
   readonly isEndless?: true;
   /** As for a unary method. A stream is not passed on, so only a caller that finds the leader itself is sent there. */
   readonly awaitsLog?: (request: Request) => boolean;
   /** Resolves when everything has been written. */
-  handle(
-    request: Request,
-    stream: ResponseStream<Response>,
-    user: string,
-    call: ServedCall,
-  ): Promise<void>;
+  handle(request: Request, stream: ResponseStream<Response>, call: ServedCall): Promise<void>;
 }
 
 /** A method that answers one request with a stream. */
 export function serverStream<Request, Response>(rpc: ServerStreamRpc<Request, Response>): Rpc {
-  const { method, requires, audit: rule } = rpc;
-  return {
-    path: method.path,
-    requires,
-    audit: rule,
-    register: (server, gate) => {
-      const audit = callAudit(gate.audit, method.path, rule);
-      server.register(method.path, codecOf(method), {
-        type: 'serverStream',
-        isEndless: rpc.isEndless === true,
-        handle: (call, received) => serveStream(gate, rpc, { call, received, audit }),
-      });
-    },
-  };
+  return declared(rpc, (gate, audit) => ({
+    type: 'serverStream',
+    isEndless: rpc.isEndless === true,
+    handle: (call, received) =>
+      serveStream({ gate, rpc, audit, call, received }, async (context) => {
+        const isHeldUp =
+          gate.node.isHeldUp && !(received instanceof MokvError) && rpc.awaitsLog?.(received);
+        const request = context.admit(rpc.requires, received, isHeldUp);
+        if (rpc.isEndless) context.countAsLasting('watch');
+        await rpc.handle(request, new ResponseStream(call), context);
+        call.end();
+      }),
+  }));
 }
 
-interface ClientStreamRpc<Request, Response> {
-  readonly method: ServedMethod<Request, Response>;
+interface ClientStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  readonly audit?: AuditRule<Request>;
-  /**
-   * Must check the rights for each request. The caller can send requests no faster than they are taken from
-   * `requests`.
-   */
-  handle(requests: AsyncIterable<Request>, user: string, call: ServedCall): Promise<Response>;
+  /** The caller can send requests no faster than they are taken from `requests`. */
+  handle(requests: AsyncIterable<Request>, call: ServedCall): Promise<Response>;
 }
 
 /** A method that takes a stream of requests and answers once. */
 export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Response>): Rpc {
-  const { method, requires, audit: rule } = rpc;
-  return {
-    path: method.path,
-    requires,
-    audit: rule,
-    register: (server, gate) => {
-      const audit = callAudit(gate.audit, method.path, rule);
-      server.register(method.path, codecOf(method), {
-        type: 'clientStream',
-        handle: (call, answer) => serveClientStream(gate, rpc, { call, answer, audit }),
-      });
-    },
-  };
+  return declared(rpc, (gate, audit) => ({
+    type: 'clientStream',
+    handle: (call) =>
+      serveStream({ gate, rpc, audit, call }, async (context) => {
+        context.admitUser(rpc.requires);
+        const response = await rpc.handle(requestsOf(call), context);
+        call.transport.sendOnly(rpc.method.responseSerialize(response));
+        return response;
+      }),
+  }));
 }
 
-interface BidiStreamRpc<Request, Response> {
-  readonly method: ServedMethod<Request, Response>;
+interface BidiStreamRpc<Request, Response> extends Declaration<Request, Response> {
   readonly requires: UserRequirement;
-  readonly audit?: AuditRule<Request>;
   /** The responses go on after the last request, so the server ends the call when the node stops. */
   readonly isEndless?: true;
   /** Like `handle` of a client stream. Resolves when everything has been written. */
   handle(
     requests: AsyncIterable<Request>,
     stream: ResponseStream<Response>,
-    user: string,
     call: ServedCall,
   ): Promise<void>;
 }
 
 /** A method that streams both ways. */
 export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Response>): Rpc {
-  const { method, requires, audit: rule } = rpc;
-  return {
-    path: method.path,
-    requires,
-    audit: rule,
-    register: (server, gate) => {
-      const audit = callAudit(gate.audit, method.path, rule);
-      server.register(method.path, codecOf(method), {
-        type: 'bidi',
-        isEndless: rpc.isEndless === true,
-        handle: (call) => serveBidiStream(gate, rpc, call, audit),
-      });
-    },
-  };
+  return declared(rpc, (gate, audit) => ({
+    type: 'bidi',
+    isEndless: rpc.isEndless === true,
+    handle: (call) =>
+      serveStream({ gate, rpc, audit, call }, async (context) => {
+        context.admitUser(rpc.requires);
+        if (rpc.isEndless) context.countAsLasting('watch');
+        call.sendHead(); // the caller may wait for it before it sends anything
+        await rpc.handle(requestsOf(call), new ResponseStream(call), context);
+        call.end();
+      }),
+  }));
 }
 
 /** Ends a call with an error after its caller was authenticated. The call is recorded like any other. */
@@ -197,6 +152,20 @@ export function refuseBy(gate: Gate): Refuse {
     } catch (error) {
       call.sendStatus(context.failed(error));
     }
+  };
+}
+
+function declared<Request, Response>(
+  { method, requires, audit }: Declaration<Request, Response>,
+  handlerOf: (gate: Gate, audit: CallAudit<Request> | undefined) => Handler<Request, Response>,
+): Rpc {
+  const { path } = method;
+  return {
+    path,
+    requires,
+    audit,
+    register: (server, gate) =>
+      server.register(path, codecOf(method), handlerOf(gate, callAudit(gate.audit, path, audit))),
   };
 }
 
@@ -215,21 +184,14 @@ function codecOf<Request, Response>(
 type ServedUnary<Request, Response> = ReturnType<typeof servedUnary<Request, Response>>;
 
 /** What each call needs, in an object of the same shape for all methods: V8 reads that faster. */
-function servedUnary<Request, Response>(gate: Gate, rpc: UnaryRpc<Request, Response>) {
+function servedUnary<Request, Response>(
+  gate: Gate,
+  rpc: UnaryRpc<Request, Response>,
+  audit: CallAudit<Request> | undefined,
+) {
   const { method, requires, onLeader, awaitsLog, relay, handle } = rpc;
-  const audit = callAudit(gate.audit, method.path, rpc.audit);
   const codec = codecOf(method);
-  return {
-    gate,
-    path: method.path,
-    codec,
-    requires,
-    onLeader,
-    awaitsLog,
-    relay,
-    handle,
-    audit,
-  };
+  return { gate, path: method.path, codec, requires, onLeader, awaitsLog, relay, handle, audit };
 }
 
 async function serveUnary<Request, Response>(
@@ -248,7 +210,7 @@ async function serveUnary<Request, Response>(
   const received = isRead ? codec.deserialize(message) : message;
   try {
     const request = context.admit(rpc.requires, received, isHeldUp);
-    const response = await rpc.handle(request, context.user, context);
+    const response = await rpc.handle(request, context);
     call.sendOnly(codec.serialize(response));
     context.succeeded();
     audit?.(context, received, { response });
@@ -324,75 +286,27 @@ async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
 }
 
 interface StreamExchange<Request, Response> {
-  readonly call: StreamingCall<Request, Response>;
-  readonly received: Request | MokvError;
+  readonly gate: Gate;
+  readonly rpc: Declaration<Request, Response>;
   readonly audit: CallAudit<Request> | undefined;
+  readonly call: StreamingCall<Request, Response>;
+  /** The request of a method that takes only one. */
+  readonly received?: Request | MokvError;
 }
 
+/** Records the call, and ends it with the error if `serve` rejects. */
 async function serveStream<Request, Response>(
-  gate: Gate,
-  rpc: ServerStreamRpc<Request, Response>,
-  { call, received, audit }: StreamExchange<Request, Response>,
+  { gate, rpc, audit, call, received }: StreamExchange<Request, Response>,
+  serve: (context: CallContext) => Promise<unknown>,
 ): Promise<void> {
-  const context = new CallContext(gate, rpc.method.path, call);
+  const context = new CallContext(gate, rpc.method.path, call.transport);
   try {
-    const isHeldUp =
-      gate.node.isHeldUp && !(received instanceof MokvError) && rpc.awaitsLog?.(received);
-    const request = context.admit(rpc.requires, received, isHeldUp);
-    if (rpc.isEndless) context.countAsLasting('watch');
-    // An endless stream may last for days, so it is recorded when it begins.
-    if (rpc.isEndless) audit?.(context, received, {});
-    await rpc.handle(request, new ResponseStream(call), context.user, context);
-    call.end();
+    const response = await serve(context);
     context.succeeded();
-    if (!rpc.isEndless) audit?.(context, received, {});
+    audit?.(context, received, { response });
   } catch (error) {
-    call.sendStatus(context.failed(error));
+    call.transport.sendStatus(context.failed(error));
     audit?.(context, received, { error });
-  }
-}
-
-interface ClientStreamExchange<Request, Response> {
-  readonly call: StreamingCall<Request, Response>;
-  readonly answer: Answer<Response>;
-  readonly audit: CallAudit<Request> | undefined;
-}
-
-async function serveClientStream<Request, Response>(
-  gate: Gate,
-  rpc: ClientStreamRpc<Request, Response>,
-  { call, answer, audit }: ClientStreamExchange<Request, Response>,
-): Promise<void> {
-  const context = new CallContext(gate, rpc.method.path, call);
-  try {
-    context.admitUser(rpc.requires);
-    const response = await rpc.handle(requestsOf(call), context.user, context);
-    answer(response);
-    context.succeeded();
-    audit?.(context, undefined, { response });
-  } catch (error) {
-    call.sendStatus(context.failed(error));
-    audit?.(context, undefined, { error });
-  }
-}
-
-async function serveBidiStream<Request, Response>(
-  gate: Gate,
-  rpc: BidiStreamRpc<Request, Response>,
-  call: StreamingCall<Request, Response>,
-  audit: CallAudit<Request> | undefined,
-): Promise<void> {
-  const context = new CallContext(gate, rpc.method.path, call);
-  try {
-    context.admitUser(rpc.requires);
-    if (rpc.isEndless) context.countAsLasting('watch');
-    call.sendHead(); // the caller may wait for it before it sends anything
-    await rpc.handle(requestsOf(call), new ResponseStream(call), context.user, context);
-    call.end();
-    context.succeeded();
-  } catch (error) {
-    call.sendStatus(context.failed(error));
-    audit?.(context, undefined, { error });
   }
 }
 

@@ -2,7 +2,6 @@ import { Readable } from 'node:stream';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import type { LastingKind } from './lasting-calls.ts';
 import { answerFrameOf } from './message-frames.ts';
 import type { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
@@ -35,7 +34,7 @@ interface Written<Response> {
  * of their own, which costs less than a Writable when one change goes to many watchers.
  */
 export class StreamingCall<Request, Response> extends Readable {
-  readonly #transport: TransportCall;
+  readonly transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;
   readonly #pacer: Pacer;
   /** Responses that wait until earlier ones are sent; undefined while none is under way. */
@@ -47,7 +46,7 @@ export class StreamingCall<Request, Response> extends Readable {
 
   constructor(transport: TransportCall, codec: MessageCodec<Request, Response>, pacer: Pacer) {
     super({ objectMode: true, highWaterMark: limits.requestsAheadMax });
-    this.#transport = transport;
+    this.transport = transport;
     this.#codec = codec;
     this.#pacer = pacer;
     this.on('error', (failure: CallStatus | Error) => {
@@ -60,51 +59,15 @@ export class StreamingCall<Request, Response> extends Readable {
   }
 
   get cancelled(): boolean {
-    return this.#transport.cancelled;
-  }
-
-  get clusterId(): string | undefined {
-    return this.#transport.clusterId;
-  }
-
-  get asksToForward(): boolean {
-    return this.#transport.asksToForward;
-  }
-
-  get requiresLeader(): boolean {
-    return this.#transport.requiresLeader;
-  }
-
-  sendClusterId(id: string): void {
-    this.#transport.sendClusterId(id);
-  }
-
-  countAsLasting(user: string, kind: LastingKind): void {
-    this.#transport.countAsLasting(user, kind);
+    return this.transport.cancelled;
   }
 
   get memory(): UserMemory {
-    return this.#transport.memory;
-  }
-
-  getDeadline(): number {
-    return this.#transport.getDeadline();
-  }
-
-  getPeer(): string {
-    return this.#transport.getPeer();
-  }
-
-  getAuthContext(): ReturnType<TransportCall['getAuthContext']> {
-    return this.#transport.getAuthContext();
+    return this.transport.memory;
   }
 
   sendHead(): void {
-    this.#transport.sendHead();
-  }
-
-  sendStatus(failure: CallStatus): void {
-    this.#transport.sendStatus(failure);
+    this.transport.sendHead();
   }
 
   /** @param sent is called when the response was handed to the socket, or cannot be sent any more. */
@@ -116,17 +79,17 @@ export class StreamingCall<Request, Response> extends Readable {
   /** Ends the call with success, after the responses that were written. */
   end(): void {
     this.#isEnded = true;
-    if (this.#waiting === undefined) this.#transport.sendStatus(undefined);
+    if (this.#waiting === undefined) this.transport.sendStatus(undefined);
   }
 
   stalledMs(): number {
-    return this.#transport.stalledMs();
+    return this.transport.stalledMs();
   }
 
   /** Ends a call that has no end of its own. A listener of 'breakOff' can write a last response. */
   breakOff(reason: string): void {
     this.emit('breakOff');
-    this.#transport.breakOff(reason);
+    this.transport.breakOff(reason);
   }
 
   override _read(): void {
@@ -146,8 +109,8 @@ export class StreamingCall<Request, Response> extends Readable {
   /** Passes requests on no faster than they are taken. */
   async #readAll(): Promise<void> {
     try {
-      for await (const bytes of this.#transport.messages()) {
-        if (this.#codec.isHeavy?.(bytes)) await this.#pacer.heavyStep(this.getPeer());
+      for await (const bytes of this.transport.messages()) {
+        if (this.#codec.isHeavy?.(bytes)) await this.#pacer.heavyStep(this.transport.getPeer());
         this.#isAsked = false;
         if (this.push(this.#codec.deserialize(bytes)) || this.#isAsked) continue;
         if (this.destroyed) return;
@@ -173,7 +136,8 @@ export class StreamingCall<Request, Response> extends Readable {
     this.#waiting = waiting;
     const goOn = (): void => {
       for (let at = 0; at < count; at += 1) written[at]?.sent();
-      if (isCut) void this.#pacer.heavyStep(this.getPeer()).then(() => this.#send(waiting));
+      if (isCut)
+        void this.#pacer.heavyStep(this.transport.getPeer()).then(() => this.#send(waiting));
       else if (waiting.length > 0) this.#send(waiting);
       else {
         this.#waiting = undefined;
@@ -182,7 +146,7 @@ export class StreamingCall<Request, Response> extends Readable {
     };
     const [first] = frames;
     if (first === undefined) goOn();
-    else this.#transport.sendFrames(count === 1 ? first : Buffer.concat(frames), goOn);
+    else this.transport.sendFrames(count === 1 ? first : Buffer.concat(frames), goOn);
   }
 
   /** Encodes the first responses, or none if the call is over. */
@@ -200,7 +164,7 @@ export class StreamingCall<Request, Response> extends Readable {
       return frames;
     } catch (error) {
       // A handler that waits for nothing but its caller must learn that the call is over.
-      this.#transport.cutOff(statusOf(errorOf(error)));
+      this.transport.cutOff(statusOf(errorOf(error)));
       return [];
     }
   }

@@ -12,9 +12,10 @@ import type {
   Write,
 } from '../../kv/command.ts';
 import { type Compare, compareHolds } from '../../kv/condition.ts';
+import { invalid } from '../refusals.ts';
 import { namedRange } from '../store/key-uses.ts';
 import { commandFor } from '../store/sessions.ts';
-import { checkValueSize, invalid } from '../store/store-limits.ts';
+import { checkValueSize } from '../store/store-limits.ts';
 import { type Consistency, isLinearizable } from '../store/store-reads.ts';
 import type { KeyCommand } from '../store/store-service.ts';
 

@@ -30,9 +30,9 @@ export function writeRpc<Request extends WriteRequest, Response>(
     method,
     onLeader: true,
     ...operationRules(writeOf),
-    handle: (request, user, call) =>
+    handle: (request, call) =>
       store
-        .write(call, commandFor(user, request.requestId, writeOf(request)))
+        .write(call, commandFor(call.user, request.requestId, writeOf(request)))
         .then((outcome) => responseOf(request, outcome, store.node)),
   });
 }

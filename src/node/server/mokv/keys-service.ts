@@ -4,9 +4,9 @@ import { keysService } from '../../../api/services.ts';
 import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import { invalid } from '../refusals.ts';
 import { type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
 import { commandFor } from '../store/sessions.ts';
-import { invalid } from '../store/store-limits.ts';
 import { fittingTxn, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
 import { importKeys } from './batches/import-keys.ts';
@@ -41,7 +41,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       method: { ...keysService.range, responseSerialize: (message: Buffer) => message },
       awaitsLog: isPlainRead,
       ...rangeRules('list'),
-      handle: (request, stream, _, call) =>
+      handle: (request, stream, call) =>
         store.list(call, namedRange(request.range), consistencyOf(request), (listing) =>
           rangeKeys(listing, request, node, stream),
         ),
@@ -55,11 +55,11 @@ export function keysRpcs(context: BatchContext): Rpc[] {
         usesOf: (request) =>
           request && !request.dryRun ? usesOf(deleteRangeWriteOf(request)) : [],
       },
-      handle: (request, user, call) => {
+      handle: (request, call) => {
         const write = deleteRangeWriteOf(request);
         const outcome = request.dryRun
           ? store.tryDeleteRange(call, write)
-          : store.write(call, commandFor(user, request.requestId, write));
+          : store.write(call, commandFor(call.user, request.requestId, write));
         return outcome.then(deleteRangeResponseOf);
       },
     }),
@@ -76,7 +76,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       method: keysService.outcome,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: async ({ requestId }, _, call) => {
+      handle: async ({ requestId }, call) => {
         if (!requestId) throw invalid('no request id to ask for');
         const outcome = await store.outcomeOf(call, requestId);
         if (outcome === undefined) return { known: false };
@@ -87,7 +87,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       method: keysService.sessions,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: ({ limit }, _, call) => store.sessions(call, limit),
+      handle: ({ limit }, call) => store.sessions(call, limit),
     }),
     ...leaseRpcs(store),
   ];
@@ -102,21 +102,21 @@ function batchRpcs(context: BatchContext): Rpc[] {
         type: 'keys',
         usesOf: (request) => request?.operations.flatMap(usesOfMessage) ?? [],
       },
-      handle: async ({ operations }, _, call) => ({
+      handle: async ({ operations }, call) => ({
         results: await runBatch(executorFor(context, call), operations),
       }),
     }),
     bidiStream({
       method: withBoundedRequest(keysService.pipeline, decodePipelineRequest),
       ...usesKeys('pipeline'),
-      handle: (requests, stream, _, call) =>
+      handle: (requests, stream, call) =>
         runPipeline(executorFor(context, call), context.store.node.pacer, requests, stream),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, ofType(mokv.v1.ImportRequest)),
       requires: { type: 'someKey', actions: ['produce'] },
       audit: { type: 'keys', usesOf: () => [{ operation: 'import', writes: true, reads: false }] },
-      handle: (requests, _, call) => importKeys(context, call, requests),
+      handle: (requests, call) => importKeys(context, call, requests),
     }),
   ];
 }

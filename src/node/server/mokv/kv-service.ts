@@ -25,7 +25,7 @@ export function kvRpcs(store: StoreService): Rpc[] {
       onLeader: 'ifNeeded',
       awaitsLog: isPlainRead,
       ...operationRules(({ key }: api.GetRequest) => ({ type: 'get', key: keyOf(key) })),
-      handle: (request, _, call) =>
+      handle: (request, call) =>
         store
           .get(call, keyOf(request.key), consistencyOf(request))
           .then((found) => getResponseOf(request, found, node)),
@@ -37,7 +37,7 @@ export function kvRpcs(store: StoreService): Rpc[] {
       awaitsLog: isPlainRead,
       requires: { type: 'someKey', actions: ['consume'] },
       audit: { type: 'keys', usesOf: () => [readOf('list', allKeys)] },
-      handle: (request, stream, _, call) =>
+      handle: (request, stream, call) =>
         store.list(call, allKeys, consistencyOf(request), (listing) =>
           listKeys(listing, node, stream),
         ),

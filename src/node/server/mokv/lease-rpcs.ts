@@ -24,7 +24,7 @@ export function leaseRpcs(store: StoreService): Rpc[] {
       method: keysService.grantLease,
       onLeader: true,
       requires: { type: 'someKey', actions: ['produce'] },
-      handle: async ({ ttlMs, requestId }, _, call) => {
+      handle: async ({ ttlMs, requestId }, call) => {
         checkTtl(ttlMs);
         return expectOutcome(await leases.grant(call, { ttlMs }, requestId), 'lease');
       },
@@ -33,20 +33,20 @@ export function leaseRpcs(store: StoreService): Rpc[] {
       method: keysService.keepLease,
       onLeader: true,
       requires: { type: 'anyGrant' },
-      handle: ({ leaseId }, _, call) => leases.keep(call, leaseId),
+      handle: ({ leaseId }, call) => leases.keep(call, leaseId),
     }),
     unary({
       method: keysService.revokeLease,
       onLeader: true,
       requires: { type: 'anyGrant' },
       audit: { type: 'keys', usesOf: () => [revocation] },
-      handle: ({ leaseId, requestId }, _, call) => leases.revoke(call, leaseId, requestId),
+      handle: ({ leaseId, requestId }, call) => leases.revoke(call, leaseId, requestId),
     }),
     unary({
       method: keysService.leases,
       onLeader: 'ifNeeded',
       requires: { type: 'anyGrant' },
-      handle: async ({ leaseId, limit }, _, call) => {
+      handle: async ({ leaseId, limit }, call) => {
         if (leaseId === 0) {
           const visible = await leases.list(
             call,

@@ -45,7 +45,7 @@ export class RangeItems {
     this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
   }
 
-  /** Those that were added since the last call. */
+  /** Returns the items that were added since the last call. */
   take(): Buffer {
     const items = this.#writer.finish();
     this.#writer = new FieldWriter(items.length);

@@ -6,10 +6,9 @@ import { isEmpty } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, serverStream } from '../grpc/rpc.ts';
-import { compacted } from '../refusals.ts';
+import { compacted, invalid } from '../refusals.ts';
 import type { ReadRight } from '../store/key-rights.ts';
 import { namedRange } from '../store/key-uses.ts';
-import { invalid } from '../store/store-limits.ts';
 import type { StoreService } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch, WatchEncoder } from '../watch/watch.ts';
@@ -35,7 +34,7 @@ export function watchRpc(store: StoreService): Rpc {
     method: { ...keysService.watch, responseSerialize: (frame: Buffer) => frame, isFramed: true },
     isEndless: true,
     ...rangeRules('watch'),
-    handle: async (request, stream, _, call) => {
+    handle: async (request, stream, call) => {
       using permit = store.watch(call, namedRange(request.range), 'leaveOut');
       try {
         await new WatchCall(store, permit.right, request, stream).run();

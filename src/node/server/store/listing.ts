@@ -5,9 +5,9 @@ import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../k
 import type { Item } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
+import { invalid } from '../refusals.ts';
 import type { ReadRight } from './key-rights.ts';
 import type { NamedRange } from './key-uses.ts';
-import { invalid } from './store-limits.ts';
 import type { Age } from './store-reads.ts';
 
 const limits = {
@@ -85,7 +85,7 @@ export async function walk(
 type CountedEntry = readonly [key: ByteString, item: Item, keys?: number];
 
 interface Search {
-  /** Those of the range that begin as the pattern does. */
+  /** The entries of the range that begin as the pattern does. */
   readonly entries: Iterable<CountedEntry>;
   readonly matches: (key: ByteString) => boolean;
 }

@@ -3,7 +3,7 @@ import { invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { CommandOutcome } from '../../kv/command.ts';
 import type { Item } from '../../kv/packed-item.ts';
-import { withoutStack } from '../without-stack.ts';
+import { withoutStack } from '../refusals.ts';
 
 export type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
 

@@ -2,7 +2,7 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/command.ts';
 import type { LocalNode } from '../local-node.ts';
-import { invalid } from './store-limits.ts';
+import { invalid } from '../refusals.ts';
 
 const limits = {
   clientNameBytesMax: 64,

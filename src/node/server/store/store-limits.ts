@@ -3,6 +3,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits as sizes } from '../../../shared/size-limits.ts';
 import type { TransactionOperation } from '../../kv/command.ts';
 import { type Condition, conditionHolds } from '../../kv/condition.ts';
+import { invalid } from '../refusals.ts';
 
 const limits = {
   /** Ten years of 365 days. */
@@ -111,8 +112,4 @@ function checkCondition(condition: Condition): void {
   if (conditionHolds(condition, undefined) === undefined)
     throw invalid('a condition of no known kind');
   if (condition.value) checkValueSize(condition.value);
-}
-
-export function invalid(message: string): MokvError {
-  return new MokvError('INVALID_ARGUMENT', message);
 }

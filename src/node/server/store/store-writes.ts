@@ -5,7 +5,7 @@ import type { Command, CommandOutcome } from '../../kv/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
-import { withoutStack } from '../without-stack.ts';
+import { withoutStack } from '../refusals.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import type { ServiceLimits } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';

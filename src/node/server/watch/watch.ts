@@ -61,7 +61,7 @@ export class Watch implements Disposable {
   #last: Queued | undefined;
   /** Without the last one in the queue, which may still grow. */
   #queuedBytes = 0;
-  #membership: Disposable | undefined;
+  #placeInGroup: Disposable | undefined;
   /** While it is out of its group: the first revision that is not in the queue. */
   #missedRevision: number;
   /** It has a turn to come, or waits for room. */
@@ -166,13 +166,13 @@ export class Watch implements Disposable {
   }
 
   #join(): void {
-    this.#membership = this.#host.join(this);
+    this.#placeInGroup = this.#host.join(this);
     this.missed(this.#missedRevision);
   }
 
   #leave(): void {
-    this.#membership?.[Symbol.dispose]();
-    this.#membership = undefined;
+    this.#placeInGroup?.[Symbol.dispose]();
+    this.#placeInGroup = undefined;
   }
 
   /** Leaves the group if the queue has no room for this revision. */
@@ -216,7 +216,7 @@ export class Watch implements Disposable {
     if (this.isDue) this.#queuedBytes -= next.bytes;
     else {
       this.#last = undefined;
-      if (this.#membership === undefined) this.#join();
+      if (this.#placeInGroup === undefined) this.#join();
     }
     return batch;
   }

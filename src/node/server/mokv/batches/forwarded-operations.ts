@@ -57,7 +57,7 @@ export function roundRpcs(context: BatchContext): Rpc[] {
       method: { ...keysService.batch, path },
       // The store service checks the rights to each operation.
       requires: { type: 'authenticated' },
-      handle: async ({ operations }, _user, call) => {
+      handle: async ({ operations }, call) => {
         const results = await executeAll(executorFor(context, call), operations);
         return { results: fitting(results, limits.answerBytesMax) };
       },

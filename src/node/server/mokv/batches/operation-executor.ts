@@ -52,7 +52,7 @@ export interface BatchContext {
 /** Gets that share a reader. The linearizable ones of a message do, and so pass one barrier. */
 interface SharedGets {
   readonly reader: Promise<KeyReader>;
-  /** Those that wait for nothing else. They are answered together. */
+  /** The gets that wait for nothing else. They are answered together. */
   readonly free: Get[];
   readonly answered: Completion;
 }

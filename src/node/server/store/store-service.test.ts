@@ -1,0 +1,126 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
+import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { keysService, kvService } from '../../../api/services.ts';
+import { kvMethods } from '../etcd/kv-service.ts';
+
+const policy = `p, both, app/*, consume
+p, both, app/*, produce
+p, writer, app/*, produce
+p, reader, app/a, consume
+`;
+const key = Buffer.from('app/a');
+const app = { key: Buffer.from('app/'), rangeEnd: Buffer.from('app0') };
+
+let server: TestServer;
+
+beforeAll(async () => {
+  server = await TestServer.start({ policy, audit: new FakeAudit(['*'], ['*']) });
+});
+beforeEach(reset);
+afterAll(() => server.stop());
+
+function reset(): void {
+  server.node.putAll([
+    ['app/a', '1'],
+    ['app/b', '2'],
+  ]);
+  server.audit.acts.length = 0;
+}
+
+/** Takes the records, without the names of their methods. */
+function records(): string[] {
+  const lines = server.audit.lines.map((line) => line.replace(/^\w+ (\w+) \w+:/, '$1 '));
+  reset();
+  return lines;
+}
+
+describe.each(['both', 'writer', 'reader'])(
+  'all ways in give %s the same rights and records',
+  (user) => {
+    it.each([
+      {
+        record: 'write set {"key":"app/a"}',
+        allowed: ['both', 'writer'],
+        ours: { set: { key: 'app/a' } },
+        etcd: { requestPut: { key } },
+      },
+      {
+        record: 'write delete {"key":"app/a"}',
+        allowed: ['both'],
+        ours: { delete: { key: 'app/a', returnPrevious: true } },
+        etcd: { requestDeleteRange: { key, prevKv: true } },
+      },
+      {
+        record: 'read get {"key":"app/a"}',
+        allowed: ['both', 'reader'],
+        ours: { get: { key: 'app/a' } },
+        etcd: { requestRange: { key } },
+      },
+      {
+        record: `write deleteRange {"prefix":"app/"${user === 'reader' ? '' : ',"keys":2'}}`,
+        allowed: ['both', 'writer'],
+        ours: { deleteRange: { range: { prefix: 'app/' } } },
+        etcd: { requestDeleteRange: app },
+      },
+    ])('$record', async ({ record, allowed, ours, etcd }) => {
+      const client = await server.connectAs(user);
+      const code = allowed.includes(user) ? 'OK' : 'PERMISSION_DENIED';
+      const expected = [code, `${record} ${code}`];
+      const { response } = await call(client, keysService.batch, { operations: [ours] });
+      expect([response?.results[0]?.failure?.code ?? 'OK', ...records()]).toEqual(expected);
+      expect([
+        (await call(client, keysService.txn, { success: [ours] })).code,
+        ...records(),
+      ]).toEqual(expected);
+      expect([(await call(client, kvMethods.txn, { success: [etcd] })).code, ...records()]).toEqual(
+        expected,
+      );
+    });
+  },
+);
+
+it("leaves forbidden keys out of mokv's lists, and refuses the range to etcd's clients", async () => {
+  const client = await server.connectAs('reader');
+  const { response } = await readAll(client, keysService.range, { range: { prefix: 'app/' } });
+  expect(response).toMatchObject([{ items: [{ key: 'app/a' }], count: 1 }]);
+  expect((await call(client, kvMethods.range, app)).code).toBe('PERMISSION_DENIED');
+});
+
+it('checks the rights before the limits, and records either refusal', async () => {
+  const request = { key: 'app/a', ttlMs: 2 ** 50 };
+  await call(await server.connectAs('reader'), kvService.set, request);
+  await call(await server.connectAs('writer'), kvService.set, request);
+  expect(records()).toEqual([
+    'write set {"key":"app/a"} PERMISSION_DENIED',
+    'write set {"key":"app/a"} INVALID_ARGUMENT',
+  ]);
+});
+
+it('records the key of a call that the gate refuses', async () => {
+  await call(await server.connectAs('no, name'), kvService.get, { key: 'app/a' });
+  expect(records()).toEqual(['read get {"key":"app/a"} UNAUTHENTICATED']);
+});
+
+it('writes nothing for a user without rights, not even to a range without keys', async () => {
+  const request = { range: { start: 'z', end: 'a' } };
+  expect(
+    (await call(await server.connectAs('nobody'), keysService.deleteRange, request)).code,
+  ).toBe('PERMISSION_DENIED');
+});
+
+it('counts a range as it was at its place in a transaction, or at its revision', async () => {
+  const client = await server.connectAs('both');
+  await call(client, kvMethods.put, { key });
+  const { revision } = server.node;
+  await call(client, kvMethods.deleteRange, { key });
+  const count = (at: number) => ({ requestRange: { ...app, limit: 1, revision: at } });
+  const success = [count(0), { requestDeleteRange: app }, count(0), count(revision)];
+  const { response } = await call(client, kvMethods.txn, { success });
+  expect(response?.responses.map(({ responseRange }) => responseRange?.count)).toEqual([
+    1,
+    undefined,
+    0,
+    2,
+  ]);
+});
