@@ -67,13 +67,11 @@ export interface ConnectionOptions extends AddressOptions {
 }
 
 /** Makes a run with these options. A spread of the context would open stdin, which takes time. */
-export function withOptions<Options extends OutputOptions>(
+export function withOptions<Options extends object>(
   context: CommandContext,
   options: Options,
 ): LocalRun<Options> {
-  const copy: CommandContext = Object.create(null, {
-    ...Object.getOwnPropertyDescriptors(context),
-  });
+  const copy: CommandContext = Object.create(null, Object.getOwnPropertyDescriptors(context));
   return Object.assign(copy, { options });
 }
 

@@ -85,14 +85,16 @@ export const commandTable: readonly CommandEntry[] = [
     aliases: ['cp'],
     summary: 'Copy a key',
     group: 'Keys',
-    load: () => import('./keys/write/copy.ts'),
+    load: async () => ({ command: (await import('./keys/write/copy-and-rename.ts')).copyCommand }),
   },
   {
     name: 'rename',
     aliases: ['mv'],
     summary: 'Give a key another name',
     group: 'Keys',
-    load: () => import('./keys/write/rename.ts'),
+    load: async () => ({
+      command: (await import('./keys/write/copy-and-rename.ts')).renameCommand,
+    }),
   },
   {
     name: 'watch',
@@ -350,7 +352,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: '__complete',
     summary: 'Complete the last word of a command line',
     load: async () => ({
-      register: (await import('./command-line/completion.ts')).registerComplete,
+      command: (await import('./command-line/completion.ts')).completeCommand,
     }),
   },
 ];

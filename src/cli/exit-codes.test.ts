@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { errorCodes } from '../shared/errors.ts';
-import { exitCodeOf, exitCodeOfBug, exitCodeOfSignal } from './exit-codes.ts';
+import { exitCodeOf, exitCodeOfSignal } from './exit-codes.ts';
 
 it('gives every code its exit codes, of the clients and of serve', () => {
   const table = errorCodes.map(
@@ -34,6 +34,6 @@ it('gives every code its exit codes, of the clients and of serve', () => {
 });
 
 it('has codes for bugs and signals', () => {
-  expect([exitCodeOfBug('client'), exitCodeOfBug('daemon')]).toEqual([1, 70]);
+  expect([exitCodeOf('INTERNAL', 'client'), exitCodeOf('INTERNAL', 'daemon')]).toEqual([1, 70]);
   expect([exitCodeOfSignal('SIGINT'), exitCodeOfSignal('SIGTERM')]).toEqual([130, 143]);
 });

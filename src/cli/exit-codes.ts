@@ -64,11 +64,6 @@ export function exitCodeOf(code: ErrorCode, kind: CommandKind): number {
   return forDaemon ?? exitCodeOfCode[code];
 }
 
-/** The exit code after an error that is not a MokvError, and therefore a bug. */
-export function exitCodeOfBug(kind: CommandKind): number {
-  return exitCodeOf('INTERNAL', kind);
-}
-
 /** Returns 128 + the number of the signal, as shells do. */
 export function exitCodeOfSignal(signal: unknown): number {
   if (signal === 'SIGHUP') return 129;

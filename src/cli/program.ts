@@ -4,7 +4,7 @@ import { quoted } from '../shared/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { declare } from './declare.ts';
-import { type Environment, variableNames } from './environment.ts';
+import { type Environment, type VariableKey, variableNames } from './environment.ts';
 import { isOutputFormat, outputFormats } from './output/output.ts';
 
 /** Parses the arguments of a command and runs it. Returns a USAGE error if they cannot be parsed. */
@@ -100,62 +100,51 @@ function refuseRepeatedFlags(command: Command): void {
   for (const subcommand of command.commands) refuseRepeatedFlags(subcommand);
 }
 
-/** Each of these flags overrides MOKV_OUTPUT. */
-const formatFlags = ['output', 'writeOut', 'json', 'raw', 'base64', 'hex'] as const;
-
-/** Takes the values of flags that were not given from the environment. */
+/** Takes the values of flags that were not given from the environment, and settles the format. */
 function applyEnvironment(command: Command, environment: Environment): void {
-  applyTimeout(command, environment);
-  applyOutput(command, environment);
-  applyConsistency(command, environment);
-}
-
-function applyTimeout(command: Command, { timeout }: Environment): void {
-  if (timeout === undefined || command.getOptionValueSource('timeout') !== 'default') return;
-  command.setOptionValueWithSource('timeout', durationOf(timeout), 'env');
-}
-
-function durationOf(text: string): number {
-  try {
-    return parseDuration(text);
-  } catch (error) {
-    if (!(error instanceof InvalidArgumentError)) throw error;
-    throw noDuration(text, error);
+  const { timeout, output, consistency } = environment;
+  if (timeout !== undefined && command.getOptionValueSource('timeout') === 'default') {
+    command.setOptionValueWithSource('timeout', timeoutOf(timeout), 'env');
   }
-}
-
-function noDuration(text: string, cause: unknown): MokvError {
-  return new MokvError('USAGE', `${variableNames.timeout} is ${quoted(text)}`, {
-    hint: 'it must be a duration such as 500ms, 5s or 1m, at most 24h',
-    cause,
-  });
-}
-
-function applyConsistency(command: Command, { consistency }: Environment): void {
-  if (consistency === undefined) return;
-  if (command.getOptionValueSource('consistency') !== 'default') return;
-  const choices = command.options.find(({ long }) => long === '--consistency')?.argChoices ?? [];
-  if (choices.includes(consistency)) {
+  command.setOptionValue('output', formatOf(command, output));
+  if (consistency !== undefined && command.getOptionValueSource('consistency') === 'default') {
+    const choices = choicesOf(command, '--consistency');
+    if (!choices.includes(consistency)) {
+      throw wrongVariable('consistency', consistency, `one of ${choices.join(', ')}`);
+    }
     command.setOptionValueWithSource('consistency', consistency, 'env');
-    return;
   }
-  throw new MokvError('USAGE', `${variableNames.consistency} is ${JSON.stringify(consistency)}`, {
-    hint: `it must be one of ${choices.join(', ')}`,
-  });
 }
 
-/** Ignores a format that exists but that this command does not support. */
-function applyOutput(command: Command, { output }: Environment): void {
-  if (output === undefined) return;
-  const format = output === 'simple' ? 'plain' : output;
-  if (!isOutputFormat(format)) {
-    throw new MokvError('USAGE', `${variableNames.output} is ${quoted(output)}`, {
-      hint: `it must be one of ${outputFormats.join(', ')}`,
-    });
+function timeoutOf(variable: string): number {
+  try {
+    return parseDuration(variable);
+  } catch (error) {
+    const expected = 'a duration such as 500ms, 5s or 1m, at most 24h';
+    throw error instanceof InvalidArgumentError
+      ? wrongVariable('timeout', variable, expected)
+      : error;
   }
-  const choices = command.options.find(({ long }) => long === '--output')?.argChoices;
-  const isGiven = formatFlags.some((flag) => command.getOptionValue(flag) !== undefined);
-  if (choices?.includes(format) && !isGiven) {
-    command.setOptionValueWithSource('output', format, 'env');
+}
+
+/** Every flag that names a format wins over MOKV_OUTPUT, which counts only for the commands that have its format. */
+function formatOf(command: Command, variable: string | undefined): string | undefined {
+  const preset = variable === 'simple' ? 'plain' : variable;
+  if (preset !== undefined && !isOutputFormat(preset)) {
+    throw wrongVariable('output', preset, `one of ${outputFormats.join(', ')}`);
   }
+  const { raw, json, writeOut, output = writeOut, base64, hex } = command.opts();
+  if (raw) return 'raw';
+  if (json) return 'json';
+  if (output || base64 || hex) return output;
+  return choicesOf(command, '--output').find((format) => format === preset);
+}
+
+function choicesOf(command: Command, flag: string): readonly string[] {
+  return command.options.find(({ long }) => long === flag)?.argChoices ?? [];
+}
+
+function wrongVariable(key: VariableKey, value: string, expected: string): MokvError {
+  const hint = `it must be ${expected}`;
+  return new MokvError('USAGE', `${variableNames[key]} is ${quoted(value)}`, { hint });
 }

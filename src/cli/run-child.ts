@@ -15,7 +15,7 @@ const limits = {
 export interface ChildRun {
   /** The program and its arguments. */
   readonly words: readonly string[];
-  readonly variables: Readonly<Record<string, string | undefined>>;
+  readonly variables?: Readonly<Record<string, string | undefined>>;
   /** What the program reads from stdin. Undefined: it shares stdin with mokv. */
   readonly input?: Uint8Array | Readable;
   /** Takes what it prints. It then runs in a session of its own, where it cannot open the terminal. */
@@ -35,7 +35,7 @@ export async function runChild(run: ChildRun): Promise<number> {
   const { input, output } = run;
   const printed = output === undefined ? 'inherit' : 'pipe';
   const child = spawn(program, args, {
-    env: variablesOfChild(run.variables),
+    env: variablesOfChild(run.variables ?? {}),
     stdio: [input === undefined ? 'inherit' : 'pipe', printed, printed],
     detached: output !== undefined,
   });
@@ -69,8 +69,8 @@ export async function runChild(run: ChildRun): Promise<number> {
 
 /** While a program has the terminal, Ctrl-C reaches mokv too. It then calls `listener`, and does not end mokv. */
 export async function takingCtrlC<Result>(
-  listener: () => void,
   work: () => Promise<Result>,
+  listener: () => void = () => undefined,
 ): Promise<Result> {
   const others = process.listeners('SIGINT');
   process.on('SIGINT', listener);

@@ -22,6 +22,7 @@ import {
   type Run,
   withOptions,
 } from '../command-context.ts';
+import { reworded } from '../errors.ts';
 import { durationOption } from './flags.ts';
 
 // old way {
@@ -123,11 +124,8 @@ async function withHintOfContext(error: unknown, { environment, options }: Run):
   if (!(error instanceof MokvError) || error.metadata.reason !== clusterReasons.other) return error;
   const { context, clusterId } = await resolveConnection(environment, options);
   if (clusterId === undefined) return error;
-  const { code, message, metadata } = error;
-  return new MokvError(code, message, {
+  return reworded(error, {
     hint: `correct its endpoints, or have it go on with that cluster: mokv context test ${context.value} --pin`,
-    metadata,
-    cause: error,
   });
 }
 

@@ -1,6 +1,8 @@
-import type { Command } from 'commander';
 import type { Consistency, ReadOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { Run } from '../command-context.ts';
+import { withClient } from './connection-options.ts';
 import { flag, parseDuration } from './flags.ts';
 
 const choices: readonly Consistency[] = ['linearizable', 'stale'];
@@ -25,26 +27,16 @@ export const consistencyFlags = [
   ).implies({ consistency: 'stale' }),
 ];
 
-// old way {
-export function addConsistencyOption(command: Command): void {
-  for (const one of consistencyFlags) command.addOption(one);
-}
-// } old way
-
-/** Converts the flags to options of the client. */
-export function consistencyOf({
-  consistency,
-  maxLag,
-}: ConsistencyOptions): Pick<ReadOptions, 'consistency' | 'maxLagMs'> {
+/** Like withClient, for reads: the options of the call also have the consistency that the flags ask for. */
+export function withReadClient<Result>(
+  run: Run<ConsistencyOptions>,
+  use: (client: KvClient, read: ReadOptions) => Promise<Result>,
+): Promise<Result> {
+  const { consistency, maxLag } = run.options;
   if (maxLag !== undefined && consistency !== 'stale') {
     throw new MokvError('USAGE', 'a linearizable read does not lag', {
       hint: 'leave out --max-lag, or --consistency',
     });
   }
-  return { consistency, maxLagMs: maxLag };
-}
-
-/** The JSON field of a stale read: milliseconds since the server last heard from a leader. */
-export function ageField(ageMs: number | undefined): { age_ms?: number } {
-  return ageMs === undefined ? {} : { age_ms: ageMs };
+  return withClient(run, (client, call) => use(client, { ...call, consistency, maxLagMs: maxLag }));
 }

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { endOfString } from '../../shared/json.ts';
-import { type InputContext, type InputLine, readPieces } from './read-input.ts';
+import { type InputContext, type InputLine, linesOf } from './read-input.ts';
 
 const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
 
@@ -14,7 +14,7 @@ export async function* readJsonRecords(
   file: string,
 ): AsyncGenerator<InputLine, void, void> {
   const splitter = new RecordSplitter();
-  for await (const pieces of readPieces(context, file)) {
+  for await (const pieces of linesOf(context, file, { isInPieces: true })) {
     for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
   }
   splitter.finish();

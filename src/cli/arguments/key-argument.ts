@@ -26,6 +26,14 @@ export function checkText(what: string, text: string): string {
 
 const sizeHint = `a key has 1 to ${limits.keyBytesMax} bytes`;
 
+/** Throws USAGE if a server would refuse a value of this size. */
+export function checkValueSize(key: string, sizeBytes: number): void {
+  if (sizeBytes <= limits.valueBytesMax) return;
+  throw new MokvError('USAGE', `the value of ${quoted(key)} has ${sizeBytes} bytes`, {
+    hint: `a value has at most ${limits.valueBytesMax} bytes`,
+  });
+}
+
 /** The range that contains only this key. */
 export function onlyKey(key: string): KeyRange {
   return { start: key, end: `${key}\0` };

@@ -8,7 +8,7 @@ import {
   type Scalar,
   type YAMLMap,
 } from 'yaml';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { withoutJsonComments } from '../../shared/json.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { type ParsedYaml, parseYamlDocument, type TextPlace } from '../../shared/yaml.ts';
@@ -35,13 +35,6 @@ export function parseYaml(given: string, what: string): YamlContent {
   const { document, placeOf } = parseYamlDocument(text, options, wrong);
   const reader = new NodeReader(text, placeOf, wrong);
   return { value: reader.read(document.contents), notes: reader.finish() };
-}
-
-export function malformedDocument(what: string, cause: unknown): MokvError {
-  return new MokvError('USAGE', `${what} is malformed: ${messageOf(cause)}`, {
-    hint: cause instanceof MokvError ? cause.hint : undefined,
-    cause,
-  });
 }
 
 interface Anchored {

@@ -37,8 +37,7 @@ export async function* readLines(
 ): AsyncGenerator<InputLine, void, void> {
   let number = 1;
   let text = '';
-  const source = { name: nameOf(file), code: 'USAGE' } as const;
-  for await (const lines of decodeLines(bytesOf(context, file), source)) {
+  for await (const lines of linesOf(context, file)) {
     for (const line of lines) {
       text += line;
       if (line.endsWith('\r') && isInQuotes(text)) continue;
@@ -50,13 +49,13 @@ export async function* readLines(
   if (text !== '') yield { number, text };
 }
 
-/** Reads the lines of a file or of stdin with their ends, and a long line in pieces. */
-export function readPieces(context: InputContext, file: string): AsyncIterable<readonly string[]> {
-  return decodeLines(bytesOf(context, file), {
-    name: nameOf(file),
-    code: 'USAGE',
-    isInPieces: true,
-  });
+/** Decodes a file or stdin. Yields the lines that each chunk completes, with their ends. */
+export function linesOf(
+  context: InputContext,
+  file: string | undefined,
+  how: { readonly isInPieces?: boolean; readonly isVerbatim?: boolean } = {},
+): AsyncIterable<readonly string[]> {
+  return decodeLines(bytesOf(context, file), { name: nameOf(file), code: 'USAGE', ...how });
 }
 
 /** Reads a whole file, or stdin if the file is `-` or undefined. */
@@ -67,11 +66,7 @@ export async function readDocument(
 ): Promise<string> {
   let text = '';
   const name = nameOf(file);
-  for await (const lines of decodeLines(bytesOf(context, file), {
-    name,
-    code: 'USAGE',
-    isVerbatim,
-  })) {
+  for await (const lines of linesOf(context, file, { isVerbatim })) {
     text += lines.join('');
     if (text.length > limits.documentCharsMax) {
       throw new MokvError('USAGE', `${name} is longer than ${limits.documentCharsMax} characters`);

@@ -1,5 +1,5 @@
-import { type Command, InvalidArgumentError } from 'commander';
-import type { Condition, RequestId } from '../../client/kv-api.ts';
+import { InvalidArgumentError } from 'commander';
+import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 export interface RequestIdOptions {
@@ -19,18 +19,13 @@ export const ifRevFlag = flag(
   parseWholeNumber,
 );
 
-// old way {
-export function addRequestIdOption(command: Command): Command {
-  return command.addOption(requestIdFlag);
-}
-
-export function addRevisionCondition(command: Command): Command {
-  return command.addOption(ifRevFlag);
-}
-// } old way
-
 export function revisionCondition(revision: number | undefined): Condition | undefined {
   return revision === undefined ? undefined : { type: 'revision', revision };
+}
+
+/** Holds if the last change of the key was at this revision. Revision 0 stands for an absent key. */
+export function isAtRevision(key: string, revision: number): Compare {
+  return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
 
 /** Returns "OK rev 48213", or "OK" for a mökv server, which has no revisions. */

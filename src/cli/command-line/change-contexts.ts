@@ -11,11 +11,11 @@ import { contextNamed } from '../../client/contexts/resolve-connection.ts';
 import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import type { CommandContext } from '../command-context.ts';
+import type { CommandContext, LocalRun } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { type OutputOptions, printResult } from '../output/output.ts';
+import { printResult } from '../output/output.ts';
 
-export interface AddContextOptions extends OutputOptions {
+export interface AddContextOptions {
   readonly endpoints?: readonly string[];
   readonly cacert?: string;
   readonly cert?: string;
@@ -26,14 +26,10 @@ export interface AddContextOptions extends OutputOptions {
   readonly force?: boolean;
 }
 
-export async function addContext(
-  context: CommandContext,
-  name: string,
-  options: AddContextOptions,
-): Promise<void> {
+export async function addContext(run: LocalRun<AddContextOptions>, name: string): Promise<void> {
   checkName(name);
-  const { endpoints, cacert, cert, key, serverName, insecure, production } = options;
-  if (insecure) refuseIdentity(options);
+  const { endpoints, cacert, cert, key, serverName, insecure, production } = run.options;
+  if (insecure) refuseIdentity(run.options);
   const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
   const fields = {
     endpoints,
@@ -44,47 +40,35 @@ export async function addContext(
     insecure,
     production,
   };
-  await changeContexts(context.environment, (document, saved) => {
-    if (!options.force) refuseIfThere(saved, name);
+  await changeContexts(run.environment, (document, saved) => {
+    if (!run.options.force) refuseIfThere(saved, name);
     const given = Object.entries(fields).filter(([, value]) => value !== undefined);
     document.setIn(['contexts', name], document.createNode(Object.fromEntries(given)));
     if (saved.current === undefined) document.setIn(['current'], name);
   });
-  await printResult(context, options, { text: 'OK', record: { name } });
+  await printResult(run, { text: 'OK', record: { name } });
 }
 
-export async function useContext(
-  context: CommandContext,
-  name: string,
-  options: OutputOptions,
-): Promise<void> {
-  await changeContexts(context.environment, (document, saved) => {
+export async function useContext(run: LocalRun, name: string): Promise<void> {
+  await changeContexts(run.environment, (document, saved) => {
     contextNamed(saved, name);
     document.setIn(['current'], name);
   });
-  await printResult(context, options, { text: 'OK', record: { name } });
+  await printResult(run, { text: 'OK', record: { name } });
 }
 
-export async function removeContext(
-  context: CommandContext,
-  name: string,
-  options: OutputOptions,
-): Promise<void> {
-  await changeContexts(context.environment, (document, saved) => {
+export async function removeContext(run: LocalRun, name: string): Promise<void> {
+  await changeContexts(run.environment, (document, saved) => {
     contextNamed(saved, name);
     document.deleteIn(['contexts', name]);
     if (saved.current === name) document.deleteIn(['current']);
   });
-  await printResult(context, options, { text: 'OK', record: { name } });
+  await printResult(run, { text: 'OK', record: { name } });
 }
 
-export async function renameContext(
-  context: CommandContext,
-  { from, to }: { readonly from: string; readonly to: string },
-  options: OutputOptions,
-): Promise<void> {
+export async function renameContext(run: LocalRun, from: string, to: string): Promise<void> {
   checkName(to);
-  await changeContexts(context.environment, (document, saved) => {
+  await changeContexts(run.environment, (document, saved) => {
     contextNamed(saved, from);
     refuseIfThere(saved, to);
     const fields = document.getIn(['contexts', from], true);
@@ -92,7 +76,7 @@ export async function renameContext(
     document.setIn(['contexts', to], fields);
     if (saved.current === from) document.setIn(['current'], to);
   });
-  await printResult(context, options, { text: 'OK', record: { name: to, from } });
+  await printResult(run, { text: 'OK', record: { name: to, from } });
 }
 
 function checkName(name: string): void {

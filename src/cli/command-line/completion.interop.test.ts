@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { hasProgram } from '../../../test/support/prerequisites.ts';
-import { completionScripts } from '../command-line/completion.ts';
+import { completionScripts } from '../completion/completion-scripts.ts';
 
 const execute = promisify(execFile);
 const main = fileURLToPath(new URL('../main.ts', import.meta.url));

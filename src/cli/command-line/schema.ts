@@ -1,49 +1,46 @@
-import type { Command } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
+import { argument, flag } from '../arguments/flags.ts';
 import {
   type CommandContext,
   type CommandEntry,
   type Declaration,
   findCommand,
   type GroupDeclaration,
+  type LocalRun,
   type OutputSchema,
   type OutputSchemas,
 } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
 import { write } from '../output/output.ts';
 
 interface SchemaOptions {
   readonly lines?: boolean;
 }
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('schema').argument('[command...]', 'words of the command');
-  addHelp(command.optionsGroup('Command:'), {
-    sentence: 'Print the JSON Schema of what a command prints under -o json.',
-    examples: [
-      'mokv schema                    # the commands that have one',
-      'mokv schema get',
-      'mokv schema member list --lines',
-    ],
-    exitCodes: [0, 2, 3],
-  });
-  command.option('--lines', 'of each line under -o ndjson');
-  command.action((words: string[], options: SchemaOptions) => printSchema(context, words, options));
-}
+export const command: Declaration = {
+  sentence: 'Print the JSON Schema of what a command prints under -o json.',
+  examples: [
+    'mokv schema                    # the commands that have one',
+    'mokv schema get',
+    'mokv schema member list --lines',
+  ],
+  exitCodes: [0, 2, 3],
+  arguments: [argument('[command...]', 'words of the command')],
+  flags: [flag('--lines', 'of each line under -o ndjson')],
+  formats: [],
+  connection: 'none',
+  action: printSchema,
+};
 
-async function printSchema(
-  context: CommandContext,
-  words: readonly string[],
-  { lines }: SchemaOptions,
-): Promise<void> {
-  const { stdout } = context;
+async function printSchema(run: LocalRun<SchemaOptions>, words: readonly string[]): Promise<void> {
+  const { lines } = run.options;
+  const { stdout } = run;
   if (words.length === 0) {
-    await write(stdout, (await commandsWithSchema(context)).map((path) => `${path}\n`).join(''));
+    await write(stdout, (await commandsWithSchema(run)).map((path) => `${path}\n`).join(''));
     return;
   }
-  const found = await findSchema(context, words);
-  if (found === undefined || found.path !== words.join(' ')) throw await noSchema(context, words);
+  const found = await findSchema(run, words);
+  if (found === undefined || found.path !== words.join(' ')) throw await noSchema(run, words);
   const document = await jsonSchemaOf(found, lines ? 'ndjson' : 'json');
   await write(stdout, `${JSON.stringify(document, null, 2)}\n`);
 }

@@ -6,24 +6,18 @@ import {
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { type ConnectionOptions, withClient } from '../arguments/connection-options.ts';
-import type { CommandContext } from '../command-context.ts';
-import { type OutputOptions, printListing, printResult } from '../output/output.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { type LocalRun, type Run, withOptions } from '../command-context.ts';
+import { printListing, printResult } from '../output/output.ts';
+import { pinContext } from './change-contexts.ts';
 
-export interface ShowOptions extends ConnectionOptions, OutputOptions {
+export interface ShowOptions {
   readonly resolved?: boolean;
 }
 
-interface Choice {
-  /** Undefined: the context in use. */
-  readonly name: string | undefined;
-  /** Where the value of --timeout comes from, in the words of commander. */
-  readonly timeoutSource: string | undefined;
-}
-
-export async function listContexts(context: CommandContext, options: OutputOptions): Promise<void> {
-  const { contexts, current } = await readContexts(context.environment);
-  await printListing(context, options, {
+export async function listContexts(run: LocalRun): Promise<void> {
+  const { contexts, current } = await readContexts(run.environment);
+  await printListing(run, {
     items: Object.entries(contexts),
     columns: ['NAME', 'ENDPOINTS', 'CERT', ''],
     cells: ([name, { endpoints, cert, insecure, production }]) => [
@@ -33,38 +27,28 @@ export async function listContexts(context: CommandContext, options: OutputOptio
       production ? 'production' : '',
     ],
     name: ([name]) => name,
-    record: ([name, saved]) => recordOf({ name, saved, isCurrent: name === current }),
+    record: ([name, saved]) => recordOf(name, saved, current),
     document: (records) => ({ contexts: records }),
   });
 }
 
-export async function showContext(
-  context: CommandContext,
-  { name, timeoutSource }: Choice,
-  options: ShowOptions,
-): Promise<void> {
-  const chosen = name === undefined ? options : { ...options, context: name };
-  if (options.resolved) return showResolved(context, chosen, timeoutSource);
-  const { environment } = context;
-  const resolved = await resolveConnection(environment, chosen);
-  const inUse = resolved.context.value;
-  if (inUse === undefined) return showResolved(context, chosen, timeoutSource);
-  const saved = await readContexts(environment);
-  const record = recordOf({
-    name: inUse,
-    saved: contextNamed(saved, inUse),
-    isCurrent: saved.current === inUse,
-  });
-  await printResult(context, options, { text: textOf(record), record });
+export async function showContext(given: Run<ShowOptions>, name?: string): Promise<void> {
+  const run = inContext(given, name);
+  const inUse = (await resolveConnection(run.environment, run.options)).context.value;
+  if (run.options.resolved || inUse === undefined) return showResolved(run);
+  const saved = await readContexts(run.environment);
+  const record = recordOf(inUse, contextNamed(saved, inUse), saved.current);
+  await printResult(run, { text: textOf(Object.entries(record)), record });
+}
+
+/** A name as the argument means what --context does. */
+function inContext(run: Run<ShowOptions>, name: string | undefined): Run<ShowOptions> {
+  return name === undefined ? run : withOptions(run, { ...run.options, context: name });
 }
 
 /** Shows every setting of the connection and its source. */
-async function showResolved(
-  context: CommandContext,
-  options: ShowOptions,
-  timeoutSource: string | undefined,
-): Promise<void> {
-  const resolved = await resolveConnection(context.environment, options);
+async function showResolved(run: Run): Promise<void> {
+  const resolved = await resolveConnection(run.environment, run.options);
   const { endpoints, security, production } = resolved;
   const { value: name, source } = resolved.context;
   const timeoutSources: Record<string, string> = { cli: 'flag --timeout', env: 'env MOKV_TIMEOUT' };
@@ -77,14 +61,16 @@ async function showResolved(
     endpoints,
     ...rowsOfSecurity(security),
     timeout_ms: {
-      value: options.timeout,
-      source: timeoutSources[timeoutSource ?? ''] ?? 'default',
+      value: run.options.timeout,
+      source: timeoutSources[run.options.timeoutSource ?? ''] ?? 'default',
     },
   };
-  const lines = Object.entries(rows).map(([setting, { value, source }]) =>
-    [setting, cellOf(value), source].map(escapeLine).join('\t'),
-  );
-  await printResult(context, options, { text: lines.join('\n'), record: rows });
+  const lines = Object.entries(rows).map(([setting, { value, source }]) => [
+    setting,
+    value,
+    source,
+  ]);
+  await printResult(run, { text: textOf(lines), record: rows });
 }
 
 function rowsOfSecurity(security: ResolvedConnection['security']) {
@@ -98,22 +84,16 @@ function rowsOfSecurity(security: ResolvedConnection['security']) {
   return { cacert, cert, key, server_name };
 }
 
-export async function testContext(
-  context: CommandContext,
-  name: string | undefined,
-  options: ShowOptions,
-): Promise<void> {
-  const chosen = name === undefined ? options : { ...options, context: name };
-  const { context: used, production } = await resolveConnection(context.environment, chosen);
-  const status = await withClient(context, chosen, ({ cluster }, call) => cluster.status(call));
+export async function testContext(given: Run, name?: string): Promise<void> {
+  const run = inContext(given, name);
+  const { options } = run;
+  const { context: used, production } = await resolveConnection(run.environment, options);
+  const status = await withClient(run, ({ cluster }, call) => cluster.status(call));
   const { clusterId } = status;
-  if (options.pin) {
-    const { pinContext } = await import('./change-contexts.ts');
-    await pinContext(context, used.value, clusterId);
-  }
+  if (options.pin) await pinContext(run, used.value, clusterId);
   const leader = status.leaderId === '' ? 'no leader' : `${status.leaderId} leads`;
   const tied = options.pin ? `; ${used.value} stays with cluster ${clusterId}` : '';
-  await printResult(context, options, {
+  await printResult(run, {
     text: escapeLine(`OK ${status.nodeId} answers, ${leader}${tied}`),
     record: {
       context: used.value ?? null,
@@ -126,17 +106,11 @@ export async function testContext(
   });
 }
 
-interface NamedContext {
-  readonly name: string;
-  readonly saved: SavedContext;
-  readonly isCurrent: boolean;
-}
-
-function recordOf({ name, saved, isCurrent }: NamedContext) {
+function recordOf(name: string, saved: SavedContext, current: string | undefined) {
   const { endpoints, cacert, cert, key, serverName, insecure, cluster, production } = saved;
   return {
     name,
-    current: isCurrent,
+    current: name === current,
     endpoints: endpoints ?? null,
     cacert: cacert ?? null,
     cert: cert ?? null,
@@ -148,15 +122,8 @@ function recordOf({ name, saved, isCurrent }: NamedContext) {
   };
 }
 
-function textOf(record: object): string {
-  return Object.entries(record)
-    .map(([field, value]) => `${field}\t${cellOf(value)}`)
-    .map(escapeLineButTabs)
-    .join('\n');
-}
-
-function escapeLineButTabs(line: string): string {
-  return line.split('\t').map(escapeLine).join('\t');
+function textOf(rows: readonly (readonly unknown[])[]): string {
+  return rows.map((row) => row.map(cellOf).map(escapeLine).join('\t')).join('\n');
 }
 
 function cellOf(value: unknown): string {

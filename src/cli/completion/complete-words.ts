@@ -1,19 +1,11 @@
 import { Command, type Option } from 'commander';
-import { addConnectionOptions } from '../arguments/connection-options.ts';
-import type { CommandContext } from '../command-context.ts';
-import { findCommand, shownCommands } from '../command-context.ts';
+import { addConnectionFlags } from '../arguments/connection-options.ts';
+import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
 import { topics } from '../help/global-help.ts';
 import { outputFormats } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { loadProgram } from '../program.ts';
-import { type Candidate, valuesOf } from './completion-values.ts';
-
-/** The candidates for the word at the cursor, and what the shell should do with them. */
-export interface Completion {
-  readonly candidates: readonly Candidate[];
-  /** `nospace`: add no space after the word, which may continue. `files`: the shell completes file names. */
-  readonly next: 'done' | 'nospace' | 'files';
-}
+import { type Candidate, type Completion, valuesOf } from './completion-values.ts';
 
 /** Completes the last word of a command line, which may be empty. `words` start after `mokv`. */
 export async function completeWords(
@@ -99,7 +91,7 @@ function advanceByFlag(position: Position, word: string): Position {
 /** Creates a command with the flags that may precede a command, and with all commands as subcommands. */
 function rootCommand(context: CommandContext): Command {
   const root = new Command('mokv').helpCommand(false);
-  addConnectionOptions(addOutputOptions(root, outputFormats));
+  addConnectionFlags(addOutputOptions(root, outputFormats), {});
   for (const { name, summary } of shownCommands(context)) root.command(name).summary(summary);
   const help = root.command('help').summary('Explain a command or a topic');
   help.argument('[topic]');

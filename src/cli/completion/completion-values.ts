@@ -3,8 +3,8 @@ import type { KvClient } from '../../client/kv-client.ts';
 import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { isPlainWord } from '../../shared/shell-word.ts';
 import { withClient } from '../arguments/connection-options.ts';
-import type { CommandContext } from '../command-context.ts';
-import { shownCommands } from '../command-context.ts';
+import { underPrefix } from '../arguments/key-argument.ts';
+import { type CommandContext, shownCommands, withOptions } from '../command-context.ts';
 
 const limits = {
   /** How long the user waits for the cluster at most. */
@@ -26,8 +26,10 @@ interface Subject {
   readonly current: string;
 }
 
-interface Values {
+/** The candidates for the word at the cursor, and what the shell should do with them. */
+export interface Completion {
   readonly candidates: readonly Candidate[];
+  /** `nospace`: add no space after the word, which may continue. `files`: the shell completes file names. */
   readonly next: 'done' | 'nospace' | 'files';
 }
 
@@ -36,7 +38,7 @@ export async function valuesOf(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
   { name, choices, current }: Subject,
-): Promise<Values> {
+): Promise<Completion> {
   if (choices.length > 0) return listed(choices);
   switch (name) {
     case 'key':
@@ -61,7 +63,7 @@ export async function valuesOf(
   }
 }
 
-function listed(words: readonly string[]): Values {
+function listed(words: readonly string[]): Completion {
   return { candidates: words.map((word) => ({ word, description: '' })), next: 'done' };
 }
 
@@ -69,7 +71,7 @@ async function keysUnder(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
   prefix: string,
-): Promise<Values> {
+): Promise<Completion> {
   if (context.environment.completeKeys === 'off') return listed([]);
   const keys = await askCluster(context, given, (client, call) =>
     completeKeys(client, prefix, call),
@@ -91,7 +93,7 @@ async function askCluster(
   const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInShellMs;
   try {
     // The deadline starts after the client is loaded, which can take longer than the deadline on a busy machine.
-    return await withClient(context, { ...given, timeout }, (client, { signal }) =>
+    return await withClient(withOptions(context, { ...given, timeout }), (client, { signal }) =>
       ask(client, { deadline: Date.now() + timeout, signal }),
     );
   } catch {
@@ -116,7 +118,7 @@ export async function completeKeys(
   prefix: string,
   call: CallLimits,
 ): Promise<string[]> {
-  const { entries } = await client.range(prefix === '' ? {} : { prefix }, {
+  const { entries } = await client.range(underPrefix(prefix), {
     ...call,
     consistency: 'stale',
     limit: limits.keysMax,

@@ -1,4 +1,3 @@
-import type { Command } from 'commander';
 import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -11,9 +10,10 @@ import {
 import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { shellWord } from '../../shared/shell-word.ts';
+import { argument, flag } from '../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../arguments/key-argument.ts';
 import type { CommandContext } from '../command-context.ts';
-import { type OutputOptions, printNote } from '../output/output.ts';
+import { hasKey } from './read-keys.ts';
 
 export interface SelectionOptions {
   /** True for the flag without a value, which makes the argument the prefix, as in etcdctl. */
@@ -28,15 +28,16 @@ export interface Selection {
   readonly matching: Pick<SelectionOptions, 'match' | 'ignoreCase'>;
 }
 
-/** Adds --prefix, --match and --ignore-case. */
-export function addSelectionOptions(command: Command, prefixMeaning: string): void {
-  command.option('--prefix [prefix]', prefixMeaning);
-  addMatchOptions(command);
-}
+/** The argument of the commands that take their selection with `selectionOf`. */
+export const prefixArgument = argument('[prefix]', 'only keys that start with this');
 
-export function addMatchOptions(command: Command): void {
-  command.option('--match <pattern>', 'the keys that match as a whole: * ? [a-c], and \\* for a *');
-  command.option('-i, --ignore-case', '--match takes letters in either case');
+export const matchFlags = [
+  flag('--match <pattern>', 'the keys that match as a whole: * ? [a-c], and \\* for a *'),
+  flag('-i, --ignore-case', '--match takes letters in either case'),
+];
+
+export function selectionFlags(prefixMeaning: string) {
+  return [flag('--prefix [prefix]', prefixMeaning), ...matchFlags];
 }
 
 /** The selection of a command whose argument is a prefix. */
@@ -126,15 +127,6 @@ function partHint(match: string): string | undefined {
   return `a pattern is for the whole key; for a part of it: --match ${shellWord(`*${match}*`)}`;
 }
 
-/** Says why the output is empty: to a person at a terminal, and to anybody who may have meant something else. */
-export async function noteNone(
-  context: CommandContext,
-  options: OutputOptions,
-  { message, hint }: MokvError,
-): Promise<void> {
-  if (hint !== undefined || context.stdout.isTTY) await printNote(context, options, message, hint);
-}
-
 /** Whether a person types the command and reads its messages. A script relies on the exit code. */
 export function isAttended({ stdin, stderr }: CommandContext): boolean {
   return stdin.isTTY === true && stderr.isTTY === true;
@@ -166,18 +158,8 @@ export class KeyTally {
   }
 }
 
-/** Whether the selection has a key. */
-export async function hasKey(
-  client: KvClient,
-  { range, matching }: Selection,
-  read: ReadOptions,
-): Promise<boolean> {
-  const first = { ...read, ...matching, limit: 1, keysOnly: true };
-  return (await client.range(range, first)).entries.length > 0;
-}
-
 /**
- * Whether a text with a `*` selects nothing as it stands (`literal`), and something as a pattern. Only then does "there
+ * Whether an argument with a `*` selects nothing as it stands (`literal`), and something as a pattern. Only then does "there
  * is no such key" mislead. False if the cluster does not tell, for example to a user who may only write.
  */
 export async function isMeantAsPattern(
@@ -188,8 +170,8 @@ export async function isMeantAsPattern(
 ): Promise<boolean> {
   if (!text.includes('*')) return false;
   try {
-    if (await hasKey(client, { range: literal, matching: {} }, read)) return false;
-    return await hasKey(client, { range: {}, matching: { match: text } }, read);
+    if (await hasKey(client, literal, read)) return false;
+    return await hasKey(client, {}, { ...read, match: text });
   } catch (error) {
     if (error instanceof MokvError && error.code !== 'CANCELLED') return false;
     throw error;
@@ -200,7 +182,8 @@ export async function isMeantAsPattern(
 export async function refusePattern(
   client: KvClient,
   read: ReadOptions,
-  { command, argument = '' }: { readonly command: string; readonly argument: string | undefined },
+  command: string,
+  argument = '',
 ): Promise<void> {
   if (await isMeantAsPattern(client, argument, { prefix: argument }, read)) {
     throw patternAsPrefix(command, argument);

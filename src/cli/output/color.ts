@@ -2,8 +2,6 @@ import type { ChalkInstance, ColorSupportLevel } from 'chalk';
 import type { OutputOptions, OutputStream } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 
-export const colorChoices = ['auto', 'always', 'never'] as const;
-
 type ColorVariables = Pick<
   Environment,
   'noColor' | 'mokvNoColor' | 'forceColor' | 'term' | 'colorTerm'

@@ -59,19 +59,13 @@ async function printNoteOfRun(run: LocalRun, note: string, hint?: string): Promi
 
 /** Prints a note that a script with JSON on stdout must hear, too. */
 export async function printWarning(run: LocalRun, warning: string, hint?: string): Promise<void> {
-  if (run.options.quiet) return;
-  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
-  await write(run.stderr, `mokv: ${escapeLine(warning)}\n${hintLine}`);
+  if (!run.options.quiet) await write(run.stderr, messageLines(warning, hint));
 }
 
-/** Tells what of the input was not taken as it stands. A script with JSON on stdout hears it, too. */
-export async function printWarnings(
-  context: CommandContext,
-  options: OutputOptions,
-  warnings: readonly string[],
-): Promise<void> {
-  for (const warning of warnings)
-    await printNote(context, { ...options, output: 'plain' }, warning);
+/** An error or a note as stderr shows it. */
+export function messageLines(message: string, hint?: string): string {
+  const hintLine = hint === undefined ? '' : `hint: ${escapeLine(hint)}\n`;
+  return `mokv: ${escapeLine(message)}\n${hintLine}`;
 }
 
 export function isJson(format: OutputFormat | undefined): boolean {

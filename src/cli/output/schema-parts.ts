@@ -57,11 +57,11 @@ const metaShape = {
   ttl_ms: z.number().optional().describe('how long it had left to live when it was read'),
 };
 
-/** A key with its value and, under --meta, its metadata. */
 const rawKeyShape = {
   key_b64: z.string().optional().describe('the bytes of a key that is not UTF-8'),
 };
 
+/** A key with its value and, under --meta, its metadata. */
 const keyValueSchema = z.object({
   key: keySchema,
   ...valueShape,
@@ -74,14 +74,6 @@ const keyValueSchema = z.object({
 
 /** A key as `mokv export` prints it and `mokv import` reads it. */
 const exportedKeySchema = z.object({ key: keySchema, ...valueShape, ...metaShape });
-
-/** What `mokv copy` and `mokv rename` did. */
-const movedKeySchema = z.object({
-  from: keySchema,
-  key: keySchema.describe('the new name'),
-  rev: revisionSchema,
-  created: z.boolean().describe('false: a key was replaced'),
-});
 
 /** A change of a key. */
 const changeSchema = z.object({
@@ -144,7 +136,7 @@ export const schemaParts = {
   keyValueSchema,
   rawKeyShape,
   exportedKeySchema,
-  movedKeySchema,
+
   changeSchema,
   operationResultShape,
   nodesSchemas,

@@ -1,31 +1,19 @@
 import { isUtf8 } from 'node:buffer';
-import { type Command, Option } from 'commander';
 import type { Item } from '../../client/kv-api.ts';
 import { formatContact } from '../../shared/quantity.ts';
-import { escapeBytes, escapeLine } from '../../terminal/escape-control.ts';
+import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
-import type { CommandContext, OutputStream } from '../command-context.ts';
-import { type OutputOptions, write } from './output.ts';
-import { addFormatFlag } from './output-options.ts';
-import type { AlignedRows, ShellScreen } from './shown-output.ts';
+import type { OutputOptions, OutputStream } from '../command-context.ts';
+import { write } from './output.ts';
+import type { ShellScreen } from './shown-output.ts';
 
 export interface ValueOutputOptions extends OutputOptions {
   readonly base64?: boolean;
   readonly hex?: boolean;
 }
 
-/** Adds --raw, --base64 and --hex. */
-export function addValueOutputOptions(command: Command): Command {
-  command.optionsGroup('Output:');
-  const raw = new Option('--raw', 'exact bytes even on a terminal').conflicts('json');
-  addFormatFlag(command, raw, 'raw');
-  const notWith = ['raw', 'json', 'output'];
-  command.addOption(new Option('--base64', 'values as Base64').conflicts([...notWith, 'hex']));
-  return command.addOption(new Option('--hex', 'values as hexadecimal').conflicts(notWith));
-}
-
 /** Undefined unless a person reads stdout in a shell, and has asked for no format. */
-function screenOf(
+export function screenOf(
   { show, columns = 80 }: OutputStream,
   { output, base64, hex, color }: ValueOutputOptions,
 ): ShellScreen | undefined {
@@ -49,17 +37,6 @@ export async function printValue(
   await write(stdout, typeof rendered === 'string' ? `${rendered}\n` : rendered);
 }
 
-/** Undefined where fields stand between tabs. */
-export async function alignedRows(
-  options: ValueOutputOptions & { readonly null?: boolean },
-  { stdout, signal }: CommandContext,
-): Promise<AlignedRows | undefined> {
-  const screen = screenOf(stdout, options);
-  if (screen === undefined || options.null) return undefined;
-  const shown = await import('./shown-output.ts');
-  return new shown.AlignedRows(screen, signal);
-}
-
 /** Renders a value for stdout: as its exact bytes or, for a terminal, with escaped control characters. */
 export function renderValue(
   value: Uint8Array,
@@ -71,9 +48,9 @@ export function renderValue(
   return isTTY && options.output !== 'raw' ? escapeBytes(value) : value;
 }
 
-/** Renders a key in the same way. */
-export function renderKey(key: string, { output }: OutputOptions, { isTTY }: OutputStream): string {
-  return isTTY && output !== 'raw' ? escapeLine(key) : key;
+/** A line that ends with a value, after `head`. */
+export function valueLine(head: string, value: string | Uint8Array, end = '\n'): Buffer {
+  return Buffer.concat([Buffer.from(head), Buffer.from(value), Buffer.from(end)]);
 }
 
 /** The JSON field of a value: `value`, or `value_b64` if it is not UTF-8. */
@@ -89,22 +66,15 @@ function bufferOf(bytes: Uint8Array): Buffer {
 
 export type ItemMeta = Omit<Item, 'key' | 'value'>;
 
-/** The JSON fields for the metadata of a key. */
-export function metaFields({
-  modRevision,
-  createRevision,
-  version,
-  expiresAtMs,
-  remainingMs,
-  leaseId,
-}: ItemMeta): object {
+/** The JSON fields for the metadata of a key. JSON leaves out those that are undefined. */
+export function metaFields(meta: ItemMeta): object {
   return {
-    rev: modRevision,
-    create_rev: createRevision,
-    version,
-    ...(expiresAtMs === undefined ? {} : { expires_at_ms: expiresAtMs }),
-    ...(leaseId === 0 ? {} : { lease_id: `${leaseId}` }),
-    ...(remainingMs === undefined ? {} : { ttl_ms: remainingMs }),
+    rev: meta.modRevision,
+    create_rev: meta.createRevision,
+    version: meta.version,
+    expires_at_ms: meta.expiresAtMs,
+    lease_id: meta.leaseId === 0 ? undefined : `${meta.leaseId}`,
+    ttl_ms: meta.remainingMs,
   };
 }
 
@@ -114,13 +84,13 @@ export function expiryText({ remainingMs, leaseId }: ItemMeta): string {
   return remainingMs === undefined ? 'never' : `in ${formatContact(remainingMs)}`;
 }
 
-/** The JSON fields of a key. One that is not UTF-8 has its bytes beside its text. */
-export function keyFields({
-  key,
-  rawKey,
-}: {
+export interface StoredKey {
   readonly key: string;
+  /** The bytes of a key that is not UTF-8. */
   readonly rawKey?: Uint8Array | undefined;
-}): object {
-  return rawKey ? { key, key_b64: Buffer.from(rawKey).toString('base64') } : { key };
+}
+
+/** The JSON fields of a key. One that is not UTF-8 has its bytes beside its text. */
+export function keyFields({ key, rawKey }: StoredKey): object {
+  return { key, key_b64: rawKey && bufferOf(rawKey).toString('base64') };
 }

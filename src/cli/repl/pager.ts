@@ -32,10 +32,8 @@ export async function runPager(
   const pager = environment.pager ?? 'command -v less >/dev/null || exit 127; exec less';
   // As under git, less shows colours (R), and leaves its last page on the screen (X).
   const script = `trap : INT; export LESS="-R \${LESS--FX}"; ${pager}`;
-  const exit = await takingCtrlC(
-    () => undefined,
-    () =>
-      runChild({ words: ['/bin/sh', '-c', script], variables: {}, input, interruption: signal }),
+  const exit = await takingCtrlC(() =>
+    runChild({ words: ['/bin/sh', '-c', script], input, interruption: signal }),
   );
   return exit !== 126 && exit !== 127;
 }

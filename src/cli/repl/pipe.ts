@@ -25,8 +25,8 @@ export function pipeAtTerminal(
   const signal = AbortSignal.any([context.signal, stop.signal]);
   // With the trap, sh waits for a program that outlives Ctrl-C, as less does.
   return takingCtrlC(
-    () => stop.abort('SIGINT'),
     () => runPipe({ ...context, signal }, `trap : INT; ${script}`, feed),
+    () => stop.abort('SIGINT'),
   );
 }
 

@@ -16,7 +16,7 @@ import {
   refuseUnknownSubcommand,
 } from '../../arguments/subcommands.ts';
 import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { lineDifferences } from '../../output/line-differences.ts';
+import { lineDifferences } from '../../keys/files/line-differences.ts';
 import { isJson, write } from '../../output/output.ts';
 import { addOutputOptions } from '../../output/output-options.ts';
 import { answersOf, callEach, printOutcomes, throwFailure } from '../call-nodes.ts';

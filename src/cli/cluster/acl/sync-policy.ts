@@ -6,7 +6,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
 import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
 import type { CommandContext } from '../../command-context.ts';
-import { lineDifferences } from '../../output/line-differences.ts';
+import { lineDifferences } from '../../keys/files/line-differences.ts';
 import { isJson, write } from '../../output/output.ts';
 import { answersOf, type NodeOutcome, printOutcomes, throwFailure } from '../call-nodes.ts';
 import {

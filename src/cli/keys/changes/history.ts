@@ -1,100 +1,72 @@
-import type { Command } from 'commander';
 import type { ContactListeners, KeyRange } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { printNote, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-import { addValueOutputOptions, alignedRows } from '../../output/value-output.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { printNote } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
 import {
-  addSelectionOptions,
   keyTest,
   patternHint,
   type SelectionOptions,
+  selectionFlags,
   selectionInsteadOf,
   selectionText,
   watchedRange,
 } from '../key-selection.ts';
-import { LeftOutKeys, type RecordOptions } from '../left-out-keys.ts';
+import { peek } from '../read-keys.ts';
 import {
-  addChange,
-  changesOf,
-  type KeyChange,
-  keyOf,
-  partsOf,
-  renderChange,
-} from './change-output.ts';
+  type RecordOptions,
+  RecordPrinter,
+  recordFlags,
+  recordFormats,
+} from '../record-printer.ts';
+import { changesOf, type KeyChange, recordOfChange } from './change-output.ts';
 
 const limits = {
   /** The shortest interval of progress messages that a server accepts. */
   progressMs: 100,
 } as const;
 
-interface HistoryOptions extends ConnectionOptions, SelectionOptions, RecordOptions {}
+interface HistoryOptions extends SelectionOptions, RecordOptions {}
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('history').argument('[key]', 'key to look at');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence:
-      'Print the changes of a key that a server remembers, the oldest first; not all since ever.',
-    examples: ['mokv history cfg/a', 'mokv history --prefix cfg/ -j', 'mokv get cfg/a --rev 48213'],
-    exitCodes: [0, 2, 5, 6],
-  });
-  addSelectionOptions(command, 'all keys that start with this');
-  addOutputOptions(command, ['plain', 'json', 'ndjson', 'raw']);
-  addValueOutputOptions(command);
-  command.option('-0, --null', 'end each record with a NUL byte in place of a line end');
-  addConnectionOptions(command);
-  command.action((key: string | undefined, options: HistoryOptions) =>
-    history(context, key, options),
-  );
-}
+export const command: Declaration = {
+  sentence:
+    'Print the changes of a key that a server remembers, the oldest first; not all since ever.',
+  examples: ['mokv history cfg/a', 'mokv history --prefix cfg/ -j', 'mokv get cfg/a --rev 48213'],
+  exitCodes: [0, 2, 5, 6],
+  arguments: [argument('[key]', 'key to look at')],
+  flags: [...selectionFlags('all keys that start with this'), ...recordFlags],
+  formats: recordFormats,
+  schema: ({ changeSchema }) => changeSchema,
+  action: history,
+};
 
-export const schemas: SchemasOf = ({ changeSchema }) => ({ history: { json: changeSchema } });
-
-async function history(
-  context: CommandContext,
-  key: string | undefined,
-  options: HistoryOptions,
-): Promise<void> {
-  const selection = selectionInsteadOf(key === undefined ? [] : [key], options);
+async function history(run: Run<HistoryOptions>, key: string | undefined): Promise<void> {
+  const selection = selectionInsteadOf(key === undefined ? [] : [key], run.options);
   const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
   const isSelected = selection ? keyTest(selection) : () => true;
-  const { stdout } = context;
-  const leftOut = new LeftOutKeys(context, options);
-  const rows = await alignedRows(options, context);
-  let isEmpty = true;
-  const from = await withClient(context, options, async (client, call) => {
+  const printer = new RecordPrinter(run);
+  const from = await withClient(run, async (client, call) => {
     // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
-    const { revision } = await client.range(range, { ...call, limit: 1, keysOnly: true });
-    const bounds = { until: revision, signal: context.signal, ...contactNotes(context) };
+    const { revision } = await peek(client, range, call);
+    const bounds = { until: revision, signal: run.signal, ...contactNotes(run) };
     const oldest = await oldestRevision(client, range, bounds);
     for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
-      if (!isSelected(keyOf(change))) continue;
-      isEmpty = false;
-      if (rows !== undefined) await addChange(rows, change);
-      else if (await leftOut.admits(partsOf(change)))
-        await write(stdout, renderChange(change, options, stdout));
+      if (isSelected(change.key)) await printer.add(recordOfChange(change));
     }
     return oldest;
-  }).finally(() => rows?.flush());
-  if (isEmpty) {
+  }).finally(() => printer.flush());
+  if (printer.count === 0) {
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
     const hint = patternHint('history', selection?.range.prefix ?? key ?? '');
-    await printNote(context, options, `no change of ${subject} is known`, hint);
+    await printNote(run, `no change of ${subject} is known`, hint);
   }
-  if (from > 1) await printNote(context, options, `changes before revision ${from} are forgotten`);
-  leftOut.end();
+  if (from > 1) await printNote(run, `changes before revision ${from} are forgotten`);
+  printer.leftOut.end();
 }
 
 interface Bounds extends ContactListeners {

@@ -1,4 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { reworded } from '../../errors.ts';
 
 /**
  * The --idle of a watch. Silence alone proves nothing, because the node may be cut off or frozen. So when the time is
@@ -62,8 +63,6 @@ export class IdleLimit {
 }
 
 function cannotTell(cause: MokvError): MokvError {
-  const { code, message, hint, metadata } = cause;
-  return new MokvError(code, `cannot tell whether something has changed: ${message}`, {
-    ...{ hint, metadata, cause },
-  });
+  const message = `cannot tell whether something has changed: ${cause.message}`;
+  return reworded(cause, { message });
 }

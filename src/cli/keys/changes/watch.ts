@@ -1,94 +1,71 @@
 import { isUtf8 } from 'node:buffer';
-import { type Command, Option } from 'commander';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { formatTtl } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import { parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { flag, parseDuration, parseWholeNumber } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { addHelp } from '../../help/command-help.ts';
 import { printNote, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-import { addValueOutputOptions } from '../../output/value-output.ts';
 import { runChild } from '../../run-child.ts';
 import { contactNotes } from '../contact-notes.ts';
 import {
-  addSelectionOptions,
-  hasKey,
   isAttended,
   keyTest,
   patternAsPrefix,
   patternHint,
+  prefixArgument,
   type Selection,
   type SelectionOptions,
+  selectionFlags,
   selectionOf,
   selectionText,
   watchedRange,
 } from '../key-selection.ts';
-import { LeftOutKeys, type RecordOptions, whyNoArgument } from '../left-out-keys.ts';
+import { whyNoArgument } from '../left-out-keys.ts';
+import { hasKey, peek } from '../read-keys.ts';
 import {
-  changesOf,
-  type KeyChange,
-  keyOf,
-  partsOf,
-  renderChange,
-  revisionOf,
-} from './change-output.ts';
+  type RecordOptions,
+  RecordPrinter,
+  recordFlags,
+  recordFormats,
+} from '../record-printer.ts';
+import { changesOf, type KeyChange, recordOfChange } from './change-output.ts';
 import { IdleLimit } from './idle-limit.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program
-    .command('watch')
-    .argument('[prefix]', 'only keys that start with this')
-    .optionsGroup('Command:');
-  addHelp(command, {
-    sentence:
-      'Print every change as it happens, without a gap, until Ctrl-C; --timeout is for its beginning.',
-    examples: [
-      'mokv watch cfg/',
-      'mokv watch cfg/ --initial -j',
-      "mokv watch --match 'user/*/email'",
-      'mokv watch --from-rev 48214',
-      `mokv watch cfg/ --exec 'echo "$MOKV_WATCH_KEY is now $MOKV_WATCH_VALUE"'`,
-      'mokv watch jobs/done --count 1 --idle 30s',
-    ],
-    exitCodes: [0, 2, 3, 5, 6],
-  });
-  addOwnOptions(command);
-  addOutputOptions(command, ['plain', 'json', 'ndjson', 'raw']);
-  addValueOutputOptions(command);
-  command.option('-0, --null', 'end each record with a NUL byte in place of a line end');
-  command.addHelpText('after', `\n${execHelp}`);
-  addConnectionOptions(command);
-  command.action((prefix: string | undefined, options: WatchOptions) =>
-    watchKeys(context, prefix, options),
-  );
-}
-
-/** One document for each change. */
-export const schemas: SchemasOf = ({ changeSchema }) => ({ watch: { json: changeSchema } });
-
-function addOwnOptions(command: Command): void {
-  addSelectionOptions(command, 'the same as the argument');
-  command.option('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber);
-  const initial = new Option('--initial', 'print the keys as they are first');
-  command.addOption(initial.conflicts('fromRev'));
-  command.option('--exec <command>', 'run this by the shell for each change, one at a time');
-  command.option('--count <n>', 'end after n changes', parseWholeNumber);
-  command.option('--idle <duration>', 'end when nothing has changed for so long', parseDuration);
-}
-
-const execHelp = `What --exec runs gets MOKV_WATCH_TYPE (set or delete), MOKV_WATCH_KEY, MOKV_WATCH_REVISION,
+export const command: Declaration = {
+  sentence:
+    'Print every change as it happens, without a gap, until Ctrl-C; --timeout is for its beginning.',
+  examples: [
+    'mokv watch cfg/',
+    'mokv watch cfg/ --initial -j',
+    "mokv watch --match 'user/*/email'",
+    'mokv watch --from-rev 48214',
+    `mokv watch cfg/ --exec 'echo "$MOKV_WATCH_KEY is now $MOKV_WATCH_VALUE"'`,
+    'mokv watch jobs/done --count 1 --idle 30s',
+  ],
+  exitCodes: [0, 2, 3, 5, 6],
+  notes: `What --exec runs gets MOKV_WATCH_TYPE (set or delete), MOKV_WATCH_KEY, MOKV_WATCH_REVISION,
 MOKV_WATCH_EXPIRED (1 for a key whose time was over) and, of text that is not too long,
-MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`;
+MOKV_WATCH_VALUE; stdin is the value. When it fails, watch ends with its exit code.`,
+  arguments: [prefixArgument],
+  flags: [
+    ...selectionFlags('the same as the argument'),
+    flag('--from-rev <n>', 'begin with the changes of this revision', parseWholeNumber),
+    flag('--initial', 'print the keys as they are first').conflicts('fromRev'),
+    flag('--exec <command>', 'run this by the shell for each change, one at a time'),
+    flag('--count <n>', 'end after n changes', parseWholeNumber),
+    flag('--idle <duration>', 'end when nothing has changed for so long', parseDuration),
+    ...recordFlags,
+  ],
+  formats: recordFormats,
+  // One document for each change.
+  schema: ({ changeSchema }) => changeSchema,
+  action: watchKeys,
+};
 
-interface WatchOptions extends ConnectionOptions, SelectionOptions, RecordOptions {
+interface WatchOptions extends SelectionOptions, RecordOptions {
   readonly fromRev?: number;
   readonly initial?: boolean;
   readonly exec?: string;
@@ -104,65 +81,58 @@ const limits = {
 } as const;
 
 /** Prints changes or runs a command for each, until --count, --idle or a signal ends it. */
-async function watchKeys(
-  context: CommandContext,
-  argument: string | undefined,
-  options: WatchOptions,
-): Promise<void> {
+async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): Promise<void> {
+  const { options } = run;
   const selection = selectionOf(argument, options);
   const range = watchedRange(selection);
-  const leftOut = new LeftOutKeys(context, options);
-  await withClient(context, options, async (client, call) => {
+  const printer = new RecordPrinter(run);
+  await withClient(run, async (client, call) => {
     // A watch has no deadline. This read has one, and fails if the cluster does not answer.
-    const isUsed = await hasKey(client, { range, matching: {} }, call);
-    if (!isUsed && options.match === undefined) await checkPrefix(context, options, argument);
+    const isUsed = await hasKey(client, range, call);
+    if (!isUsed && options.match === undefined) await checkPrefix(run, argument);
     const idle = new IdleLimit(options.idle, async (signal) => {
-      const read = { limit: 1, keysOnly: true, timeoutMs: options.timeout, signal };
-      return (await client.range(range, read)).revision;
+      const read = { timeoutMs: options.timeout, signal };
+      return (await peek(client, range, read)).revision;
     });
     try {
       idle.restart();
-      await follow(context, client, { selection, idle, leftOut, options });
+      await follow(run, client, { selection, idle, printer });
     } catch (error) {
-      if (!idle.signal.aborted || context.signal.aborted) throw error;
+      if (!idle.signal.aborted || run.signal.aborted) throw error;
       if (idle.failure !== undefined) throw idle.failure;
-      await printNote(context, options, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
+      await printNote(run, `nothing has changed for ${formatTtl(options.idle ?? 0)}`);
     } finally {
       idle.stop();
     }
   });
-  leftOut.end();
+  printer.leftOut.end();
 }
 
 /** For a prefix that no key has. Keys that match it as a pattern may be still to come, so none need exist. */
-async function checkPrefix(
-  context: CommandContext,
-  options: WatchOptions,
-  argument = '',
-): Promise<void> {
-  if (argument.includes('*') && isAttended(context)) throw patternAsPrefix('watch', argument);
+async function checkPrefix(run: Run<WatchOptions>, argument = ''): Promise<void> {
+  if (argument.includes('*') && isAttended(run)) throw patternAsPrefix('watch', argument);
   const hint = patternHint('watch', argument);
-  if (hint) await printNote(context, options, `${quoted(argument)} is taken as a prefix`, hint);
+  if (hint) await printNote(run, `${quoted(argument)} is taken as a prefix`, hint);
 }
 
 interface Following {
   readonly selection: Selection;
   readonly idle: IdleLimit;
-  readonly leftOut: LeftOutKeys;
-  readonly options: WatchOptions;
+  readonly printer: RecordPrinter;
 }
 
 async function follow(
-  context: CommandContext,
+  run: Run<WatchOptions>,
   client: KvClient,
-  { selection, idle, leftOut, options }: Following,
+  { selection, idle, printer }: Following,
 ): Promise<void> {
+  const { options } = run;
   const messages = client.watch(watchedRange(selection), {
     fromRevision: options.fromRev,
     initial: options.initial,
     progressIntervalMs: options.idle === undefined ? undefined : limits.idleProgressMs,
-    signal: AbortSignal.any([context.signal, idle.signal]),
-    ...contactNotes(context),
+    signal: AbortSignal.any([run.signal, idle.signal]),
+    ...contactNotes(run),
   });
   const isSelected = keyTest(selection);
   const { range, matching } = selection;
@@ -171,11 +141,11 @@ async function follow(
   let remaining = options.count ?? Number.POSITIVE_INFINITY;
   for await (const message of messages) {
     if (message.type === 'created' && !options.quiet) {
-      await write(context.stderr, `watching ${subject} from revision ${message.revision}\n`);
+      await write(run.stderr, `watching ${subject} from revision ${message.revision}\n`);
     }
-    for (const change of changesOf(message).filter((one) => isSelected(keyOf(one)))) {
+    for (const change of changesOf(message).filter((one) => isSelected(one.key))) {
       idle.stop();
-      await handleChange(context, change, leftOut, options);
+      await handleChange(run, change, printer);
       remaining -= 1;
       if (remaining === 0) return;
       idle.restart();
@@ -189,35 +159,36 @@ function hasItemsToCome({ type }: WatchMessage, { initial = false }: WatchOption
 }
 
 async function handleChange(
-  { stdout, signal }: CommandContext,
+  run: Run<WatchOptions>,
   change: KeyChange,
-  leftOut: LeftOutKeys,
-  options: WatchOptions,
+  printer: RecordPrinter,
 ): Promise<void> {
-  const parts = partsOf(change);
+  const { signal, options } = run;
   if (options.exec === undefined) {
-    if (await leftOut.admits(parts)) await write(stdout, renderChange(change, options, stdout));
-    return;
+    // Columns cannot be aligned with changes that are still to come.
+    await printer.add({ ...recordOfChange(change), row: undefined });
+    return printer.flush();
   }
-  const why = whyNoArgument(parts);
-  if (why) return leftOut.add(parts.key, why, 'no variable can hold it; -o json prints every key');
+  const why = whyNoArgument(change);
+  const hint = 'no variable can hold it; -o json prints every key';
+  if (why) return printer.leftOut.add(change.key, why, hint);
   const code = await runChild({
     words: ['sh', '-c', options.exec],
     variables: variablesOf(change),
-    input: change.type === 'set' ? change.item.value : new Uint8Array(0),
+    input: change.item?.value ?? new Uint8Array(0),
     interruption: signal,
   });
   if (code !== 0) throw new ReportedExit(code);
 }
 
-/** Those that are undefined are not inherited either, as from the --exec of another watch. */
+/** An undefined variable is removed: mokv may have inherited it from the --exec of another watch. */
 function variablesOf(change: KeyChange): Record<string, string | undefined> {
-  const value = change.type === 'set' ? change.item.value : undefined;
+  const value = change.item?.value;
   return {
     MOKV_WATCH_TYPE: change.type,
-    MOKV_WATCH_KEY: keyOf(change),
-    MOKV_WATCH_REVISION: `${revisionOf(change)}`,
-    MOKV_WATCH_EXPIRED: change.type === 'delete' && change.isExpired ? '1' : undefined,
+    MOKV_WATCH_KEY: change.key,
+    MOKV_WATCH_REVISION: `${change.revision}`,
+    MOKV_WATCH_EXPIRED: change.expired ? '1' : undefined,
     MOKV_WATCH_VALUE: value && fitsVariable(value) ? Buffer.from(value).toString() : undefined,
   };
 }

@@ -4,14 +4,12 @@ import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
-import {
-  type ClientCommandOptions,
-  withTransferClient,
-} from '../../arguments/connection-options.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
 import { underPrefix } from '../../arguments/key-argument.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { printWarnings } from '../../output/output.ts';
+import { isAtRevision } from '../../arguments/write-options.ts';
+import type { Run } from '../../command-context.ts';
+import { printWarning } from '../../output/output.ts';
+import { findEach } from '../read-keys.ts';
 import { readDesired } from './desired-values.ts';
 
 const limits = {
@@ -21,28 +19,24 @@ const limits = {
 
 const { txnListMax, txnBytesMax } = sharedLimits;
 
-export interface PlanOptions extends ClientCommandOptions {
+export interface PlanOptions {
   readonly prefix?: string;
   readonly prune?: boolean;
 }
 
-interface Plan {
+export interface Plan {
   readonly changes: readonly PlannedChange[];
   /** The number of keys that already have the desired value. */
   readonly unchanged: number;
 }
 
 /** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
-export async function plan(
-  context: CommandContext,
-  path: string,
-  options: PlanOptions,
-): Promise<Plan> {
-  checkPrune(options);
-  const { prefix = '', prune } = options;
-  const { values: desired, blank, notes } = await readDesired(context, path, prefix);
-  await printWarnings(context, options, notes);
-  return withTransferClient(context, options, async (client, call) => {
+export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Plan> {
+  checkPrune(run.options);
+  const { prefix = '', prune } = run.options;
+  const { values: desired, blank, notes } = await readDesired(run, path, prefix);
+  for (const note of notes) await printWarning(run, note);
+  return withTransferClient(run, async (client, call) => {
     const items = prune
       ? await readAllItems(client, prefix, call)
       : await readItems(client, desired, call);
@@ -91,11 +85,8 @@ async function readItems(
   call: CallOptions,
 ): Promise<Map<string, Item>> {
   const items = new Map<string, Item>();
-  const keys = [...desired.keys()];
-  for (let first = 0; first < keys.length; first += limits.getsOpenMax) {
-    const some = keys.slice(first, first + limits.getsOpenMax);
-    const found = await Promise.all(some.map((key) => client.find(key, call)));
-    for (const item of found) if (item !== undefined) items.set(item.key, item);
+  for await (const item of findEach(client, [...desired.keys()], call, limits.getsOpenMax)) {
+    if (item !== undefined) items.set(item.key, item);
   }
   return items;
 }
@@ -131,7 +122,7 @@ export function planChanges(desired: Values, current: ReadonlyMap<string, Item>)
   for (const [key, after] of desired) {
     const before = current.get(key);
     if (before === undefined) changes.push({ action: 'create', key, after });
-    else if (!sameBytes(before.value, after))
+    else if (Buffer.compare(before.value, after) !== 0)
       changes.push({ action: 'update', key, before, after });
   }
   return sorted(changes);
@@ -150,14 +141,9 @@ export function planPruning(desired: Values, current: ReadonlyMap<string, Item>)
 /** The transactions that carry out a plan. Each fails if one of its keys was changed after the plan was made. */
 export function transactionsOf(plan: readonly PlannedChange[]): Transaction[] {
   return partsOf(plan).map((part) => ({
-    compares: part.map((change) => ({
-      key: change.key,
-      relation: 'equal',
-      target: {
-        type: 'modRevision',
-        number: change.action === 'create' ? 0 : change.before.modRevision,
-      },
-    })),
+    compares: part.map((change) =>
+      isAtRevision(change.key, change.action === 'create' ? 0 : change.before.modRevision),
+    ),
     success: part.map(operationOf),
     failure: [],
   }));
@@ -198,45 +184,3 @@ function sorted(changes: PlannedChange[]): PlannedChange[] {
     .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))
     .map(({ change }) => change);
 }
-
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return Buffer.compare(a, b) === 0;
-}
-
-/** Such as "+ cfg/a": + for a new key, ~ for a new value, - for a deletion. */
-export function planLine({ action, key }: PlannedChange): string {
-  return `${signs[action]} ${escapeLine(key)}`;
-}
-
-const signs = { create: '+', update: '~', delete: '-' } as const;
-
-export function countsOf(changes: readonly PlannedChange[]): {
-  readonly created: number;
-  readonly updated: number;
-  readonly deleted: number;
-} {
-  const countOf = (action: PlannedChange['action']): number =>
-    changes.filter((change) => change.action === action).length;
-  return { created: countOf('create'), updated: countOf('update'), deleted: countOf('delete') };
-}
-
-export function summary(
-  changes: readonly PlannedChange[],
-  unchanged: number,
-  { isDone, revision }: { readonly isDone: boolean; readonly revision: number },
-): string {
-  const { created, updated, deleted } = countsOf(changes);
-  const what = isDone
-    ? `${created} created, ${updated} updated, ${deleted} deleted`
-    : `${created} to create, ${updated} to update, ${deleted} to delete`;
-  return `${what}, ${unchanged} unchanged${revision === 0 ? '' : `, rev ${revision}`}`;
-}
-
-/** Explains the files of `apply` and `diff` in their help. */
-export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-An export: what import takes. Any other file: a YAML or JSON map of keys and texts, as in
-  cfg/port: 8400
-  cfg/greeting: |
-    hello
-The plan has + for new keys, ~ for new values, - for keys that go. Up to ${txnListMax} keys change at one
-revision; more take several, which can stop between them: run it again then.`;

@@ -1,139 +1,99 @@
-import type { Command } from 'commander';
-import type { CallOptions, Compare } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
+import type { Compare } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import {
-  addConfirmOptions,
   type ConfirmOptions,
   confirm,
+  confirmFlags,
   requireAnswer,
 } from '../../arguments/confirm.ts';
-import { addTransferOptions, withTransferClient } from '../../arguments/connection-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { printResult, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { printResult } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { samplesMax, samplesText } from '../key-selection.ts';
 import {
   checkPrune,
-  countsOf,
+  makePlan,
+  type Plan,
   type PlannedChange,
   type PlanOptions,
-  plan,
-  planHelp,
-  planLine,
-  summary,
   transactionsOf,
 } from './apply-plan.ts';
+import { countsOf, planHelp, printPlan, summaryOf } from './plan-output.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program
-    .command('apply')
-    .argument('<path>', 'directory or file; -: YAML on stdin');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
-    examples: [
-      'mokv apply config.yaml --dry-run',
-      'mokv apply config/ --prefix cfg/',
-      'mokv apply config/ --prefix cfg/ --prune -y',
-      'mokv diff config/ --prefix cfg/',
-    ],
-    exitCodes: [0, 2, 4, 5, 6, 7, 9],
-  });
-  command.option('--prefix <prefix>', 'put this before every key');
-  command.option('--prune', 'delete the keys under --prefix that the file does not have');
-  command.option('--dry-run', 'only print the plan');
-  addConfirmOptions(command);
-  command.addHelpText('after', `\n${planHelp}`);
-  addOutputOptions(command);
-  addTransferOptions(command);
-  command.action((path: string, options: ApplyOptions) => apply(context, path, options));
-}
+export const command: Declaration = {
+  sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
+  examples: [
+    'mokv apply config.yaml --dry-run',
+    'mokv apply config/ --prefix cfg/',
+    'mokv apply config/ --prefix cfg/ --prune -y',
+    'mokv diff config/ --prefix cfg/',
+  ],
+  exitCodes: [0, 2, 4, 5, 6, 7, 9],
+  notes: planHelp,
+  arguments: [argument('<path>', 'directory or file; -: YAML on stdin')],
+  flags: [
+    flag('--prefix <prefix>', 'put this before every key'),
+    flag('--prune', 'delete the keys under --prefix that the file does not have'),
+    flag('--dry-run', 'only print the plan'),
+    ...confirmFlags,
+  ],
+  connection: 'transfer',
+  schema: ({ z, keySchema, revisionSchema }) => {
+    const action = z.enum(['create', 'update', 'delete']);
 
-export const schemas: SchemasOf = ({ z, keySchema, revisionSchema }) => {
-  const action = z.enum(['create', 'update', 'delete']);
-
-  return {
-    apply: {
-      json: z.object({
-        changes: z.array(z.object({ action, key: keySchema })),
-        created: z.number(),
-        updated: z.number(),
-        deleted: z.number(),
-        unchanged: z.number(),
-        rev: revisionSchema.optional(),
-        dry_run: z.literal(true).optional().describe('nothing was changed'),
-      }),
-    },
-  };
+    return z.object({
+      changes: z.array(z.object({ action, key: keySchema })),
+      created: z.number(),
+      updated: z.number(),
+      deleted: z.number(),
+      unchanged: z.number(),
+      rev: revisionSchema.optional(),
+      dry_run: z.literal(true).optional().describe('nothing was changed'),
+    });
+  },
+  action: apply,
 };
 
 interface ApplyOptions extends PlanOptions, ConfirmOptions {
   readonly dryRun?: boolean;
 }
 
-async function apply(context: CommandContext, path: string, options: ApplyOptions): Promise<void> {
+async function apply(run: Run<ApplyOptions>, path: string): Promise<void> {
+  const { options } = run;
   checkPrune(options);
-  if (options.prune && !options.dryRun) requireAnswer(context, options, '--prune');
-  const { changes, unchanged } = await plan(context, path, options);
-  const isQuiet = options.quiet || (options.output !== undefined && options.output !== 'plain');
-  if (!isQuiet) {
-    for (const change of changes) await write(context.stdout, `${planLine(change)}\n`);
-  }
-  const revision = options.dryRun ? 0 : await carryOut(context, changes, options);
-  const counts = countsOf(changes);
-  await printResult(context, options, {
-    text: summary(changes, unchanged, { isDone: !options.dryRun, revision }),
-    record: {
-      changes: changes.map(({ action, key }) => ({ action, key })),
-      ...counts,
-      unchanged,
-      ...(revision === 0 ? {} : { rev: revision }),
-      ...(options.dryRun ? { dry_run: true } : {}),
-    },
+  if (options.prune && !options.dryRun) requireAnswer(run, '--prune');
+  const plan = await makePlan(run, path);
+  await printPlan(run, plan);
+  const rev = options.dryRun ? undefined : await carryOut(run, plan);
+  const changes = plan.changes.map(({ action, key }) => ({ action, key }));
+  await printResult(run, {
+    text: `${summaryOf(plan, options.dryRun ? 'planned' : 'done')}${rev ? `, rev ${rev}` : ''}`,
+    record: { changes, ...countsOf(plan), rev, dry_run: options.dryRun },
   });
 }
 
-/** Returns the last revision, 0 if there was nothing to do. */
-async function carryOut(
-  context: CommandContext,
-  changes: readonly PlannedChange[],
-  options: ApplyOptions,
-): Promise<number> {
-  if (changes.length === 0) return 0;
+/** Returns the last revision, or undefined if there was nothing to do. */
+async function carryOut(run: Run<ApplyOptions>, { changes }: Plan): Promise<number | undefined> {
+  if (changes.length === 0) return undefined;
   const deletions = changes.filter(({ action }) => action === 'delete');
-  if (deletions.length > 0) await confirm(context, options, questionOf(deletions));
-  const task = { label: 'applying', unit: 'keys', total: changes.length } as const;
-  const progress = createProgress(context, options, task);
-  try {
-    return await withTransferClient(context, options, (client, call) =>
-      runTransactions(client, call, changes, (done) => progress.add(done)),
-    );
-  } finally {
-    progress.end();
-  }
-}
-
-async function runTransactions(
-  client: KvClient,
-  call: CallOptions,
-  changes: readonly PlannedChange[],
-  advance: (done: number) => void,
-): Promise<number> {
-  let done = 0;
-  let last = 0;
-  for (const transaction of transactionsOf(changes)) {
-    const { succeeded, revision } = await client.txn(transaction, call);
-    if (!succeeded) throw conflict(transaction.compares, done);
-    done += transaction.success.length;
-    last = revision;
-    advance(transaction.success.length);
-  }
-  return last;
+  if (deletions.length > 0) await confirm(run, questionOf(deletions));
+  const progress = createProgress(run, { label: 'applying', unit: 'keys', total: changes.length });
+  return withTransferClient(run, async (client, call) => {
+    let done = 0;
+    let last = 0;
+    for (const transaction of transactionsOf(changes)) {
+      const { succeeded, revision } = await client.txn(transaction, call);
+      if (!succeeded) throw conflict(transaction.compares, done);
+      done += transaction.success.length;
+      last = revision;
+      progress.add(transaction.success.length);
+    }
+    return last;
+  }).finally(() => progress.end());
 }
 
 function conflict(compares: readonly Compare[], done: number): MokvError {

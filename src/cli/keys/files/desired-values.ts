@@ -3,11 +3,10 @@ import { join, relative, sep } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
 import { readSmallFile } from '../../../shared/small-file.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { jsonRecordsIn, readJsonRecords } from '../../arguments/json-records.ts';
-import { checkKey, checkText } from '../../arguments/key-argument.ts';
+import { checkKey, checkText, checkValueSize } from '../../arguments/key-argument.ts';
 import { type InputLine, readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { write } from '../../output/output.ts';
@@ -39,7 +38,7 @@ export async function readDesired(
   for await (const [name, given] of entriesOf(context, path, notes)) {
     const key = checkKey(`${prefix}${name}`);
     const value = given ?? new Uint8Array(0);
-    if (value.length > sizes.valueBytesMax) throw tooLong(key, value.length);
+    checkValueSize(key, value.length);
     if (given === null) blank.add(key);
     if (values.has(key)) repeated.add(key);
     values.set(key, value);
@@ -92,8 +91,7 @@ async function* filesOf(
       if (file.isDirectory() || name.split('/').some((part) => part.startsWith('.'))) continue;
       checkText(`the name of ${quoted(path)}`, name);
       if (file.isFile() || (await leadsToFileIn(directory, path))) {
-        const { size } = await stat(path);
-        if (size > sizes.valueBytesMax) throw tooLong(name, size);
+        checkValueSize(name, (await stat(path)).size);
         yield [name, (await readSmallFile(path)).bytes];
       } else {
         await write(
@@ -135,27 +133,19 @@ async function* documentEntries(text: string, notes: string[]): AsyncGenerator<E
   const { value: document, notes: ofYaml } = parseYaml(text, 'the document');
   notes.push(...ofYaml);
   if (document === null) return;
-  if (typeof document !== 'object' || Array.isArray(document)) throw notAMap();
+  if (typeof document !== 'object' || Array.isArray(document)) {
+    throw wrong('the document is no map of keys and values');
+  }
   for (const [name, value] of Object.entries(document)) {
-    if (typeof value === 'object' && value !== null) throw notAText(name);
+    if (typeof value === 'object' && value !== null) throw nestedValue(name);
     yield [name, value === null ? null : Buffer.from(value)];
   }
 }
 
-function notAText(name: string): MokvError {
+function nestedValue(name: string): MokvError {
   return new MokvError('USAGE', `the value of ${quoted(name)} is not a text`, {
     hint: 'write nested keys in full, as in db/port: 5432, and put a text that begins with [ or { in quotes',
   });
-}
-
-function tooLong(key: string, sizeBytes: number): MokvError {
-  return new MokvError('USAGE', `the value of ${quoted(key)} has ${sizeBytes} bytes`, {
-    hint: `a value has at most ${sizes.valueBytesMax} bytes`,
-  });
-}
-
-function notAMap(): MokvError {
-  return wrong('the document is no map of keys and values');
 }
 
 function wrong(message: string): MokvError {

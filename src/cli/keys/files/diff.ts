@@ -1,76 +1,54 @@
 import { isUtf8 } from 'node:buffer';
-import type { Command } from 'commander';
 import { formatBytes } from '../../../shared/quantity.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
 import { escapeBytes } from '../../../terminal/escape-control.ts';
-import { addTransferOptions } from '../../arguments/connection-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { lineDifferences } from '../../output/line-differences.ts';
-import { printResult, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { printResult } from '../../output/output.ts';
 import { valueFields } from '../../output/value-output.ts';
-import {
-  countsOf,
-  type PlannedChange,
-  type PlanOptions,
-  plan,
-  planHelp,
-  planLine,
-  summary,
-} from './apply-plan.ts';
+import { makePlan, type PlannedChange, type PlanOptions } from './apply-plan.ts';
+import { lineDifferences } from './line-differences.ts';
+import { countsOf, planHelp, printPlan, summaryOf } from './plan-output.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('diff').argument('<path>', 'directory or file; -: YAML on stdin');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Show what apply would change; the exit code is 4 when there is something.',
-    examples: ['mokv diff config.yaml', 'mokv diff config/ --prefix cfg/ --prune'],
-    exitCodes: [0, 2, 4, 5, 6],
-  });
-  command.option('--prefix <prefix>', 'put this before every key');
-  command.option('--prune', 'show the keys under --prefix that the file does not have, too');
-  command.addHelpText('after', `\n${planHelp}`);
-  addOutputOptions(command);
-  addTransferOptions(command);
-  command.action((path: string, options: PlanOptions) => diff(context, path, options));
-}
+export const command: Declaration = {
+  sentence: 'Show what apply would change; the exit code is 4 when there is something.',
+  examples: ['mokv diff config.yaml', 'mokv diff config/ --prefix cfg/ --prune'],
+  exitCodes: [0, 2, 4, 5, 6],
+  notes: planHelp,
+  arguments: [argument('<path>', 'directory or file; -: YAML on stdin')],
+  flags: [
+    flag('--prefix <prefix>', 'put this before every key'),
+    flag('--prune', 'show the keys under --prefix that the file does not have, too'),
+  ],
+  connection: 'transfer',
+  schema: ({ z, keySchema, valueShape }) => {
+    const value = z.object(valueShape).optional();
 
-export const schemas: SchemasOf = ({ z, keySchema, valueShape }) => {
-  const value = z.object(valueShape).optional();
-
-  return {
-    diff: {
-      json: z.object({
-        changes: z.array(
-          z.object({
-            action: z.enum(['create', 'update', 'delete']),
-            key: keySchema,
-            before: value,
-            after: value,
-          }),
-        ),
-        created: z.number().describe('keys that apply would create; so on'),
-        updated: z.number(),
-        deleted: z.number(),
-        unchanged: z.number(),
-      }),
-    },
-  };
+    return z.object({
+      changes: z.array(
+        z.object({
+          action: z.enum(['create', 'update', 'delete']),
+          key: keySchema,
+          before: value,
+          after: value,
+        }),
+      ),
+      created: z.number().describe('keys that apply would create; so on'),
+      updated: z.number(),
+      deleted: z.number(),
+      unchanged: z.number(),
+    });
+  },
+  action: diff,
 };
 
-async function diff(context: CommandContext, path: string, options: PlanOptions): Promise<void> {
-  const { changes, unchanged } = await plan(context, path, options);
-  const isPlain = options.output === undefined || options.output === 'plain';
-  for (const change of isPlain && !options.quiet ? changes : []) {
-    await write(context.stdout, `${planLine(change)}${valuesText(change)}\n`);
-  }
-  await printResult(context, options, {
-    text: summary(changes, unchanged, { isDone: false, revision: 0 }),
-    record: { changes: changes.map(recordOf), ...countsOf(changes), unchanged },
-  });
-  if (changes.length > 0) throw new ReportedExit(4);
+async function diff(run: Run<PlanOptions>, path: string): Promise<void> {
+  const plan = await makePlan(run, path);
+  await printPlan(run, plan, valuesText);
+  const record = { changes: plan.changes.map(recordOf), ...countsOf(plan) };
+  await printResult(run, { text: summaryOf(plan, 'planned'), record });
+  if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
 function valuesText(change: PlannedChange): string {

@@ -1,90 +1,71 @@
-import type { Command } from 'commander';
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError } from '../../../shared/errors.ts';
 import { jsonText } from '../../../shared/quoted.ts';
-import {
-  addTransferOptions,
-  type ClientCommandOptions,
-  withTransferClient,
-} from '../../arguments/connection-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { BufferedOutput, printNote } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
+import { flag } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { hasCode } from '../../errors.ts';
+import { BufferedOutput, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import { metaFields, valueFields } from '../../output/value-output.ts';
 import {
-  addSelectionOptions,
   keyTest,
   noneSelected,
+  prefixArgument,
   refusePattern,
   type Selection,
   type SelectionOptions,
+  selectionFlags,
   selectionOf,
 } from '../key-selection.ts';
 import { LeftOutKeys } from '../left-out-keys.ts';
 import { namesNoKeys } from '../read/list-entries.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
 
-interface ExportOptions extends ClientCommandOptions, SelectionOptions {
+interface ExportOptions extends SelectionOptions {
   readonly keysFrom?: string;
 }
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program
-    .command('export')
-    .argument('[prefix]', 'only keys that start with this')
-    .optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Print keys with all there is to know about them, one JSON document on each line.',
-    examples: [
-      'mokv export > all.ndjson',
-      'mokv export app/ > app.ndjson',
-      'mokv -c old export app/ | mokv -c new import -',
-    ],
-    exitCodes: [0, 1, 2, 4, 5, 6],
-  });
-  command.addHelpText('after', `\n${consistencyHelp}`);
-  addSelectionOptions(command, 'the same as the argument');
-  command.option(
-    '--keys-from <file>',
-    'for a server of mökv: its data directory, or a file with a key on each line',
-  );
-  addOutputOptions(command, ['json', 'ndjson']);
-  addTransferOptions(command);
-  command.action((prefix: string | undefined, options: ExportOptions) =>
-    exportKeys(context, prefix, options),
-  );
-}
+export const command: Declaration = {
+  sentence: 'Print keys with all there is to know about them, one JSON document on each line.',
+  examples: [
+    'mokv export > all.ndjson',
+    'mokv export app/ > app.ndjson',
+    'mokv -c old export app/ | mokv -c new import -',
+  ],
+  exitCodes: [0, 1, 2, 4, 5, 6],
+  notes: `All keys are from one revision. Only an export that ends with exit code 0 is whole.
+Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.`,
+  arguments: [prefixArgument],
+  flags: [
+    ...selectionFlags('the same as the argument'),
+    flag(
+      '--keys-from <file>',
+      'for a server of mökv: its data directory, or a file with a key on each line',
+    ),
+  ],
+  formats: ['json', 'ndjson'],
+  connection: 'transfer',
+  // One document for each key.
+  schema: ({ exportedKeySchema }) => exportedKeySchema,
+  action: exportKeys,
+};
 
-/** One document for each key. */
-export const schemas: SchemasOf = ({ exportedKeySchema }) => ({
-  export: { json: exportedKeySchema },
-});
-
-const consistencyHelp = `All keys are from one revision. Only an export that ends with exit code 0 is whole.
-Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.`;
-
-async function exportKeys(
-  context: CommandContext,
-  argument: string | undefined,
-  options: ExportOptions,
-): Promise<void> {
-  const selection = selectionOf(argument, options);
-  const { keysFrom } = options;
-  const names = keysFrom === undefined ? undefined : await readKeyNames(context, keysFrom);
-  const output = new BufferedOutput(context.stdout);
-  const progress = createProgress(context, options, { label: 'exporting', unit: 'keys' });
-  const leftOut = new LeftOutKeys(context, options);
+async function exportKeys(run: Run<ExportOptions>, argument: string | undefined): Promise<void> {
+  const selection = selectionOf(argument, run.options);
+  const { keysFrom } = run.options;
+  const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);
+  const output = new BufferedOutput(run.stdout);
+  const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
+  const leftOut = new LeftOutKeys(run);
   let isEmpty = true;
   try {
-    await withTransferClient(context, options, async (client, call) => {
-      await refusePattern(client, call, { command: 'export', argument });
+    await withTransferClient(run, async (client, call) => {
+      await refusePattern(client, call, 'export', argument);
       const items =
         names === undefined
           ? rangeItems(client, selection, call)
-          : namedItems(client, selection, names, call);
+          : readNamedKeys(client, names, call, keyTest(selection));
       for await (const item of items) {
         await output.add(await exportedLine(item, leftOut));
         progress.add(1);
@@ -99,12 +80,7 @@ async function exportKeys(
   if (!isEmpty) return;
   // An empty file that passes for a backup is worth a note, although the output is JSON.
   const { message, hint } = noneSelected('export', selection);
-  await printNote(
-    context,
-    { ...options, output: 'plain' },
-    `${message}; the export is empty`,
-    hint,
-  );
+  await printWarning(run, `${message}; the export is empty`, hint);
 }
 
 async function* rangeItems(client: KvClient, { range, matching }: Selection, call: CallOptions) {
@@ -113,19 +89,7 @@ async function* rangeItems(client: KvClient, { range, matching }: Selection, cal
       if (entry.type !== 'group') yield entry;
     }
   } catch (error) {
-    throw error instanceof MokvError && error.code === 'UNIMPLEMENTED' ? namesNoKeys(error) : error;
-  }
-}
-
-async function* namedItems(
-  client: KvClient,
-  selection: Selection,
-  names: readonly string[],
-  call: CallOptions,
-) {
-  const isSelected = keyTest(selection);
-  for await (const item of readNamedKeys(client, names, call)) {
-    if (isSelected(item.key)) yield item;
+    throw hasCode(error, 'UNIMPLEMENTED') ? namesNoKeys(error) : error;
   }
 }
 

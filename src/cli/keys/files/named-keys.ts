@@ -11,9 +11,9 @@ import { bytes, decodePrefix } from '../../../shared/msgpack/codec.ts';
 import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { readSmallFile } from '../../../shared/small-file.ts';
 import { type InputContext, readLines } from '../../arguments/read-input.ts';
+import { findEach } from '../read-keys.ts';
 
 const limits = {
-  readsAtOnce: 32,
   /** One read of Node.js takes less than 2 GiB. */
   logBytesMax: 2 ** 31 - 2,
 } as const;
@@ -39,21 +39,18 @@ export async function readKeyNames(context: InputContext, path: string): Promise
     .sort();
 }
 
-/** Reads the keys that exist. Throws CONDITION_FAILED after the last one if the server lists other values than theirs. */
+/** Reads all named keys, and yields the selected ones. Then throws CONDITION_FAILED if the server lists other values. */
 export async function* readNamedKeys(
   client: KvClient,
   names: readonly string[],
   call: CallOptions,
+  isSelected: (key: string) => boolean,
 ) {
   const read = new Tally();
-  for (let start = 0; start < names.length; start += limits.readsAtOnce) {
-    const keys = names.slice(start, start + limits.readsAtOnce);
-    const items = await Promise.all(keys.map((key) => client.find(key, call)));
-    for (const item of items) {
-      if (item === undefined) continue;
-      read.add(item.value);
-      yield item;
-    }
+  for await (const item of findEach(client, names, call)) {
+    if (item === undefined) continue;
+    read.add(item.value);
+    if (isSelected(item.key)) yield item;
   }
   const listed = new Tally();
   for await (const { value } of client.list(call)) listed.add(value);
@@ -70,7 +67,7 @@ export async function* readNamedKeys(
   }
 }
 
-/** The same for the same values in any order. */
+/** Counts and sums values, so that their order does not matter. */
 class Tally {
   count = 0;
   checksum = 0;

@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import * as z from 'zod';
 import type { ImportedItem } from '../../../client/kv-api.ts';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { parseJsonRecord } from '../../../shared/json.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { limits as sizes } from '../../../shared/size-limits.ts';
-import { checkKey } from '../../arguments/key-argument.ts';
+import { checkKey, checkValueSize } from '../../arguments/key-argument.ts';
 import type { InputLine } from '../../arguments/read-input.ts';
+import { malformed } from '../../errors.ts';
 import { KeyTally } from '../key-selection.ts';
 
 const limits = {
@@ -108,11 +108,7 @@ export class ExportReader {
     checkKey(key);
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
-    if (value.length > sizes.valueBytesMax) {
-      throw new MokvError('USAGE', `the value of ${quoted(key)} has ${value.length} bytes`, {
-        hint: `a value has at most ${sizes.valueBytesMax} bytes`,
-      });
-    }
+    checkValueSize(key, value.length);
     return { key, value, ...(entry.ttlMs ? { ttlMs: entry.ttlMs } : {}) };
   }
 }
@@ -280,21 +276,11 @@ function atLine<Result>({ number }: { readonly number: number }, read: () => Res
   try {
     return read();
   } catch (error) {
-    throw malformed(number, error);
+    const [issue] = error instanceof z.ZodError ? error.issues : [];
+    throw malformed(
+      `line ${number}`,
+      issue ? [...issue.path, issue.message].join(': ') : error,
+      "an export is what 'mokv export', 'consul kv export' or 'etcdctl get -w json' prints",
+    );
   }
-}
-
-function malformed(number: number, cause: unknown): MokvError {
-  const hint = cause instanceof MokvError ? cause.hint : undefined;
-  return new MokvError('USAGE', `line ${number}: ${whyWrong(cause)}`, {
-    hint:
-      hint ?? "an export is what 'mokv export', 'consul kv export' or 'etcdctl get -w json' prints",
-    cause,
-  });
-}
-
-function whyWrong(error: unknown): string {
-  if (!(error instanceof z.ZodError)) return messageOf(error);
-  const [issue] = error.issues;
-  return [...(issue?.path ?? []), issue?.message].join(': ');
 }

@@ -1,64 +1,43 @@
-import type { Command } from 'commander';
 import type { CallOptions, OperationResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { parseJsonRecord } from '../../../shared/json.ts';
 import { jsonText, quoted } from '../../../shared/quoted.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
 import { splitText } from '../../../terminal/shell-words.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { BufferedOutput, isJson, printNote, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { BufferedOutput, isJson, messageLines, printNote, write } from '../../output/output.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
 import { parseOperation, type SingleOperation } from './parse-operation.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program
-    .command('batch')
-    .argument('[file]', 'operations, one on each line; - or none: stdin');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence:
-      'Do many operations as fast as the server does them, each on its own; --timeout is for each.',
-    examples: [
-      'mokv batch operations.txt',
-      "printf 'set a 1\\nset b 2\\nget a\\n' | mokv batch",
-      'mokv batch - -o ndjson < operations.ndjson',
-    ],
-    exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
-  });
-  command.addHelpText('after', `\n${formatHelp}`);
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((file: string | undefined, options: ClientCommandOptions) =>
-    runBatch(context, file, options),
-  );
-}
-
-/** One document for each line of the input. */
-export const schemas: SchemasOf = ({ z, operationResultShape }) => ({
-  batch: {
-    json: z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
-  },
-});
-
-const formatHelp = `A line is  set KEY VALUE,  get KEY,  delete KEY  (quotes as in a shell), or JSON:
+export const command: Declaration = {
+  sentence:
+    'Do many operations as fast as the server does them, each on its own; --timeout is for each.',
+  examples: [
+    'mokv batch operations.txt',
+    "printf 'set a 1\\nset b 2\\nget a\\n' | mokv batch",
+    'mokv batch - -o ndjson < operations.ndjson',
+  ],
+  exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
+  notes: `A line is  set KEY VALUE,  get KEY,  delete KEY  (quotes as in a shell), or JSON:
   {"op":"set","key":"a","value":"1","ttl":"30s","if_rev":7,"request_id":"job-1/7"}
   {"op":"set","key":"a","value_b64":"AP8=","if_absent":true}
   {"op":"delete","key":"a","if_value":"1"}
   {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
 Each line has one line of output, in the same order. What is about one key is done in order.
 One that fails does not stop the others; the exit code is that of the first that failed.
-A malformed line stops the reading: what stands before it is done.`;
+A malformed line stops the reading: what stands before it is done.`,
+  arguments: [argument('[file]', 'operations, one on each line; - or none: stdin')],
+  // One document for each line of the input.
+  schema: ({ z, operationResultShape }) =>
+    z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
+  action: runBatch,
+};
 
 const limits = {
   /** Concurrent operations; a server accepts no more from one client. */
@@ -66,26 +45,24 @@ const limits = {
 } as const;
 
 /** Runs many operations at a time, and prints their results in the order of the input. */
-async function runBatch(
-  context: CommandContext,
-  file: string | undefined,
-  options: ClientCommandOptions,
-): Promise<void> {
-  const printer = new ResultPrinter(context, options);
-  await withClient(context, options, async (client) => {
+async function runBatch(run: Run, file: string | undefined): Promise<void> {
+  const printer = new ResultPrinter(run);
+  await withClient(run, async (client) => {
     const open: Promise<void>[] = [];
     try {
-      for await (const line of readLines(context, file, isInQuotes)) {
+      for await (const line of readLines(run, file, isInQuotes)) {
         const operation = operationIn(line);
-        const call = { deadline: Date.now() + options.timeout, signal: context.signal };
-        open.push(printer.print(line, operation, resultOf(client, operation, call)));
+        const call = { deadline: Date.now() + run.options.timeout, signal: run.signal };
+        open.push(
+          printer.print(line, operation, callClient(client, operation, call).catch(asFailure)),
+        );
         if (open.length >= limits.openMax) await open.shift();
       }
     } finally {
       await printer.end();
     }
   });
-  if (context.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 
@@ -100,16 +77,12 @@ function operationIn({ number, text }: InputLine): SingleOperation {
       ? parseOperation(parseJsonRecord(text))
       : operationOfWords(text);
   } catch (error) {
-    throw malformedLine(number, error);
+    throw malformed(
+      `line ${number}`,
+      error,
+      "see 'mokv batch --help'; the lines before it are done",
+    );
   }
-}
-
-function malformedLine(number: number, cause: unknown): MokvError {
-  const hint = cause instanceof MokvError ? cause.hint : undefined;
-  return new MokvError('USAGE', `line ${number}: ${messageOf(cause)}`, {
-    hint: hint ?? "see 'mokv batch --help'; the lines before it are done",
-    cause,
-  });
 }
 
 function operationOfWords(text: string): SingleOperation {
@@ -120,26 +93,17 @@ function operationOfWords(text: string): SingleOperation {
   if (isOne && name === 'set' && value !== undefined) {
     return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
   }
-  if (isOne && name === 'get' && value === undefined) return { type: 'get', key: checkKey(key) };
-  if (isOne && name === 'delete' && value === undefined) {
-    return { type: 'delete', key: checkKey(key) };
+  if (isOne && (name === 'get' || name === 'delete') && value === undefined) {
+    return { type: name, key: checkKey(key) };
   }
   throw new MokvError('USAGE', `${quoted(text)} is no operation`, {
     hint: 'set KEY VALUE, get KEY and delete KEY are, and JSON',
   });
 }
 
-async function resultOf(
-  client: KvClient,
-  operation: SingleOperation,
-  call: CallOptions,
-): Promise<OperationResult> {
-  try {
-    return await callClient(client, operation, call);
-  } catch (error) {
-    if (error instanceof MokvError) return { type: 'failure', error };
-    throw error;
-  }
+function asFailure(error: unknown): OperationResult {
+  if (error instanceof MokvError) return { type: 'failure', error };
+  throw error;
 }
 
 async function callClient(
@@ -169,16 +133,15 @@ async function callClient(
 class ResultPrinter {
   /** The exit code of the first operation that failed. */
   firstFailure: number | undefined;
-  readonly #context: CommandContext;
-  readonly #options: ClientCommandOptions;
+  readonly #run: Run;
   readonly #output: BufferedOutput;
   #printed: Promise<void> = Promise.resolve();
   #open = 0;
 
-  constructor(context: CommandContext, options: ClientCommandOptions) {
-    this.#context = context;
-    this.#options = options;
-    this.#output = new BufferedOutput(context.stdout);
+  constructor(run: Run) {
+    this.#run = run;
+
+    this.#output = new BufferedOutput(run.stdout);
   }
 
   print(
@@ -205,18 +168,18 @@ class ResultPrinter {
     operation: SingleOperation,
     result: OperationResult,
   ): Promise<void> {
-    const { stdout, stderr } = this.#context;
+    const { stdout, stderr, options } = this.#run;
     this.#open -= 1;
     if (result.type === 'failure') {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
-      await write(stderr, `mokv: line ${number}: ${escapeLine(result.error.message)}\n`);
+      await write(stderr, messageLines(`line ${number}: ${result.error.message}`));
     }
     const note = absenceNote(operation, result);
-    if (note) await printNote(this.#context, this.#options, `line ${number}: ${note}`);
-    if (isJson(this.#options.output)) {
+    if (note) await printNote(this.#run, `line ${number}: ${note}`);
+    if (isJson(options.output)) {
       const record = { line: number, ...recordOfResult(operation, result) };
       await this.#output.add(`${jsonText(record)}\n`);
-    } else if (!this.#options.quiet || result.type === 'get') {
+    } else if (!options.quiet || result.type === 'get') {
       await this.#output.add(lineOfResult(result, stdout));
     }
     if (this.#open === 0) await this.#output.flush();

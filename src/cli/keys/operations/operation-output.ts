@@ -3,7 +3,7 @@ import { quoted } from '../../../shared/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { doneText } from '../../arguments/write-options.ts';
 import type { OutputStream } from '../../command-context.ts';
-import { metaFields, renderValue, valueFields } from '../../output/value-output.ts';
+import { metaFields, renderValue, valueFields, valueLine } from '../../output/value-output.ts';
 
 /** The JSON record of an operation and its result. */
 export function recordOfResult(operation: Operation, result: OperationResult): object {
@@ -18,9 +18,8 @@ export function outcomeFields(result: OperationResult): object {
     case 'set':
       return { rev: result.revision, created: result.created, ...previousField(result.previous) };
     case 'delete':
-      return { rev: result.revision, deleted: result.deleted ? 1 : 0 };
     case 'deleteRange':
-      return { rev: result.revision, deleted: result.deleted };
+      return { rev: result.revision, deleted: Number(result.deleted) };
     case 'touch':
       return { rev: result.revision };
     case 'failure': {
@@ -32,23 +31,14 @@ export function outcomeFields(result: OperationResult): object {
 
 /** Formats a result as a line: the value of a get, OK, or ERR with the code. */
 export function lineOfResult(result: OperationResult, stdout: OutputStream): Uint8Array {
-  const end = Buffer.from('\n');
-  if (result.type === 'get') {
-    return Buffer.concat([Buffer.from(renderValue(result.value, {}, stdout)), end]);
-  }
-  return Buffer.from(`${textOfResult(result)}\n`);
+  const shown =
+    result.type === 'get' ? renderValue(result.value, {}, stdout) : textOfResult(result);
+  return valueLine('', shown);
 }
 
 export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>): string {
-  switch (result.type) {
-    case 'failure':
-      return `ERR ${result.error.code} ${escapeLine(result.error.message)}`;
-    case 'set':
-    case 'delete':
-    case 'deleteRange':
-    case 'touch':
-      return doneText(result.revision);
-  }
+  if (result.type !== 'failure') return doneText(result.revision);
+  return `ERR ${result.error.code} ${escapeLine(result.error.message)}`;
 }
 
 /** The note for a delete that found no key. A server of mökv answers with revision 0, and does not tell. */

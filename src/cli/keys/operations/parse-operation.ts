@@ -1,6 +1,12 @@
 import { InvalidArgumentError } from 'commander';
 import * as z from 'zod';
-import type { Compare, Condition, Operation, RequestId } from '../../../client/kv-api.ts';
+import type {
+  Compare,
+  Condition,
+  Operation,
+  Transaction,
+  WriteOptions,
+} from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
@@ -86,12 +92,6 @@ const transaction = z.strictObject({
 /** An operation outside of a transaction. */
 export type SingleOperation = Exclude<Operation, { readonly type: 'deleteRange' }>;
 
-export interface ParsedTransaction {
-  readonly compares: readonly Compare[];
-  readonly success: readonly Operation[];
-  readonly failure: readonly Operation[];
-}
-
 /** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
 export function parseOperation(document: unknown): SingleOperation {
   const fields = parsed(alone, document);
@@ -111,7 +111,7 @@ export function parseOperation(document: unknown): SingleOperation {
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
-export function parseTransaction(document: unknown): ParsedTransaction {
+export function parseTransaction(document: unknown): Transaction {
   const fields = parsed(transaction, document);
   const compares = fields.compares.map(compareOf);
   const isAbsent = (name: string) =>
@@ -155,13 +155,8 @@ function operationOf(
     case 'delete':
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
-      const { prefix, from, to } = fields;
-      const range = {
-        ...(prefix === undefined ? {} : { prefix }),
-        ...(from === undefined ? {} : { start: from }),
-        ...(to === undefined ? {} : { end: to }),
-      };
-      return { type: 'deleteRange', range };
+      const { prefix, from: start, to: end } = fields;
+      return { type: 'deleteRange', range: { prefix, start, end } };
     }
     case 'get':
     case 'touch':
@@ -189,15 +184,12 @@ function setOf(
     type: 'set',
     key: fields.key,
     value: value ?? new Uint8Array(0),
-    ...(fields.ttl === undefined ? {} : { ttlMs: fields.ttl }),
-    ...(fields.keep_ttl ? { keepTtl: true } : {}),
+    ttlMs: fields.ttl,
+    keepTtl: fields.keep_ttl,
   };
 }
 
-function conditionFields(fields: z.output<z.ZodObject<typeof conditionShape>>): {
-  readonly condition?: Condition;
-  readonly requestId?: RequestId;
-} {
+function conditionFields(fields: z.output<z.ZodObject<typeof conditionShape>>): WriteOptions {
   const { if_absent, if_rev, if_value, request_id } = fields;
   const conditions: Condition[] = [
     ...(if_absent ? [{ type: 'absent' } as const] : []),
@@ -206,10 +198,7 @@ function conditionFields(fields: z.output<z.ZodObject<typeof conditionShape>>): 
   ];
   const [condition, second] = conditions;
   if (second !== undefined) throw new MokvError('USAGE', 'one condition is the most');
-  return {
-    ...(condition === undefined ? {} : { condition }),
-    ...(request_id === undefined ? {} : { requestId: request_id }),
-  };
+  return { condition, requestId: request_id };
 }
 
 const relations = {
@@ -221,21 +210,17 @@ const relations = {
 
 function compareOf(fields: z.output<typeof compare>): Compare {
   const relation = relations[fields.is];
-  const { rev, create_rev, version, exists } = fields;
+  const { key, rev, create_rev, version, exists } = fields;
   const isBlank = fields.value === null || fields.value_b64 === null;
   const value = bytesOf(fields) ?? (isBlank ? new Uint8Array(0) : undefined);
-  const targets: Compare[] = [
-    ...(rev === undefined ? [] : [numbered(fields.key, relation, 'modRevision', rev)]),
-    ...(create_rev === undefined
-      ? []
-      : [numbered(fields.key, relation, 'createRevision', create_rev)]),
-    ...(version === undefined ? [] : [numbered(fields.key, relation, 'version', version)]),
-    ...(value === undefined
-      ? []
-      : [{ key: fields.key, relation, target: { type: 'value', value } } as const]),
-    ...(exists === undefined ? [] : [existence(fields.key, relation, exists)]),
-  ];
-  const [target, second] = targets;
+  const about = (target: Compare['target']): Compare => ({ key, relation, target });
+  const [target, second] = [
+    rev !== undefined && about({ type: 'modRevision', number: rev }),
+    create_rev !== undefined && about({ type: 'createRevision', number: create_rev }),
+    version !== undefined && about({ type: 'version', number: version }),
+    value !== undefined && about({ type: 'value', value }),
+    exists !== undefined && existence(key, relation, exists),
+  ].filter((one) => one !== false);
   if (target !== undefined && second === undefined) return target;
   throw new MokvError('USAGE', `the comparison of ${quoted(fields.key)} must be about one thing`, {
     hint: 'rev, create_rev, version, value, value_b64 or exists',
@@ -246,17 +231,9 @@ function existence(name: string, relation: Compare['relation'], exists: boolean)
   if (relation === 'less' || relation === 'greater') {
     throw new MokvError('USAGE', `exists of ${quoted(name)} cannot be ${relation}`);
   }
+  const target = { type: 'createRevision', number: 0 } as const;
   const mustExist = exists === (relation === 'equal');
-  return numbered(name, mustExist ? 'greater' : 'equal', 'createRevision', 0);
-}
-
-function numbered(
-  name: string,
-  relation: Compare['relation'],
-  type: 'modRevision' | 'createRevision' | 'version',
-  against: number,
-): Compare {
-  return { key: name, relation, target: { type, number: against } };
+  return { key: name, relation: mustExist ? 'greater' : 'equal', target };
 }
 
 function bytesOf({

@@ -1,55 +1,20 @@
-import type { Command } from 'commander';
-import type { TxnResult } from '../../../client/kv-api.ts';
+import type { Transaction, TxnResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { jsonText } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import {
-  addRequestIdOption,
-  doneText,
-  type RequestIdOptions,
-} from '../../arguments/write-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { isJson, printNote, printWarnings, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { doneText, type RequestIdOptions, requestIdFlag } from '../../arguments/write-options.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { malformed } from '../../errors.ts';
+import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
 import { absenceNote, lineOfResult, recordOfResult } from './operation-output.ts';
-import type { ParsedTransaction } from './parse-operation.ts';
 
-interface TxnOptions extends ClientCommandOptions, RequestIdOptions {}
-
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('txn').argument('[file]', 'YAML or JSON; - or none: stdin');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence:
-      'Compare keys, then do one of two lists of operations, at one revision or not at all.',
-    examples: ['mokv txn move.yaml', 'mokv txn - -j < move.yaml'],
-    exitCodes: [0, 2, 4, 5, 6, 7],
-  });
-  addRequestIdOption(command);
-  command.addHelpText('after', `\n${formatHelp}`);
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((file: string | undefined, options: TxnOptions) => txn(context, file, options));
-}
-
-export const schemas: SchemasOf = ({ z, operationResultShape, revisionSchema }) => ({
-  txn: {
-    json: z.object({
-      succeeded: z.boolean().describe('all comparisons held'),
-      rev: revisionSchema,
-      results: z.array(z.object(operationResultShape)).describe('of what was done, in order'),
-    }),
-  },
-});
-
-const formatHelp = `The file, in which every list may be missing:
+export const command: Declaration = {
+  sentence: 'Compare keys, then do one of two lists of operations, at one revision or not at all.',
+  examples: ['mokv txn move.yaml', 'mokv txn - -j < move.yaml'],
+  exitCodes: [0, 2, 4, 5, 6, 7],
+  notes: `The file, in which every list may be missing:
   compares:                          # all must hold
     - {key: cfg/a, rev: 48213}       # its last change; 0: it does not exist
     - {key: cfg/b, exists: true}
@@ -63,47 +28,49 @@ const formatHelp = `The file, in which every list may be missing:
     - {op: touch, key: cfg/c, ttl: 1h}
   else:                              # done when one does not; then the exit code is 4
     - {op: get, key: cfg/a}
-A value of bytes stands under value_b64.`;
+A value of bytes stands under value_b64.`,
+  arguments: [argument('[file]', 'YAML or JSON; - or none: stdin')],
+  flags: [requestIdFlag],
+  schema: ({ z, operationResultShape, revisionSchema }) =>
+    z.object({
+      succeeded: z.boolean().describe('all comparisons held'),
+      rev: revisionSchema,
+      results: z.array(z.object(operationResultShape)).describe('of what was done, in order'),
+    }),
+  action: txn,
+};
 
-async function txn(
-  context: CommandContext,
-  file: string | undefined,
-  options: TxnOptions,
-): Promise<void> {
-  const transaction = await transactionOf(context, file, options);
+async function txn(run: Run<RequestIdOptions>, file: string | undefined): Promise<void> {
+  const transaction = await transactionOf(run, file);
   checkSize(transaction);
-  const { requestId } = options;
-  const result = await withClient(context, options, (client, call) =>
+  const { requestId } = run.options;
+  const result = await withClient(run, (client, call) =>
     client.txn(transaction, { ...call, requestId }),
   );
-  await print(context, options, transaction, result);
+  await print(run, transaction, result);
   if (result.succeeded) return;
   throw new MokvError('CONDITION_FAILED', 'a comparison does not hold', {
     hint: transaction.failure.length === 0 ? undefined : 'the operations of "else" were done',
   });
 }
 
-async function transactionOf(
-  context: CommandContext,
-  file: string | undefined,
-  options: TxnOptions,
-): Promise<ParsedTransaction> {
-  const text = await readDocument(context, file);
-  const [{ malformedDocument, parseYaml }, { parseTransaction }] = await Promise.all([
+async function transactionOf(run: Run, file: string | undefined): Promise<Transaction> {
+  const text = await readDocument(run, file);
+  const [{ parseYaml }, { parseTransaction }] = await Promise.all([
     import('../../arguments/parse-yaml.ts'),
     import('./parse-operation.ts'),
   ]);
   const { value, notes } = parseYaml(text, 'the transaction');
-  await printWarnings(context, options, notes);
+  for (const note of notes) await printWarning(run, note);
   try {
     return parseTransaction(value ?? {});
   } catch (error) {
-    throw error instanceof MokvError ? malformedDocument('the transaction', error) : error;
+    throw error instanceof MokvError ? malformed('the transaction is malformed', error) : error;
   }
 }
 
 /** Of a request that is far too large, a server can only name the limit of all its messages. */
-function checkSize({ success, failure }: ParsedTransaction): void {
+function checkSize({ success, failure }: Transaction): void {
   const sizes = [...success, ...failure].map((one) => (one.type === 'set' ? one.value.length : 0));
   const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizeBytes <= limits.txnBytesMax) return;
@@ -117,26 +84,24 @@ function checkSize({ success, failure }: ParsedTransaction): void {
 }
 
 async function print(
-  { stdout, stderr }: CommandContext,
-  options: TxnOptions,
-  { success, failure }: ParsedTransaction,
+  run: Run,
+  { success, failure }: Transaction,
   { succeeded, revision, results }: TxnResult,
 ): Promise<void> {
+  const { stdout, options } = run;
   const operations = succeeded ? success : failure;
   if (isJson(options.output)) {
     const records = operations.flatMap((operation, index) => {
       const result = results[index];
       return result === undefined ? [] : [recordOfResult(operation, result)];
     });
-    const record = { succeeded, rev: revision, results: records };
-    await write(stdout, `${jsonText(record)}\n`);
-    return;
+    return printJson(run, [{ succeeded, rev: revision, results: records }]);
   }
   if (options.quiet) return;
   for (const [index, result] of results.entries()) {
     await write(stdout, lineOfResult(result, stdout));
     const note = absenceNote(operations[index], result);
-    if (note) await printNote({ stderr }, options, note);
+    if (note) await printNote(run, note);
   }
   if (succeeded && results.length === 0) await write(stdout, `${doneText(revision)}\n`);
 }

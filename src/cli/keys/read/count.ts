@@ -1,72 +1,48 @@
-import type { Command } from 'commander';
 import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import {
-  addConsistencyOption,
   type ConsistencyOptions,
-  consistencyOf,
+  consistencyFlags,
+  withReadClient,
 } from '../../arguments/consistency-option.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { isJson, type OutputOptions, printNote, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { flag } from '../../arguments/flags.ts';
+import type { Declaration, Run } from '../../command-context.ts';
+import { printData, printNote } from '../../output/output.ts';
 import {
-  addMatchOptions,
+  matchFlags,
   noneSelected,
+  prefixArgument,
   refusePattern,
   type SelectionOptions,
   selectionOf,
 } from '../key-selection.ts';
 
-interface CountOptions
-  extends ConnectionOptions,
-    ConsistencyOptions,
-    SelectionOptions,
-    OutputOptions {}
+interface CountOptions extends ConsistencyOptions, SelectionOptions {}
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('count').optionsGroup('Command:');
-  command.argument('[prefix]', 'only keys that start with this');
-  addHelp(command, {
-    sentence: 'Print how many keys there are.',
-    examples: [
-      'mokv count',
-      'mokv count cfg/',
-      'mokv count --prefix cfg/ -j',
-      "mokv count --match '*.json'",
-    ],
-    exitCodes: [0, 2, 5, 6],
+export const command: Declaration = {
+  sentence: 'Print how many keys there are.',
+  examples: [
+    'mokv count',
+    'mokv count cfg/',
+    'mokv count --prefix cfg/ -j',
+    "mokv count --match '*.json'",
+  ],
+  exitCodes: [0, 2, 5, 6],
+  arguments: [prefixArgument],
+  flags: [
+    flag('--prefix <prefix>', 'the same as the argument'),
+    ...matchFlags,
+    ...consistencyFlags,
+  ],
+  schema: ({ z, revisionSchema }) => z.object({ count: z.number(), rev: revisionSchema }),
+  action: countKeys,
+};
+
+async function countKeys(run: Run<CountOptions>, prefix: string | undefined): Promise<void> {
+  const selection = selectionOf(prefix, run.options);
+  const { count, revision } = await withReadClient(run, async (client, read) => {
+    await refusePattern(client, read, 'count', prefix);
+    return client.count(selection.range, { ...read, ...selection.matching });
   });
-  command.option('--prefix <prefix>', 'the same as the argument');
-  addMatchOptions(command);
-  addConsistencyOption(command);
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((prefix: string | undefined, options: CountOptions) =>
-    countKeys(context, prefix, options),
-  );
-}
-
-export const schemas: SchemasOf = ({ z, revisionSchema }) => ({
-  count: { json: z.object({ count: z.number(), rev: revisionSchema }) },
-});
-
-async function countKeys(
-  context: CommandContext,
-  argument: string | undefined,
-  options: CountOptions,
-): Promise<void> {
-  const selection = selectionOf(argument, options);
-  const read = consistencyOf(options);
-  const { count, revision } = await withClient(context, options, async (client, call) => {
-    await refusePattern(client, { ...call, ...read }, { command: 'count', argument });
-    return client.count(selection.range, { ...call, ...read, ...selection.matching });
-  });
-  const record = JSON.stringify({ count, rev: revision });
-  await write(context.stdout, `${isJson(options.output) ? record : count}\n`);
+  await printData(run, { text: `${count}`, record: { count, rev: revision } });
   const { message, hint } = noneSelected('count', selection);
-  if (count === 0 && hint !== undefined) await printNote(context, options, message, hint);
+  if (count === 0 && hint !== undefined) await printNote(run, message, hint);
 }

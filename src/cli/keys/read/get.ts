@@ -1,160 +1,103 @@
-import type { Command } from 'commander';
-import type { ItemRead } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/quantity.ts';
 import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import {
-  addConsistencyOption,
   type ConsistencyOptions,
-  consistencyOf,
+  consistencyFlags,
+  withReadClient,
 } from '../../arguments/consistency-option.ts';
-import { parseWholeNumber } from '../../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
+import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { type Declaration, type Run, withOptions } from '../../command-context.ts';
 import { isJson, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import { expiryText, type ItemMeta, printValue } from '../../output/value-output.ts';
 import {
-  addValueOutputOptions,
-  expiryText,
-  type ItemMeta,
-  printValue,
-} from '../../output/value-output.ts';
-import {
-  addSelectionOptions,
   keysNotFound,
   noneSelected,
   type Selection,
   type SelectionOptions,
+  selectionFlags,
   selectionInsteadOf,
 } from '../key-selection.ts';
-import { type EntryOutputOptions, printEntries } from './entry-output.ts';
+import { readKeys } from '../read-keys.ts';
+import { recordFlags, recordFormats } from '../record-printer.ts';
+import { type Entries, type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
-import { readKeys } from './read-keys.ts';
 
-interface GetOptions
-  extends ConnectionOptions,
-    ConsistencyOptions,
-    SelectionOptions,
-    EntryOutputOptions {
+interface GetOptions extends ConsistencyOptions, SelectionOptions, EntryOutputOptions {
   readonly default?: string;
   readonly rev?: number;
 }
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('get').argument('[keys...]', 'keys to read');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Print the value of a key, byte for byte, or several keys with their values.',
-    examples: [
-      'mokv get cfg/a',
-      'mokv get cfg/a cfg/b cfg/c',
-      'mokv get --prefix cfg/',
-      'mokv get cfg/a -o json --meta',
-      'mokv get cfg/a --default none',
-      'mokv get cfg/a --rev 48213',
-      'mokv -e 10.0.0.2:8400 get cfg/a --max-lag 500ms',
-    ],
-    exitCodes: [0, 2, 3, 5, 6],
-  });
-  addSelectionOptions(command, 'all keys that start with this');
-  command.option('--default <value>', 'print this, and succeed, when the key is absent');
-  command.option(
-    '--rev <n>',
-    'the value as it was at this revision, while a server knows it',
-    parseWholeNumber,
-  );
-  command.option('--meta', 'print what is known about the key; with -j beside the value');
-  addConsistencyOption(command);
-  addOutputOptions(command, ['plain', 'json', 'ndjson', 'raw']);
-  addValueOutputOptions(command);
-  command.option(
-    '-0, --null',
-    'end each of several records with a NUL byte in place of a line end',
-  );
-  command.addHelpText('after', `\n${severalHelp}`);
-  addConnectionOptions(command);
-  command.action((keys: string[], options: GetOptions) => {
-    const selection = selectionInsteadOf(keys, options);
-    return selection ? getSelected(context, selection, options) : getNamed(context, keys, options);
-  });
-}
+export const command: Declaration = {
+  sentence: 'Print the value of a key, byte for byte, or several keys with their values.',
+  examples: [
+    'mokv get cfg/a',
+    'mokv get cfg/a cfg/b cfg/c',
+    'mokv get --prefix cfg/',
+    'mokv get cfg/a -o json --meta',
+    'mokv get cfg/a --default none',
+    'mokv get cfg/a --rev 48213',
+    'mokv -e 10.0.0.2:8400 get cfg/a --max-lag 500ms',
+  ],
+  exitCodes: [0, 2, 3, 5, 6],
+  notes: `Several keys are read at one revision. Each has a line: the key, a tab and the value, or a JSON document.
+When some are absent, the others are printed and the exit code is 3.`,
+  arguments: [argument('[keys...]', 'keys to read')],
+  flags: [
+    ...selectionFlags('all keys that start with this'),
+    flag('--default <value>', 'print this, and succeed, when the key is absent'),
+    flag(
+      '--rev <n>',
+      'the value as it was at this revision, while a server knows it',
+      parseWholeNumber,
+    ),
+    flag('--meta', 'print what is known about the key; with -j beside the value'),
+    ...consistencyFlags,
+    ...recordFlags,
+  ],
+  formats: recordFormats,
+  schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
+  action: (run: Run<GetOptions>, keys: string[]) => {
+    const selection = selectionInsteadOf(keys, run.options);
+    return selection ? getSelected(run, selection) : getNamed(run, keys);
+  },
+};
 
-export const schemas: SchemasOf = ({ keyValueSchema, rawKeyShape }) => ({
-  get: { json: keyValueSchema.extend(rawKeyShape) },
-});
-
-const severalHelp = `Several keys are read at one revision. Each has a line: the key, a tab and the value, or a JSON document.
-When some are absent, the others are printed and the exit code is 3.`;
-
-async function getSelected(
-  context: CommandContext,
-  selection: Selection,
-  options: GetOptions,
-): Promise<void> {
+async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<void> {
+  const { options } = run;
   if (options.default !== undefined) {
     throw new MokvError('USAGE', '--default is for keys that are named');
   }
   const keysOnly = Boolean(options.meta) && !isJson(options.output);
-  const read = { ...consistencyOf(options), revision: options.rev, keysOnly };
-  const printed = await withClient(context, options, (client, call) => {
-    const entries = listEntries(client, selection, { ...call, ...read });
-    return printEntries(context, { ...options, values: true }, entries);
-  });
+  const printed = await withReadClient(run, (client, read) =>
+    printWithValues(
+      run,
+      listEntries(client, selection, { ...read, revision: options.rev, keysOnly }),
+    ),
+  );
   if (printed === 0) throw noneSelected('get', selection);
 }
 
-async function getNamed(
-  context: CommandContext,
-  keys: readonly string[],
-  options: GetOptions,
-): Promise<void> {
-  const read = { ...consistencyOf(options), revision: options.rev };
-  const items = await withClient(context, options, (client, call) =>
-    readKeys(client, keys, { ...call, ...read }),
+async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<void> {
+  const { stdout, options } = run;
+  const items = await withReadClient(run, (client, read) =>
+    readKeys(client, keys, { ...read, revision: options.rev }),
   );
-  const found = keys.map((key, index) => foundOf(key, items[index], options.default));
-  const [only] = found;
-  if (keys.length === 1 && only !== undefined && !isJson(options.output)) {
-    await printAlone(context, options, only);
-  } else {
-    const entries = found.filter((one) => one !== undefined);
-    await printEntries(context, { ...options, values: true }, entries);
-  }
-  const absent = keys.filter((_, index) => found[index] === undefined);
-  if (absent.length > 0) throw keysNotFound('get', absent);
+  const whenAbsent = options.default === undefined ? undefined : Buffer.from(options.default);
+  const found = keys.flatMap((key, index) => {
+    const item = items[index];
+    const value = item?.value ?? whenAbsent;
+    return value ? [{ type: 'item', key, value, ageMs: item?.ageMs, meta: item } as const] : [];
+  });
+  const alone = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
+  if (alone === undefined) await printWithValues(run, found);
+  else if (options.meta && alone.meta) await write(stdout, metaText(alone.meta, alone.value));
+  else await printValue(alone.value, options, stdout);
+  const absent = keys.filter((_, index) => items[index] === undefined);
+  if (found.length < keys.length) throw keysNotFound('get', absent);
 }
 
-interface Found {
-  readonly type: 'item';
-  readonly key: string;
-  readonly value: Uint8Array;
-  readonly ageMs: number | undefined;
-  /** Undefined for the value of --default. */
-  readonly meta: ItemMeta | undefined;
-}
-
-function foundOf(
-  key: string,
-  item: ItemRead | undefined,
-  whenAbsent: string | undefined,
-): Found | undefined {
-  if (item !== undefined)
-    return { type: 'item', key, value: item.value, ageMs: item.ageMs, meta: item };
-  if (whenAbsent === undefined) return undefined;
-  return { type: 'item', key, value: Buffer.from(whenAbsent), ageMs: undefined, meta: undefined };
-}
-
-async function printAlone(
-  { stdout }: CommandContext,
-  options: GetOptions,
-  { value, meta }: Found,
-): Promise<void> {
-  if (options.meta && meta !== undefined) return write(stdout, metaText(meta, value));
-  await printValue(value, options, stdout);
+function printWithValues(run: Run<GetOptions>, entries: Entries): Promise<number> {
+  return printEntries(withOptions(run, { ...run.options, values: true }), entries);
 }
 
 function metaText(meta: ItemMeta, { length }: Uint8Array): string {

@@ -1,8 +1,10 @@
-import type { KeyRange, RangeOptions, ReadOptions } from '../../../client/kv-api.ts';
+import type { KeyRange, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { mayBeInexact } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { underPrefix } from '../../arguments/key-argument.ts';
+import { hasCode } from '../../errors.ts';
 import type { ItemMeta } from '../../output/value-output.ts';
 import type { Selection } from '../key-selection.ts';
 
@@ -12,19 +14,23 @@ export type ListedEntry =
       readonly key: string;
       readonly rawKey?: Uint8Array | undefined;
       readonly value: Uint8Array;
-      /** Undefined if the server is mökv, which has no revisions. */
+      /** Undefined for the value of --default, and from a server of mökv, which has no revisions. */
       readonly meta: ItemMeta | undefined;
       readonly ageMs: number | undefined;
     }
   | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
 
-interface ListRequest extends ReadOptions {
+/** Which part of a selection is listed, and how. */
+export interface Bounds {
   readonly limit?: number;
   readonly after?: string;
   readonly from?: string;
   readonly to?: string;
   readonly delimiter?: string;
   readonly reverse?: boolean;
+}
+
+interface ListRequest extends ReadOptions, Bounds {
   readonly meta?: boolean;
   readonly keysOnly: boolean;
 }
@@ -41,12 +47,10 @@ export async function* listEntries(
   { range: { prefix = '' }, matching }: Selection,
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
-  const { limit, reverse, delimiter, keysOnly, consistency, maxLagMs, deadline, signal } = request;
-  const options: RangeOptions = {
-    ...{ limit, reverse, delimiter, keysOnly, consistency, maxLagMs, deadline, signal },
-    ...matching,
-    revision: request.revision,
-  };
+  const { limit, reverse, delimiter, keysOnly, revision } = request;
+  const { consistency, maxLagMs, deadline, signal } = request;
+  const read = { consistency, maxLagMs, deadline, signal, revision };
+  const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly };
   try {
     await checkAfter(client, request);
     for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {
@@ -58,7 +62,11 @@ export async function* listEntries(
     }
     return;
   } catch (error) {
-    if (!isUnsupported(error) || matching.match !== undefined || !canFilterLocally(request))
+    if (
+      !hasCode(error, 'UNIMPLEMENTED') ||
+      matching.match !== undefined ||
+      !canFilterLocally(request)
+    )
       throw error;
   }
   yield* filterAllKeys(client, prefix, request);
@@ -89,24 +97,13 @@ async function checkAfter(
 function rangeOf(prefix: string, { after, from, to, delimiter, reverse }: ListRequest): KeyRange {
   const isGroup = after !== undefined && delimiter && after.endsWith(delimiter);
   const start = after === undefined ? from : `${after}${isGroup ? lastCharacter : '\0'}`;
-  return {
-    ...(prefix === '' ? {} : { prefix }),
-    ...(reverse ? edge('start', from) : edge('start', start)),
-    ...(reverse ? edge('end', earlier(after, to)) : edge('end', to)),
-  };
+  const edges = reverse ? { start: from, end: earlier(after, to) } : { start, end: to };
+  return { ...underPrefix(prefix), ...edges };
 }
 
 function earlier(key: string | undefined, other: string | undefined): string | undefined {
   if (key === undefined || other === undefined) return key ?? other;
   return Buffer.from(key).compare(Buffer.from(other)) < 0 ? key : other;
-}
-
-function edge(name: 'start' | 'end', key: string | undefined): KeyRange {
-  return key === undefined ? {} : { [name]: key };
-}
-
-function isUnsupported(error: unknown): boolean {
-  return error instanceof MokvError && error.code === 'UNIMPLEMENTED';
 }
 
 /** Whether the client can filter a list of all keys for this request. */

@@ -5,17 +5,15 @@ import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { type ConfirmOptions, confirm } from '../../arguments/confirm.ts';
-import {
-  type ClientCommandOptions,
-  withTransferClient,
-} from '../../arguments/connection-options.ts';
-import type { CommandContext } from '../../command-context.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
+import type { Run } from '../../command-context.ts';
+import { reworded } from '../../errors.ts';
 import { createProgress } from '../../output/progress.ts';
 import { type Selection, samplesText, selectionText } from '../key-selection.ts';
 
 interface Change {
   readonly selection: Selection;
-  /** Receives a text such as `2 keys under "a/" ("a/1", "a/2")`. */
+  /** Receives words such as `2 keys under "a/" ("a/1", "a/2")`. */
   readonly questionOf: (keys: string) => string;
   readonly operationOf: (key: string) => Operation;
   /** What becomes of a key, as in "deleted". */
@@ -27,21 +25,20 @@ interface Change {
  * have gone meanwhile do not count.
  */
 export async function changeSelected(
-  context: CommandContext,
-  options: ClientCommandOptions & ConfirmOptions,
+  run: Run<ConfirmOptions>,
   { selection, questionOf, operationOf, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
-  const { keys, ...listed } = await withTransferClient(context, options, (client, call) =>
+  const { keys, ...listed } = await withTransferClient(run, (client, call) =>
     selectedKeys(client, selection, call),
   );
   const total = keys.length;
   const result = { changed: 0, revision: listed.revision };
   if (total === 0) return result;
   const which = `${count(total, 'key')} ${selectionText(selection)} (${samplesText(keys, total)})`;
-  await confirm(context, options, questionOf(which));
-  const progress = createProgress(context, options, { label: done, unit: 'keys', total });
+  await confirm(run, questionOf(which));
+  const progress = createProgress(run, { label: done, unit: 'keys', total });
   try {
-    await withTransferClient(context, options, async (client, call) => {
+    await withTransferClient(run, async (client, call) => {
       for (let start = 0; start < total; start += limits.txnListMax) {
         const success = keys.slice(start, start + limits.txnListMax).map(operationOf);
         const { revision, results } = await client.txn({ success }, call);
@@ -75,10 +72,5 @@ function isChange(result: OperationResult): boolean {
 /** Adds to the error of a command what it had done by then, as in "(2 of 4 keys were deleted before)". */
 export function withDoneCount(error: unknown, done: number, ofAll: string): unknown {
   if (done === 0 || !(error instanceof MokvError)) return error;
-  const { code, message, hint, metadata } = error;
-  return new MokvError(code, `${message} (${done} of ${ofAll} before)`, {
-    hint,
-    metadata,
-    cause: error,
-  });
+  return reworded(error, { message: `${error.message} (${done} of ${ofAll} before)` });
 }

@@ -3,19 +3,19 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import {
   doneText,
   type RequestIdOptions,
   revisionCondition,
 } from '../../arguments/write-options.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { printNote, printResult } from '../../output/output.ts';
+import type { Run } from '../../command-context.ts';
+import { printNote, printResult, type Result } from '../../output/output.ts';
 import { isAttended, isMeantAsPattern, keysNotFound, patternHint } from '../key-selection.ts';
 import { withDoneCount } from './change-selected.ts';
 
-export interface DeleteKeysOptions extends ClientCommandOptions, RequestIdOptions {
+export interface DeleteKeysOptions extends RequestIdOptions {
   readonly ifRev?: number;
   readonly mustExist?: boolean;
   readonly ifExists?: boolean;
@@ -30,45 +30,33 @@ interface Deletions {
 
 /** Deletes the given keys, one after the other, and says how many of them there were. */
 export async function deleteKeys(
-  context: CommandContext,
+  run: Run<DeleteKeysOptions>,
   keys: readonly string[],
-  options: DeleteKeysOptions,
 ): Promise<void> {
-  const { deleted, absent, revision, isKnown } = await withClient(
-    context,
-    options,
-    async (client, call) => {
-      if (isAttended(context)) await refusePatterns(client, keys, call, options);
-      // A key that is named twice is deleted once. Under --must-exist the second time fails.
-      const done = await deleteEach(
-        client,
-        options.mustExist ? keys : [...new Set(keys)],
-        call,
-        options,
-      );
-      const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
-      return { ...done, isKnown };
-    },
-  );
+  const { options } = run;
+  const { deleted, absent, revision, isKnown } = await withClient(run, async (client, call) => {
+    if (isAttended(run)) await refusePatterns(client, keys, call, options);
+    // A key that is named twice is deleted once. Under --must-exist the second time fails.
+    const each = options.mustExist ? keys : [...new Set(keys)];
+    const done = await deleteEach(client, each, call, options);
+    const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
+    return { ...done, isKnown };
+  });
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
-  if (options.dryRun) await printDryRun(context, options, deleted, record);
-  else await printResult(context, options, { text: doneText(revision), record });
+  await printDeleted(run, deleted, { text: doneText(revision), record });
   if (!isKnown) return;
   const missing =
     absent.length > 0 && !options.ifExists ? keysNotFound('delete', absent) : undefined;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
-  if (note !== '') await printNote(context, options, note, missing?.hint);
+  if (note !== '') await printNote(run, note, missing?.hint);
 }
 
-export function printDryRun(
-  context: CommandContext,
-  options: ClientCommandOptions,
-  deleted: number,
-  record: object,
-): Promise<void> {
+/** Prints what was done or, under --dry-run, what would be. */
+export function printDeleted(run: Run<DeleteKeysOptions>, deleted: number, done: Result) {
+  if (!run.options.dryRun) return printResult(run, done);
   const text = `would delete ${count(deleted, 'key')}`;
-  return printResult(context, options, { text, record: { ...record, dry_run: true } });
+  return printResult(run, { text, record: { ...done.record, dry_run: true } });
 }
 
 /** Throws USAGE before anything is deleted. Flags that say what an absent key means leave no doubt. */

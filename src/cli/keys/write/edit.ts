@@ -1,88 +1,72 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from 'commander';
-import type { Condition, SetResult } from '../../../client/kv-api.ts';
+import { isatty } from 'node:tty';
+import type { Condition } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isMissingFile } from '../../../shared/file-error.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { readSmallFile } from '../../../shared/small-file.ts';
 import { formatOf } from '../../../terminal/value-lines.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { doneText } from '../../arguments/write-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import { addHelp } from '../../help/command-help.ts';
-import { printNote, printResult, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-import { runEditor } from './run-editor.ts';
+import type { CommandContext, Declaration, Run } from '../../command-context.ts';
+import { reworded } from '../../errors.ts';
+import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
+import { runChild, takingCtrlC } from '../../run-child.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('edit').argument('<key>', 'key to edit; it may be new');
-  command.optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
-    examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
-    exitCodes: [0, 1, 2, 4, 5, 6, 7],
-  });
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((key: string, options: ClientCommandOptions) =>
-    editKey(context, checkKey(key), options),
-  );
-}
-
-export const schemas: SchemasOf = ({ z, keySchema, revisionSchema }) => ({
-  edit: {
-    json: z.object({
+export const command: Declaration = {
+  sentence: 'Change a value in an editor; saved only when nobody else changed it meanwhile.',
+  examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
+  exitCodes: [0, 1, 2, 4, 5, 6, 7],
+  arguments: [argument('<key>', 'key to edit; it may be new')],
+  schema: ({ z, keySchema, revisionSchema }) =>
+    z.object({
       key: keySchema,
       rev: revisionSchema,
       created: z.boolean().describe('it did not exist before'),
     }),
-  },
-});
+  action: (run: Run, key: string) => editKey(run, checkKey(key)),
+};
 
 /** Opens a copy of the value in an editor, and writes it back if nobody else changed the key. */
-async function editKey(
-  context: CommandContext,
-  key: string,
-  options: ClientCommandOptions,
-): Promise<void> {
-  const before = await readBefore(context, key, options);
+async function editKey(run: Run, key: string): Promise<void> {
+  const before = await readBefore(run, key);
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-'));
   const path = join(directory, fileNameOf(key));
   let isKept = false;
   try {
     await writeFile(path, before.value, { mode: 0o600 });
-    await editFile(context, path);
+    await editFile(run, path);
     const { bytes: saved } = await readSmallFile(path).catch((error: unknown) => {
       isKept = !isMissingFile(error);
       throw error;
     });
     // Without a terminal the editor is a script, whose bytes are meant as they are.
-    const value = context.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
+    const value = run.stdin.isTTY ? withoutAddedLineEnd(before.value, saved) : saved;
     if (Buffer.compare(value, before.value) === 0) {
       const isAbsent = before.condition.type === 'absent';
       const note = isAbsent ? `${quoted(key)} was not created` : 'the value was not changed';
-      if (!options.quiet) await write(context.stderr, `mokv: ${note}\n`);
-      return;
+      return await printWarning(run, note);
     }
     isKept = true;
-    const { revision, created } = await save(context, options, { key, value, path, before });
+    const { revision, created } = await withClient(run, (client, call) =>
+      client.set(key, value, { ...call, condition: before.condition, keepTtl: true }),
+    ).catch((error: unknown) => {
+      throw unsaved(error, key, path);
+    });
     isKept = false;
     const record = { key, rev: revision, created };
-    await printResult(context, options, { text: doneText(revision), record });
-    if (created) await printNote(context, options, `${quoted(key)} is new`);
+    await printResult(run, { text: doneText(revision), record });
+    if (created) await printNote(run, `${quoted(key)} is new`);
     if (looksLikeJson(before.value) && !looksLikeJson(value))
-      await printNote(context, options, `${quoted(key)} was JSON, and is not any more`);
+      await printNote(run, `${quoted(key)} was JSON, and is not any more`);
   } catch (error) {
-    if (context.signal.aborted && (await isChanged(path, before.value))) {
+    if (run.signal.aborted && (await isChanged(path, before.value))) {
       isKept = true;
-      await printNote(context, {}, 'interrupted', `what you wrote is in ${path}`);
+      await write(run.stderr, messageLines('interrupted', `what you wrote is in ${path}`));
     }
     throw error;
   } finally {
@@ -122,21 +106,28 @@ interface Before {
   readonly condition: Condition;
 }
 
-function readBefore(
-  context: CommandContext,
-  key: string,
-  options: ClientCommandOptions,
-): Promise<Before> {
-  return withClient(context, options, async (client, call) => {
+function readBefore(run: Run, key: string): Promise<Before> {
+  return withClient(run, async (client, call) => {
     const item = await client.find(key, call);
     if (item === undefined) return { value: new Uint8Array(0), condition: { type: 'absent' } };
     return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
   });
 }
 
+/**
+ * Has the user edit a file. A shell runs the editor, because EDITOR and VISUAL may contain flags.
+ *
+ * Ctrl-C reaches every process of a terminal. While the editor has it, it is meant for the editor or for what that
+ * runs, so neither mokv nor the shell may end. They also wait for the editor after a SIGTERM, or it would remain
+ * on the terminal. Without a terminal the editor is a script, and is interrupted like any other.
+ */
 async function editFile({ environment, signal }: CommandContext, path: string): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
-  const code = await runEditor(editor, path, signal);
+  const sh = (script: string): Promise<number> =>
+    runChild({ words: ['/bin/sh', '-c', script, 'sh', path], interruption: signal });
+  const code = isatty(0)
+    ? await takingCtrlC(() => sh(`trap : INT TERM; ${editor} "$1"`))
+    : await sh(`${editor} "$1"`);
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
   throw new MokvError('CANCELLED', `the editor ended with ${code}; nothing was changed`, {
@@ -144,30 +135,9 @@ async function editFile({ environment, signal }: CommandContext, path: string): 
   });
 }
 
-interface Edited {
-  readonly key: string;
-  readonly value: Uint8Array;
-  readonly path: string;
-  readonly before: Before;
-}
-
-async function save(
-  context: CommandContext,
-  options: ClientCommandOptions,
-  { key, value, path, before: { condition } }: Edited,
-): Promise<SetResult> {
-  try {
-    return await withClient(context, options, (client, call) =>
-      client.set(key, value, { ...call, condition, keepTtl: true }),
-    );
-  } catch (error) {
-    throw error instanceof MokvError ? unsaved(error, key, path) : error;
-  }
-}
-
-function unsaved(cause: MokvError, key: string, path: string): MokvError {
-  const { code, metadata } = cause;
-  const isConflict = code === 'CONDITION_FAILED';
-  const message = isConflict ? `${quoted(key)} was changed meanwhile` : cause.message;
-  return new MokvError(code, message, { hint: `what you wrote is in ${path}`, metadata, cause });
+function unsaved(error: unknown, key: string, path: string): unknown {
+  if (!(error instanceof MokvError)) return error;
+  const isConflict = error.code === 'CONDITION_FAILED';
+  const message = isConflict ? `${quoted(key)} was changed meanwhile` : error.message;
+  return reworded(error, { message, hint: `what you wrote is in ${path}` });
 }

@@ -1,7 +1,8 @@
-import type { CallOptions, Compare, ItemRead, Transaction } from '../../../client/kv-api.ts';
+import type { CallOptions, ItemRead, Transaction } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { isAtRevision } from '../../arguments/write-options.ts';
 
 const limits = {
   /** How often the source is read again because somebody changed it before the transaction. */
@@ -53,7 +54,10 @@ export async function moveKey(
       const created = first?.type === 'set' && first.created;
       return { revision, created, droppedTtl: !keepsTtl && expires(source) };
     }
-    if (first?.type === 'get') throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} exists`);
+    if (first?.type === 'get') {
+      const hint = '--overwrite replaces it';
+      throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} exists`, { hint });
+    }
   }
   throw changed(from, `was changed ${limits.attemptsMax} times meanwhile`);
 }
@@ -89,15 +93,10 @@ function transactionOf(
     ...(keepsTtl && { leaseId: source.leaseId, ttlMs: source.remainingMs }),
   } as const;
   return {
-    compares: [isAt(from, source.modRevision), ...(overwrite ? [] : [isAt(to, 0)])],
+    compares: [isAtRevision(from, source.modRevision), ...(overwrite ? [] : [isAtRevision(to, 0)])],
     success: keepsSource ? [set] : [set, { type: 'delete', key: from }],
     failure: overwrite ? [] : [{ type: 'get', key: to }],
   };
-}
-
-/** Revision 0 stands for an absent key. */
-function isAt(key: string, revision: number): Compare {
-  return { key, relation: 'equal', target: { type: 'modRevision', number: revision } };
 }
 
 function expires({ expiresAtMs, leaseId }: ItemRead): boolean {

@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import type { Condition, Item, SetResult } from '../../../client/kv-api.ts';
+import type { Condition, SetResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { shellWord } from '../../../shared/shell-word.ts';
@@ -85,9 +85,9 @@ async function set(run: Run<SetOptions>, key: string, typed: string | undefined)
   const isUnmeant = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
   if (isEmptyInput && isUnmeant) throw noValue(key);
   const setOptions = {
-    ...(options.ttl === undefined ? {} : { ttlMs: options.ttl }),
-    ...(options.keepTtl ? { keepTtl: true } : {}),
-    ...(options.prev ? { returnPrevious: true } : {}),
+    ttlMs: options.ttl,
+    keepTtl: options.keepTtl,
+    returnPrevious: options.prev,
     leaseId: options.lease,
     condition: conditionOf(options),
     requestId: options.requestId,
@@ -140,13 +140,9 @@ async function print(
     return printValue(previous.value, { ...run.options, base64: false }, stdout);
   }
   const known = revision === 0 ? {} : { rev: revision, created };
-  const record = { key, ...known, ...previousField(previous) };
+  const before = previous && { ...valueFields(previous.value), ...metaFields(previous) };
+  const record = { key, ...known, previous: before };
   await printResult(run, { text: doneText(revision), record });
-}
-
-function previousField(previous: Item | undefined): object {
-  if (previous === undefined) return {};
-  return { previous: { ...valueFields(previous.value), ...metaFields(previous) } };
 }
 
 /** Whether `--` precedes the value, which is the last word. Then the value is literal, even if it begins with @. */

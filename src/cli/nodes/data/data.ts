@@ -137,7 +137,7 @@ async function exportData(
 ): Promise<void> {
   const { store } = await dataOf(context, options);
   const output = new BufferedOutput(context.stdout);
-  const leftOut = new LeftOutKeys(context, options);
+  const leftOut = new LeftOutKeys({ ...context, options });
   const start = byteStringOfText(prefix);
   for (const [key, item] of store.view().entries(start)) {
     if (!key.startsWith(start)) break;

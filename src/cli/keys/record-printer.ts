@@ -1,0 +1,93 @@
+import { jsonText } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import type { Line } from '../../terminal/styled-text.ts';
+import { flag } from '../arguments/flags.ts';
+import type { LocalRun } from '../command-context.ts';
+import { BufferedOutput, isJson } from '../output/output.ts';
+import type { AlignedRows } from '../output/shown-output.ts';
+import {
+  renderValue,
+  type StoredKey,
+  screenOf,
+  type ValueOutputOptions,
+  valueLine,
+} from '../output/value-output.ts';
+import { LeftOutKeys, whyNoArgument } from './left-out-keys.ts';
+export interface RecordOptions extends ValueOutputOptions {
+  readonly null?: boolean;
+}
+
+export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
+
+export const recordFlags = [
+  flag('--raw', 'exact bytes even on a terminal').conflicts(['json', 'output']),
+  flag('--base64', 'values as Base64').conflicts(['raw', 'json', 'output', 'hex']),
+  flag('--hex', 'values as hexadecimal').conflicts(['raw', 'json', 'output']),
+  flag('-0, --null', 'end each record with a NUL byte in place of a line end'),
+].map((one) => one.helpGroup('Output:'));
+
+/** A key, and what a command prints about it. */
+export interface KeyRecord extends StoredKey {
+  /** The fields before the key, each with its tab. */
+  readonly before?: string;
+  /** What follows the key and a tab: further fields, or a value. */
+  readonly after?: string | Uint8Array | undefined;
+  readonly json: () => object;
+  /** The same in aligned columns, for a person in a shell. */
+  readonly row?: (() => readonly [cells: Line, last: string | Uint8Array]) | undefined;
+}
+
+/** Prints a record for each of many keys: as JSON, in aligned columns, or with tabs between the fields. */
+export class RecordPrinter {
+  readonly leftOut: LeftOutKeys;
+  /** How many records were added, also those that are left out. */
+  count = 0;
+  readonly #run: LocalRun<RecordOptions>;
+  readonly #lines: BufferedOutput;
+  #rows: AlignedRows | undefined;
+
+  constructor(run: LocalRun<RecordOptions>) {
+    this.leftOut = new LeftOutKeys(run);
+    this.#run = run;
+    this.#lines = new BufferedOutput(run.stdout);
+  }
+
+  async add(record: KeyRecord): Promise<void> {
+    const { stdout, signal, options } = this.#run;
+    this.count += 1;
+    if (isJson(options.output)) return this.#lines.add(`${jsonText(record.json())}\n`);
+    const screen = screenOf(stdout, options);
+    if (screen && record.row && !options.null) {
+      this.#rows ??= new (await import('../output/shown-output.ts')).AlignedRows(screen, signal);
+      return this.#rows.add(...record.row());
+    }
+    if (stdout.isTTY && options.output !== 'raw')
+      return this.#addLine(record, escapeLine(record.key));
+    const why = whyUnfit(record, options);
+    if (why === undefined) return this.#addLine(record, record.key);
+    await this.leftOut.add(record.key, why, '-o json prints every key');
+  }
+
+  /** Call it in `finally`, so that the records before a failure are printed, too. */
+  flush(): Promise<void> {
+    return (this.#rows ?? this.#lines).flush();
+  }
+
+  #addLine({ before = '', after }: KeyRecord, key: string): Promise<void> {
+    const { stdout, options } = this.#run;
+    const end = options.null ? '\0' : '\n';
+    if (after === undefined) return this.#lines.add(`${before}${key}${end}`);
+    const last = typeof after === 'string' ? after : renderValue(after, options, stdout);
+    return this.#lines.add(valueLine(`${before}${key}\t`, last, end));
+  }
+}
+
+/** Why a program would misread the exact bytes of this record; undefined if it would not. */
+function whyUnfit(record: KeyRecord, options: RecordOptions): string | undefined {
+  const { key, before, after } = record;
+  if (!options.null && key.includes('\n')) return 'has a line end';
+  if ((before ?? after) !== undefined && key.includes('\t')) return 'has a tab';
+  const isExactValue = after instanceof Uint8Array && !options.base64 && !options.hex;
+  if (options.null && isExactValue && after.includes(0)) return 'has a NUL byte in its value';
+  return whyNoArgument(record);
+}
