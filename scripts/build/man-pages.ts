@@ -1,14 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Argument, Command, Option } from 'commander';
-import { topicNames } from '../../src/cli/help/global-help.ts';
 import { topicText } from '../../src/cli/help/topic-text.ts';
+import { topicNames } from '../../src/cli/help-topics.ts';
 import { commandPaths } from '../../src/cli/program.ts';
 import { loadCommands, shownEntries } from './load-commands.ts';
 
-/**
- * Writes dist/man: a manual page for mokv and one for each command with its subcommands, made of their help. `man` in
- * package.json names them all: npm links no others into the manual of the system.
- */
+/** Writes dist/man: a manual page for mokv and one for each command with its subcommands, made of their help. */
 export async function writeManPages(): Promise<void> {
   mkdirSync('dist/man', { recursive: true });
   for (const [name, page] of await manPages()) writeFileSync(`dist/man/${name}.1`, page);

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { CommandEntry } from '../../src/cli/command-context.ts';
-import { topics } from '../../src/cli/help/global-help.ts';
+import { topics } from '../../src/cli/help-topics.ts';
 import { commandPaths } from '../../src/cli/program.ts';
 import { loadCommands, shownEntries } from '../build/load-commands.ts';
 import { code, inline, table } from './markdown.ts';

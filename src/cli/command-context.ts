@@ -176,7 +176,7 @@ export function isReadOnly(
   return readOnly.some((path) => subcommand.startsWith(`${path} `));
 }
 
-/** Whether a line only asks for help. `-h` may also be a value, or stand behind `--`. */
+/** Whether a line only asks for help. `-h` may also be a value, or stand after `--`. */
 export function asksForHelp(words: readonly string[]): boolean {
   const { flags, others } = sortArguments(splitCommandLine(words).rest, ['-h', '--help']);
   return flags.size > 0 && others.length === 0;

@@ -295,7 +295,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'doctor',
-    summary: 'Find what is wrong and what mends it',
+    summary: 'Find what is wrong and how to fix it',
     group: 'Cluster',
     readOnly: true,
     load: () => import('./checks/doctor.ts'),

@@ -1,9 +1,8 @@
 import { MokvError } from '../shared/errors.ts';
 import { foreignUseOf, splitCommandLine, wantsJson } from './arguments/argv.ts';
-import type { CommandContext, CommandEntry } from './command-context.ts';
-import { findCommand } from './command-context.ts';
+import { type CommandContext, type CommandEntry, findCommand } from './command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './exit-codes.ts';
-import { globalHelp, type TopicName, topicNamed } from './help/global-help.ts';
+import { type TopicName, topicNamed } from './help-topics.ts';
 import { write } from './output/output.ts';
 import { reportError } from './report-error.ts';
 
@@ -58,7 +57,7 @@ async function printTopic({ stdout }: CommandContext, topic: TopicName): Promise
   await write(stdout, topicText(topic));
 }
 
-/** Runs `mokv`, `mokv --help` and `mokv help`, and throws USAGE for an unknown command. */
+/** Runs `mokv`, `mokv --help`, `mokv help` and `mokv help --all`, and throws USAGE for an unknown command. */
 async function runWithoutCommand(
   name: string | undefined,
   rest: readonly string[],
@@ -66,15 +65,20 @@ async function runWithoutCommand(
 ): Promise<number> {
   const { stdout, stderr } = context;
   const [first] = rest;
+  const { allCommandsHelp, globalHelp } = await import('./help/global-help.ts');
+  if (name === '--all') {
+    await write(stdout, allCommandsHelp(context));
+    return 0;
+  }
   if (name === 'help' || (name === undefined && (first === '--help' || first === '-h'))) {
-    await write(stdout, globalHelp(context));
+    await write(stdout, await globalHelp(context));
     return 0;
   }
   if (name !== undefined) throw await advised(context, await unknownCommand(context, name));
   if (first !== undefined) {
     throw await advised(context, new MokvError('USAGE', 'there is no command', { hint: helpHint }));
   }
-  await write(stdout.isTTY ? stdout : stderr, globalHelp(context));
+  await write(stdout.isTTY ? stdout : stderr, await globalHelp(context));
   return stdout.isTTY ? 0 : exitCodeOf('USAGE', 'client');
 }
 

@@ -62,7 +62,7 @@ export function withFlags(words: readonly string[], flags: readonly string[]): r
   return words.toSpliced(endOfFlags(words), 0, ...flags);
 }
 
-/** The index of `--`, behind which no word is a flag, or else the number of words. */
+/** The index of `--`, after which no word is a flag, or else the number of words. */
 export function endOfFlags(words: readonly string[]): number {
   return words.includes('--') ? words.indexOf('--') : words.length;
 }

@@ -40,7 +40,7 @@ it.each([
   ['\n[\n{"a":1},\n', 'line 2: the array that begins here does not end in the file'],
   ['{"kvs":[{"a":1}]', 'line 1: the object that begins here does not end in the file'],
   ['{}\n{"a":1\n{"b":2}\n', 'line 2: the object that begins here does not end in the file'],
-  ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: a text has no closing quote'],
+  ['{}\n{"a":"1}\n{"b":"2"}\n', 'line 2: a string has no closing quote'],
 ])('refuses %j', (text, message) => {
   expect(() => [...jsonRecordsIn(text)]).toThrow(message);
 });

@@ -53,7 +53,7 @@ class RecordSplitter {
         yield record;
       }
     }
-    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'a text has no closing quote');
+    if (endsLine && this.#rest !== '') throw wrong(this.#number, 'a string has no closing quote');
     if ((this.#record?.text.length ?? 0) + this.#rest.length > limits.recordCharsMax) {
       throw this.#endless(`within ${limits.recordCharsMax} characters`);
     }

@@ -5,7 +5,12 @@ import { parseYaml } from './parse-yaml.ts';
 it('keeps every scalar as it is written', () => {
   const text = 'a: 007\nb: !!int 5\nc: "null"\nd: # none\ne: "\\ud83d\\ude00"\nf: Note:\u00A0x\n';
   expect(parseYaml(text, 'it').value).toEqual({
-    ...{ a: '007', b: '5', c: 'null', d: null, e: '😀', f: 'Note:\u00A0x' },
+    a: '007',
+    b: '5',
+    c: 'null',
+    d: null,
+    e: '😀',
+    f: 'Note:\u00A0x',
   });
 });
 
@@ -28,7 +33,7 @@ it.each([
   expect(parseYaml(text, 'it')).toEqual({ value, notes: [] });
 });
 
-it('tells of an anchor that may be the first word of a text', () => {
+it('tells of an anchor that may be the first word of a string', () => {
   expect(parseYaml('a: 1\nb: &Co Ltd', 'it')).toEqual({
     value: { a: '1', b: 'Ltd' },
     notes: [expect.stringMatching(/^line 2: the word with & is an anchor/)],
@@ -83,8 +88,8 @@ it.each([
   ['a:\n\u00A0\u00A0b: 2', 'line 2, column 1: a no-break space'],
   ['a:\n  - b:\u00A01\n    c: 2', 'line 2, column 7: a no-break space'],
   ['a: *b', 'line 1, column 4: this alias names no anchor'],
-  ['a: 1\npassword: &3xKq9z\n', 'line 2, column 18: a text that begins with & is an anchor'],
-  ['title: &copy; 2024', 'a text that begins with & is an anchor'],
+  ['a: 1\npassword: &3xKq9z\n', 'line 2, column 18: a string that begins with & is an anchor'],
+  ['title: &copy; 2024', 'a string that begins with & is an anchor'],
   ['a: &x {b: 1}\n<<: *x', 'line 2, column 1: merging with << is not supported'],
   ['a: 1\nb: 2\n"a": 3', 'line 3, column 1: the key "a" is given twice'],
   ['{\n  // the port\n  port: 1\n}', 'line 2, column 3: a comment of YAML begins with #'],

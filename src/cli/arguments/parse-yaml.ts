@@ -14,7 +14,7 @@ import { quoted } from '../../shared/quoted.ts';
 import { type ParsedYaml, parseYamlDocument, type TextPlace } from '../../shared/yaml.ts';
 
 const limits = {
-  /** Of all texts of a document, with each alias counted as what it stands for. */
+  /** The length of all strings of a document, with each alias counted as what it stands for. */
   charsMax: 256 * 1024 * 1024,
 } as const;
 
@@ -72,11 +72,11 @@ class NodeReader {
     return value;
   }
 
-  /** An anchor that no alias names may be the beginning of a text, such as a password. Returns the notes. */
+  /** An anchor that no alias names may be the beginning of a string, such as a password. Returns the notes. */
   finish(): readonly string[] {
     for (const { node, value } of this.#unused) {
       if (value !== null && /^[\w.-]+$/.test(node.anchor ?? '')) continue;
-      this.#refuse(node, 'a text that begins with & is an anchor; put it in quotes');
+      this.#refuse(node, 'a string that begins with & is an anchor; put it in quotes');
     }
     const lines = [...this.#unused].map(({ node }) => this.#placeOf(node.range[0]).line);
     if (lines.length === 0) return [];
@@ -92,7 +92,7 @@ class NodeReader {
     if (isAlias(node)) {
       const anchored = this.#anchors.get(node.source);
       if (anchored === undefined) {
-        this.#refuse(node, 'this alias names no anchor; put a text that begins with * in quotes');
+        this.#refuse(node, 'this alias names no anchor; put a string that begins with * in quotes');
       }
       this.#unused.delete(anchored);
       this.#chars += anchored.chars;
@@ -156,10 +156,10 @@ function isBare(node: Node): node is Scalar.Parsed {
 function doubtAboutTag({ tag }: Scalar): string | undefined {
   if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool)$/.test(tag)) return undefined;
   const name = tag.replace('tag:yaml.org,2002:', '!!');
-  return `the tag ${name} is not supported; put a text that begins with ! in quotes`;
+  return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
 }
 
-const noComment = 'a comment of YAML begins with #; put a text that is meant so in quotes';
+const noComment = 'a comment of YAML begins with #; put a string that is meant so in quotes';
 
 /** A line of .env, INI, TOML or Java's properties is YAML if its value has a colon and a blank. */
 const assignment = /^(export\s+)?[\w.-]+\s*=/;

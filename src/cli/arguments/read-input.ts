@@ -12,7 +12,7 @@ import type { CommandContext } from '../command-context.ts';
 import { checkText } from './key-argument.ts';
 
 const limits = {
-  /** Of a document that is parsed as a whole. */
+  /** The length of a document that is parsed as a whole. */
   documentCharsMax: 32 * 1024 * 1024,
   /** Enough to tell the format of a file. */
   headBytes: 64,
@@ -198,7 +198,7 @@ function decodeBase64(bytes: Buffer): Buffer {
   });
 }
 
-/** Bytes that are no text give one that is no Base64. */
+/** For bytes that are not text, returns a character that Base64 does not have. */
 function textOf(bytes: Buffer): string {
   try {
     return decodeText(bytes, 'the value');

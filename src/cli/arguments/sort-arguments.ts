@@ -9,7 +9,7 @@ export interface SortedArguments {
 }
 
 /**
- * Sorts the arguments of a command that commander does not parse. In `names`, `=` ends the flags with a value. Behind
+ * Sorts the arguments of a command that commander does not parse. In `names`, `=` ends the flags with a value. After
  * an unknown flag no word is an operand, because it may be the value of that flag.
  */
 export function sortArguments(words: readonly string[], names: readonly string[]): SortedArguments {

@@ -33,7 +33,7 @@ export function doneText(revision: number): string {
   return revision === 0 ? 'OK' : `OK rev ${revision}`;
 }
 
-/** The limit of the server. */
+/** A server refuses a longer name of a client. */
 const clientBytesMax = 64;
 
 /** Parses CLIENT/SEQUENCE, or a single name, whose sequence is 1. */

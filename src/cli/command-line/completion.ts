@@ -8,7 +8,7 @@ export const command: Declaration = {
   sentence: 'Print the script that completes commands, flags, nodes, contexts and keys in a shell.',
   examples: [
     'source <(mokv completion bash)         # in ~/.bashrc',
-    'source <(mokv completion zsh)          # in ~/.zshrc, behind compinit',
+    'source <(mokv completion zsh)          # in ~/.zshrc, after compinit',
     'mokv completion fish > ~/.config/fish/completions/mokv.fish',
   ],
   exitCodes: [0, 2],

@@ -74,7 +74,11 @@ async function securityFlags(
 
 /** Flags that variables cannot change, because the node could not join and leave otherwise. */
 const fixed: ReadonlySet<string> = new Set([
-  ...['data-dir', 'start-join-addrs', 'bootstrap', 'non-voter', 'leave-on-terminate'],
+  'data-dir',
+  'start-join-addrs',
+  'bootstrap',
+  'non-voter',
+  'leave-on-terminate',
 ]);
 
 function memberAt(address: string): HostPort {

@@ -28,7 +28,7 @@ script that are about different keys run at the same time, which is many times
 quicker. In the shell, help names all that it does.`,
   flags: [
     flag('-c, --commands <text>', 'run these commands, with ; between them, and end'),
-    flag('--continue', 'go on behind commands that fail; the exit code is still theirs'),
+    flag('--continue', 'go on after commands that fail; the exit code is still theirs'),
     flag(
       '--join <addr>',
       'be a node of the cluster, without a vote, and leave it with the shell; the bind-addr of a member',

@@ -1,7 +1,7 @@
 import { Command, type Option } from 'commander';
 import { addConnectionFlags } from '../arguments/connection-options.ts';
 import { type CommandContext, findCommand, shownCommands } from '../command-context.ts';
-import { topics } from '../help/global-help.ts';
+import { topics } from '../help-topics.ts';
 import { outputFormats } from '../output/output.ts';
 import { addOutputOptions } from '../output/output-options.ts';
 import { loadProgram } from '../program.ts';

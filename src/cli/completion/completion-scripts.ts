@@ -6,7 +6,7 @@ _mokv() {
   read -ra words <<<"$line"
   [[ $line == *[[:space:]] ]] && words+=('')
   cur=\${words[\${#words[@]} - 1]}
-  # Only what stands behind the last of them is replaced.
+  # Only what stands after the last of them is replaced.
   for word in : =; do
     if [[ $COMP_WORDBREAKS == *"$word"* && $cur == *"$word"* ]]; then
       rest=\${cur%"\${cur##*"$word"}"}

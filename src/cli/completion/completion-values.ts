@@ -125,7 +125,7 @@ export async function completeKeys(
     keysOnly: true,
     delimiter,
   });
-  // Others are not offered, because each shell quotes differently.
+  // Keys that need quotes are not offered, because each shell quotes differently.
   return entries
     .map((entry) => (entry.type === 'item' ? entry.key : entry.prefix))
     .filter(isPlainWord);

@@ -1,47 +1,58 @@
-import type { CommandContext } from '../command-context.ts';
-import { shownCommands } from '../command-context.ts';
+import {
+  type CommandContext,
+  type CommandEntry,
+  findCommand,
+  shownCommands,
+} from '../command-context.ts';
+import { topicNames, topics } from '../help-topics.ts';
+import { colorLevel, paintFor } from '../output/color.ts';
+import { type Row, twoColumns, wrappedColumns } from './layout.ts';
 
-/** The help of `mokv` itself. */
-export function globalHelp(context: CommandContext): string {
-  const entries = shownCommands(context);
-  const width = Math.max(...entries.map((entry) => entry.name.length));
-  const groups = Map.groupBy(entries, (entry) => entry.group);
-  const commands = [...groups].map(([group, entries]) => {
-    const lines = entries.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`);
-    return `${group}:\n${lines.join('\n')}\n`;
+/** The commands that people use every day, as they are typed. */
+const daily = [
+  'set KEY VALUE',
+  'get KEY',
+  'list [PREFIX]',
+  'delete KEY',
+  'watch [PREFIX]',
+  'repl',
+  'status',
+  'top',
+  'doctor',
+  'member',
+  'snapshot',
+  'serve',
+];
+
+const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
+
+/** `mokv help`. It fits on a screen of 80 by 24, so that the daily commands do not scroll away. */
+export async function globalHelp(context: CommandContext): Promise<string> {
+  const { environment, stdout } = context;
+  const paint = await paintFor(colorLevel({}, environment, stdout));
+  const entries = daily.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
+  const first = daily.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
+  const others = namesByGroup(shownCommands(context).filter((entry) => !entries.includes(entry)));
+  const more = `mokv help COMMAND; mokv help --all; mokv help ${topicNames().join(', ')}`;
+  const top = twoColumns(first, '  ').replace(/(?<=^ {2})\w+/gm, (name) => paint.bold.cyan(name));
+  const rest = wrappedColumns([...others, ['More help', more]], stdout.columns);
+  return `Usage: mokv <command> [options]    A replicated key-value store\n\n${top}\n${rest}`;
+}
+
+/** `mokv help --all`: every command and topic with its summary. */
+export function allCommandsHelp({ commands }: CommandContext): string {
+  const sections = groups.map((group) => {
+    const rows = commands
+      .filter((entry) => entry.group === group)
+      .map(({ name, summary }): Row => [name, summary]);
+    return `${group}:\n${twoColumns(rows, '  ')}\n`;
   });
-  return `Usage: mokv <command> [options]
-
-A replicated key-value store: the node, and its command line.
-
-Examples:
-  mokv set greeting hello
-  mokv get greeting
-  mokv list --values
-
-${commands.join('\n')}
-Every command explains itself and its flags: mokv <command> --help
-More: mokv help TOPIC
-  ${Object.keys(topics).join(', ')}
-`;
+  return `${sections.join('')}Topics of mokv help:\n${twoColumns(Object.entries(topics), '  ')}`;
 }
 
-export const topics = {
-  'exit-codes': 'what each exit code means',
-  environment: 'the variables that mokv reads, and who wins',
-  contexts: 'the file that keeps clusters under names',
-  output: 'formats, JSON and colours',
-  consistency: 'what a read may miss, and when a write is done',
-  acl: 'who may do what',
-  'other-tools': 'for those who know redis-cli, etcdctl, consul or kubectl',
-} as const;
-
-export type TopicName = keyof typeof topics;
-
-export function topicNamed(word: string | undefined): TopicName | undefined {
-  return topicNames().find((name) => name === word);
-}
-
-export function topicNames(): TopicName[] {
-  return Object.keys(topics) as TopicName[];
+export function namesByGroup(entries: readonly CommandEntry[]): Row[] {
+  return groups.map((group) => {
+    const names = entries.filter((entry) => entry.group === group).map(({ name }) => name);
+    return [group, names.join(' ')];
+  });
 }

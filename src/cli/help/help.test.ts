@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { configKeyNames, configKeys } from '../../node/config/config-keys.ts';
 import { shownCommands } from '../command-context.ts';
+import { topicNames } from '../help-topics.ts';
 import { commandPaths, loadProgram } from '../program.ts';
-import { topicNames } from './global-help.ts';
 
 const context = commandContext();
 const program = await loadProgram(context, shownCommands(context));
@@ -98,8 +98,22 @@ describe('help', () => {
     const { stdout } = await runCommand(['--help']);
     await expect(stdout).toMatchFileSnapshot('golden/help.txt');
     expect(await runCommand(['help'])).toEqual({ exit: 0, stdout, stderr: '' });
-    expect(await runCommand([], { isTerminal: true })).toEqual({ exit: 0, stdout, stderr: '' });
+    const terminal = { isTerminal: true, environment: { noColor: '1' } };
+    expect(await runCommand([], terminal)).toEqual({ exit: 0, stdout, stderr: '' });
     expect(await runCommand([])).toEqual({ exit: 2, stdout: '', stderr: stdout });
+  });
+
+  it('of mokv names every command, and leaves a row of 80 by 24 for the prompt', async () => {
+    const { stdout } = await runCommand(['help']);
+    const names = program.commands.map((command) => command.name());
+    expect(stdout.split(/\s+/)).toEqual(expect.arrayContaining(names));
+    expect(stdout).toMatch(/^(.{0,80}\n){1,23}$/);
+  });
+
+  it('of all commands is as agreed', async () => {
+    const { exit, stdout } = await runCommand(['help', '--all']);
+    expect(exit).toBe(0);
+    await expect(stdout).toMatchFileSnapshot('golden/help-all.txt');
   });
 
   it('of a command is also given by help COMMAND', async () => {

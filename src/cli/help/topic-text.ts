@@ -1,20 +1,21 @@
 import { type VariableKey, variableNames } from '../environment.ts';
 import { exitCodeMeanings } from '../exit-codes.ts';
+import { type TopicName, topics } from '../help-topics.ts';
 import { lineInShell, translate } from '../other-tools/translate.ts';
 import { outputFormats } from '../output/output.ts';
-import { type TopicName, topics } from './global-help.ts';
+import { type Row, twoColumns } from './layout.ts';
 
 /** The text of `mokv help TOPIC`, in Markdown. */
 export function topicText(name: TopicName): string {
   return `# ${name}: ${topics[name]}\n\n${bodies[name]}`;
 }
 
-function twoColumns(rows: readonly (readonly [left: string, right: string])[]): string {
-  const width = Math.max(...rows.map(([left]) => left.length));
-  return rows.map(([left, right]) => `    ${left.padEnd(width)}  ${right}\n`).join('');
+/** Markdown leaves lines with this indent as they are. */
+function block(rows: readonly Row[]): string {
+  return twoColumns(rows, '    ');
 }
 
-const exitCodes = `${twoColumns(Object.entries(exitCodeMeanings).map(([code, meaning]) => [code.padStart(3), meaning]))}
+const exitCodes = `${block(Object.entries(exitCodeMeanings).map(([code, meaning]) => [code.padStart(3), meaning]))}
 129, 130 and 143 say that SIGHUP, SIGINT or SIGTERM ended the command. Codes from 69 on are those of 'mokv serve'.
 
 Only 7 leaves open whether a write happened; after 6 it did not. A list without results and the
@@ -22,7 +23,7 @@ deletion of a key that is absent are successes. Where a command does several thi
 of the first that failed; what was done before stays.
 `;
 
-/** Each must make sense without the others, because it is also a row of docs/reference/configuration.md. */
+/** Each meaning must make sense without the others, because it is also a row of docs/reference/configuration.md. */
 export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   context: 'same as --context',
   endpoints: 'same as --endpoints',
@@ -53,7 +54,7 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   pager: 'shows long output in the shell (default: less)',
 };
 
-const variables = `${twoColumns(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}
+const variables = `${block(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}
 An empty variable counts as unset. A flag wins over a variable, a variable over the current context, the
 context over the defaults. A context that is named by --context is a flag: it wins over the variables.
 'mokv context show --resolved' tells what is used and who says so.
@@ -102,7 +103,7 @@ const formatMeanings: Readonly<Record<(typeof outputFormats)[number], string>> =
   raw: 'the exact bytes of a value on a terminal too',
 };
 
-const output = `${twoColumns(outputFormats.map((format) => [format, formatMeanings[format]]))}
+const output = `${block(outputFormats.map((format) => [format, formatMeanings[format]]))}
 Data goes to stdout, all else to stderr. -j is -o json. A value that is piped or redirected is written byte
 for byte; a terminal gets a line end, and no control characters.
 
@@ -145,14 +146,12 @@ is refused and logged, and the rules before it stay. A denial is exit code 5 and
     mokv get cfg/a --cert ~/.mokv/alice-client.pem --key ~/.mokv/alice-client-key.pem
 `;
 
-const foreignLines = [
-  ...['KEYS a*', 'SCAN 0 MATCH a* COUNT 10', 'DBSIZE', 'MGET a b', 'MSET a 1 b 2'],
-  ...['SET k v EX 10 NX', 'SETEX k 10 v', 'SETNX k v', 'GETSET k v', 'EXPIRE k 10', 'PERSIST k'],
-  ...['RENAMENX a b', 'UNLINK a b', 'FLUSHALL', 'PING', 'INFO', 'MONITOR'],
-  ...['get a --prefix --keys-only', 'del a --prefix', 'watch a --rev 7', 'endpoint health'],
-  ...['endpoint status', 'kv get -recurse a/', 'kv put k v', 'kv delete -recurse a/', 'members'],
-  ...['kubectl get nodes', 'describe k', 'config get-contexts'],
-];
+const foreignLines = `KEYS a*; SCAN 0 MATCH a* COUNT 10; DBSIZE; MGET a b; MSET a 1 b 2
+SET k v EX 10 NX; SETEX k 10 v; SETNX k v; GETSET k v; EXPIRE k 10; PERSIST k
+RENAMENX a b; UNLINK a b; FLUSHALL; PING; INFO; MONITOR
+get a --prefix --keys-only; del a --prefix; watch a --rev 7; endpoint health
+endpoint status; kv get -recurse a/; kv put k v; kv delete -recurse a/; members
+kubectl get nodes; describe k; config get-contexts`.split(/; |\n/);
 
 function translated(line: string): readonly [typed: string, meant: string] {
   const words = line.split(' ');
@@ -164,7 +163,7 @@ const otherTools = `The shell ('mokv repl') runs a command of another tool that 
 meaning here, and shows what it ran. One that differs or destroys (!) is only
 answered with the command of mokv, and so is each outside of the shell.
 
-${twoColumns(foreignLines.map(translated))}
+${block(foreignLines.map(translated))}
 GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are commands of mokv:
 an absent key is an error, RENAME replaces a key only with --overwrite, COPY
 keeps a time to live only with --keep-ttl, WATCH prints changes, and 'del a b'

@@ -101,7 +101,7 @@ export function selectionText({ range, matching: { match } }: Selection): string
   return `${where}matching ${quoted(match)}`;
 }
 
-/** The way on for a key or a prefix that was not found, if it looks like a pattern. */
+/** The hint for a key or a prefix that was not found, if it looks like a pattern. */
 export function patternHint(command: string, text: string): string | undefined {
   if (!hasPatternCharacters(text)) return undefined;
   return `for a pattern: mokv ${command} --match ${shellWord(text)}`;
@@ -151,7 +151,7 @@ export class KeyTally {
     if (this.#samples.length < samplesMax) this.#samples.push(key);
   }
 
-  /** Such as `2 keys ("a", "b") left out`; undefined if there is none. */
+  /** Returns a note such as `2 keys ("a", "b") left out`; undefined if there is none. */
   note(what: string): string | undefined {
     if (this.count === 0) return undefined;
     return `${count(this.count, 'key')} (${samplesText(this.#samples, this.count)}) ${what}`;

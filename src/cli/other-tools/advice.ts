@@ -69,7 +69,7 @@ function translationOf(tool: string | undefined, line: readonly string[]): Trans
   return (tool === undefined ? undefined : translate([tool, ...line])) ?? translate(line);
 }
 
-/** The index of the command. A word behind a flag is taken for its value, unless it names a command. */
+/** The index of the command. A word after a flag is taken for its value, unless it names a command. */
 function startOf(context: CommandContext, words: readonly string[]): number {
   const index = commandIndex(words);
   const rest = words.slice(index);

@@ -6,9 +6,12 @@ import {
   flagWith,
   renamed,
   type Translation,
+  withCaveat,
 } from './foreign-command.ts';
 
 type Flags = ReadonlyMap<string, string>;
+
+const ownFormat = 'the exports of mokv have a format of their own';
 
 export const consulCommands: ForeignCommands = {
   'kv get': {
@@ -31,10 +34,7 @@ export const consulCommands: ForeignCommands = {
     flags: ['-recurse', '-cas', '-modify-index='],
     translate: deleteKey,
   },
-  'kv export': {
-    usage: '[prefix]',
-    translate: (prefix) => ({ ...command('export', prefix), caveat: ownFormat }),
-  },
+  'kv export': withCaveat('export', '[prefix]', ownFormat),
   'kv import': {
     usage: '[file]',
     translate: (files) => ({
@@ -45,8 +45,6 @@ export const consulCommands: ForeignCommands = {
   members: renamed('gossip members'),
   'operator raft list-peers': renamed('member list'),
 };
-
-const ownFormat = 'the exports of mokv have a format of their own';
 
 function get(key: readonly string[], flags: Flags): Translation {
   const shared = [

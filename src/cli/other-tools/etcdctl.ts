@@ -9,6 +9,7 @@ import {
   similar,
   type Translation,
   usersHint,
+  withCaveat,
 } from './foreign-command.ts';
 
 const isRange = 'two keys are a range for etcdctl, and just these two keys for mokv';
@@ -26,7 +27,7 @@ const get: ForeignCommand = {
   },
 };
 
-/** mokv takes the prefix behind its flag, and etcdctl anywhere. */
+/** mokv takes the prefix after its flag, and etcdctl anywhere. */
 const deletePrefix: ForeignCommand = {
   flags: ['--prefix='],
   translate: ([prefix, ...others], flags) => {
@@ -72,13 +73,11 @@ export const etcdctlCommands: ForeignCommands = {
   'endpoint hashkv': { ...renamed('hash'), flags: ['--cluster'] },
   'alarm list': renamed('doctor'),
   'snapshot status': renamed('snapshot inspect', '<file>'),
-  'move-leader': {
-    usage: '<name>',
-    translate: (name) => ({
-      ...command('leader transfer', name),
-      caveat: 'this changes the leader, and takes the name of a node',
-    }),
-  },
+  'move-leader': withCaveat(
+    'leader transfer',
+    '<name>',
+    'this changes the leader, and takes the name of a node',
+  ),
   ...missing(
     'compaction, defrag',
     'nodes drop old revisions and free their space by themselves',
@@ -95,7 +94,8 @@ function listed(range: readonly string[], flags: ReadonlyMap<string, string>): T
       : { words: ['count', ...range] };
   }
   const words = [
-    ...['list', ...range],
+    'list',
+    ...range,
     ...(flags.has('--keys-only') ? [] : ['--values']),
     ...flagWith('--limit', flags.get('--limit')),
     ...(flags.get('--order')?.toLowerCase() === 'descend' ? ['--reverse'] : []),

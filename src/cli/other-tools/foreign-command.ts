@@ -41,6 +41,16 @@ export function renamed(name: string, usage = '', flags: readonly string[] = [])
   return { usage, translate: (operands) => command(name, operands, flags) };
 }
 
+/** Like `renamed`, for a command that differs or destroys. */
+export function withCaveat(
+  name: string,
+  usage: string,
+  caveat: string,
+  flags: readonly string[] = [],
+): ForeignCommand {
+  return { usage, translate: (operands) => ({ ...command(name, operands, flags), caveat }) };
+}
+
 /** A command for which mokv has only a similar one, whatever its operands are. */
 export function similar(line: string, caveat: string): ForeignCommand {
   return { translate: () => ({ words: line.split(' '), caveat }) };

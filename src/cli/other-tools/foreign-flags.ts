@@ -13,7 +13,7 @@ export interface TranslatedFlags {
 interface ForeignFlag {
   readonly hasValue: boolean;
   readonly translate: (value: string) => readonly string[];
-  /** Why it is left out. */
+  /** Why the flag is left out. */
   readonly loss?: string;
 }
 
@@ -72,7 +72,7 @@ export function translateFlags(argv: readonly string[], own: readonly string[]):
   };
 }
 
-/** Behind the command, a flag of one letter may be meant for anything: `-n 5` as a limit, `-p a/` as a prefix. */
+/** After the command, a flag of one letter may be meant for anything: `-n 5` as a limit, `-p a/` as a prefix. */
 function isAmbiguous(
   [flag = '', value = '']: readonly string[],
   before: readonly string[],

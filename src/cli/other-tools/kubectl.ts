@@ -1,6 +1,6 @@
-import { command, type ForeignCommands, renamed, similar } from './foreign-command.ts';
+import { type ForeignCommands, renamed, similar, withCaveat } from './foreign-command.ts';
 
-/** `get nodes` alone reads the key "nodes", so some commands count only behind the name of the tool. */
+/** `get nodes` alone reads the key "nodes", so some commands count only after the name of the tool. */
 export const kubectlCommands: ForeignCommands = {
   'kubectl get nodes': renamed('member list'),
   'kubectl get events': renamed('events'),
@@ -11,20 +11,12 @@ export const kubectlCommands: ForeignCommands = {
   'auth whoami': renamed('acl whoami'),
   'config get-contexts': renamed('context list'),
   'config current-context': renamed('context show'),
-  'config use-context': {
-    usage: '<context>',
-    translate: (name) => ({
-      ...command('context use', name),
-      caveat: "this changes the cluster of later commands, but not that of a shell: see '.context'",
-    }),
-  },
-  drain: {
-    usage: '<node>',
-    translate: (node) => ({
-      ...command('node drain', node),
-      caveat: 'this takes a node out of service',
-    }),
-  },
+  'config use-context': withCaveat(
+    'context use',
+    '<context>',
+    "this changes the cluster of later commands, but not that of a shell: see '.context'",
+  ),
+  drain: withCaveat('node drain', '<node>', 'this takes a node out of service'),
   uncordon: renamed('node undrain', '<node>'),
   apply: {
     flags: ['-f='],

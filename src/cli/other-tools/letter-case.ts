@@ -1,6 +1,6 @@
 import { commandIndex } from '../arguments/argv.ts';
 import { type CommandContext, type CommandEntry, findCommand } from '../command-context.ts';
-import { topicNamed } from '../help/global-help.ts';
+import { topicNamed } from '../help-topics.ts';
 import { commandPaths, loadProgram } from '../program.ts';
 
 /** Puts the names of the command and its subcommands into lower case. Keys and values stay as they are. */

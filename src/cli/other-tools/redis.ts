@@ -12,6 +12,7 @@ import {
   similar,
   type Translation,
   usersHint,
+  withCaveat,
 } from './foreign-command.ts';
 
 type Unit = 's' | 'ms';
@@ -28,13 +29,15 @@ export const redisCommands: ForeignCommands = {
   scan: { usage: '[cursor] [MATCH|COUNT...]', translate: scan },
   dbsize: renamed('count'),
   mget: renamed('get', '<key...>'),
-  strlen: aboutKey('get', '--meta', 'the size is one line of what is known about a key'),
-  type: aboutKey('get', '--meta', 'every value is a string of bytes'),
-  pttl: aboutKey('ttl', '-j', 'the milliseconds are the field ttl_ms'),
+  strlen: withCaveat('get', '<key>', 'the size is one line of what is known about a key', [
+    '--meta',
+  ]),
+  type: withCaveat('get', '<key>', 'every value is a string of bytes', ['--meta']),
+  pttl: withCaveat('ttl', '<key>', 'the milliseconds are the field ttl_ms', ['-j']),
 
   set: { translate: setWithOptions },
-  setnx: { usage: '<key> <value>', translate: (pair) => command('set', pair, ['--if-absent']) },
-  getset: { usage: '<key> <value>', translate: (pair) => command('set', pair, ['--prev']) },
+  setnx: renamed('set', '<key> <value>', ['--if-absent']),
+  getset: renamed('set', '<key> <value>', ['--prev']),
   setex: setWithTtl('s'),
   psetex: setWithTtl('ms'),
   mset: { usage: '<key> <value> [key value...]', translate: setTogether },
@@ -49,10 +52,7 @@ export const redisCommands: ForeignCommands = {
         : undefined,
   },
 
-  unlink: {
-    usage: '<key...>',
-    translate: (keys) => ({ ...command('delete', keys), caveat: 'this deletes keys' }),
-  },
+  unlink: withCaveat('delete', '<key...>', 'this deletes keys'),
   getdel: {
     usage: '<key>',
     translate: (key) => ({
@@ -70,18 +70,12 @@ export const redisCommands: ForeignCommands = {
   'cluster nodes': renamed('member list'),
   'config get': similar('node info', 'a node shows all of its configuration at once'),
   monitor: similar('watch', 'changes of keys can be watched, and reads cannot'),
-  subscribe: {
-    usage: '<prefix>',
-    translate: (prefix) => ({ ...command('watch', prefix), caveat: noChannels }),
-  },
+  subscribe: withCaveat('watch', '<prefix>', noChannels),
   psubscribe: {
     usage: '<pattern>',
     translate: ([pattern = '']) => ({ words: ['watch', '--match', pattern], caveat: noChannels }),
   },
-  publish: {
-    usage: '<key> <value>',
-    translate: (pair) => ({ ...command('set', pair), caveat: noChannels }),
-  },
+  publish: withCaveat('set', '<key> <value>', noChannels),
   save,
   bgsave: save,
 
@@ -109,10 +103,6 @@ export const redisCommands: ForeignCommands = {
   ),
   ...missing('auth', 'a certificate names the user, and there are no passwords', usersHint),
 };
-
-function aboutKey(name: string, flag: string, caveat: string): ForeignCommand {
-  return { usage: '<key>', translate: (key) => ({ ...command(name, key, [flag]), caveat }) };
-}
 
 function scan(operands: readonly string[]): Translation {
   const after = (name: string): string | undefined =>

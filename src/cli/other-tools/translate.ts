@@ -19,7 +19,7 @@ export const overviewHint = "'mokv help other-tools' lists what leads to which c
 interface Named {
   readonly name: string;
   readonly foreign: ForeignCommand;
-  /** The words behind the name. */
+  /** The words after the name. */
   readonly rest: readonly string[];
 }
 

@@ -1,5 +1,4 @@
-import { type Command, InvalidArgumentError } from 'commander';
-import { flag } from '../arguments/flags.ts';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { OutputFormat } from '../command-context.ts';
 import { isOutputFormat } from './output.ts';
 
@@ -12,17 +11,16 @@ export function addOutputOptions(
   formats: readonly OutputFormat[] = ['plain', 'json', 'ndjson'],
 ): Command {
   const parse = formatParser(formats);
+  const writeOut = new Option('-w, --write-out <format>', "etcdctl's name for -o").argParser(parse);
   return command
     .optionsGroup('Output:')
-    .addOption(flag('-o, --output <format>', 'how to print').choices(formats).argParser(parse))
-    .addOption(flag('-j, --json', 'the same as -o json').conflicts('output'))
     .addOption(
-      flag('-w, --write-out <format>', "etcdctl's name for -o", parse)
-        .hideHelp()
-        .conflicts(['output', 'json']),
+      new Option('-o, --output <format>', 'how to print').choices(formats).argParser(parse),
     )
+    .addOption(new Option('-j, --json', 'the same as -o json').conflicts('output'))
+    .addOption(writeOut.hideHelp().conflicts(['output', 'json']))
     .option('-q, --quiet', 'print nothing but data and errors')
-    .addOption(flag('--color <when>', 'colours').choices(['auto', 'always', 'never']));
+    .addOption(new Option('--color <when>', 'colours').choices(['auto', 'always', 'never']));
 }
 
 /** Parses a format. etcdctl calls `plain` `simple`. */

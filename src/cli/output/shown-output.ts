@@ -26,7 +26,7 @@ export interface ShellScreen {
 export function showValue({ show, columns }: ShellScreen, bytes: Uint8Array): Promise<void> {
   const value = { head: bytes, sizeBytes: bytes.length };
   const format = formatOf(value, 'auto');
-  // A stray line end behind a password stays visible.
+  // A stray line end after a password stays visible.
   const lines =
     format === 'text'
       ? Buffer.from(bytes)

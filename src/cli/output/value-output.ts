@@ -12,7 +12,7 @@ export interface ValueOutputOptions extends OutputOptions {
   readonly hex?: boolean;
 }
 
-/** Undefined unless a person reads stdout in a shell, and has asked for no format. */
+/** The screen of a shell, if a person reads stdout there and has asked for no format. */
 export function screenOf(
   { show, columns = 80 }: OutputStream,
   { output, base64, hex, color }: ValueOutputOptions,

@@ -4,17 +4,89 @@ import { Writable } from 'node:stream';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { write } from '../output/output.ts';
+import type { Pipe } from './pipe.ts';
 
 type Streams = Pick<CommandContext, 'stdout' | 'stderr'>;
 
 /** The bytes that end a record: the line end, and NUL under -0. */
 const recordEnds: readonly (number | undefined)[] = [0x0a, 0];
 
+/** Where the commands of a shell print: into the program after a `|`, into the file of `.output`, or on the screen. */
+export class ShellOutput {
+  readonly #stderr: OutputStream;
+  readonly #screen: SeparatedOutput;
+  #file: { readonly path: string; readonly output: SeparatedOutput; close(): void } | undefined;
+  #pipe: (Pipe & { readonly output: SeparatedOutput }) | undefined;
+
+  constructor(screen: Streams) {
+    this.#stderr = screen.stderr;
+    this.#screen = new SeparatedOutput(screen);
+  }
+
+  get path(): string | undefined {
+    return this.#file?.path;
+  }
+
+  get pipe(): Pipe | undefined {
+    return this.#pipe;
+  }
+
+  /** Whether the stdout of the shell takes no more. */
+  get isClosed(): boolean {
+    return this.#screen.failure !== undefined;
+  }
+
+  forCommand(signal: AbortSignal, isRaw: boolean) {
+    return ((this.#pipe ?? this.#file)?.output ?? this.#screen).forCommand(signal, isRaw);
+  }
+
+  /** Ends the line of a value on the screen that has no line end. */
+  endLine(): Promise<void> {
+    return this.#screen.endLine();
+  }
+
+  /** Sends what `work` prints into the pipe. */
+  async into(pipe: Pipe, work: () => Promise<number>): Promise<number> {
+    const output = new SeparatedOutput({ stdout: pipe.input, stderr: this.#stderr });
+    this.#pipe = { ...pipe, output };
+    try {
+      return await work();
+    } finally {
+      this.#pipe = undefined;
+    }
+  }
+
+  /** Creates a file that only its owner can read, because values may be secret. An existing file keeps its mode. */
+  async openFile(path: string): Promise<void> {
+    // Without a buffer, the command whose output does not fit is the one that fails.
+    const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
+    await once(stdout, 'open').catch((error: unknown) => {
+      throw fileErrorOf(error, 'write', path);
+    });
+    this.closeFile();
+    const output = new SeparatedOutput({ stdout, stderr: this.#stderr });
+    this.#file = { path, output, close: () => stdout.end() };
+  }
+
+  closeFile(): void {
+    this.#file?.close();
+    this.#file = undefined;
+  }
+
+  /** If the file takes no more, closes it and throws why. */
+  dropFailedFile(): void {
+    const file = this.#file;
+    if (file?.output.failure === undefined) return;
+    this.closeFile();
+    throw fileErrorOf(file.output.failure, 'write', file.path);
+  }
+}
+
 /**
  * Keeps the outputs of commands apart. A value has no line end of its own, so one is written when something else
  * follows. The last value of all stays byte for byte what it is, and so does raw output.
  */
-export class SeparatedOutput {
+class SeparatedOutput {
   readonly #streams: Streams;
   /** Whether messages appear among the data, as on a terminal and under `2>&1`. */
   readonly #isMixed: boolean;
@@ -79,25 +151,6 @@ export class SeparatedOutput {
   }
 }
 
-/** The file of `.output`. */
-export interface OutputFile {
-  readonly path: string;
-  readonly output: SeparatedOutput;
-  close(): void;
-}
-
-/** Creates a file that only its owner can read, because values may be secret. An existing file keeps its mode. */
-export async function openOutputFile(path: string, stderr: OutputStream): Promise<OutputFile> {
-  // Without a buffer, the command whose output does not fit is the one that fails.
-  const stdout = createWriteStream(path, { mode: 0o600, highWaterMark: 0 });
-  try {
-    await once(stdout, 'open');
-  } catch (error) {
-    throw fileErrorOf(error, 'write', path);
-  }
-  return { path, output: new SeparatedOutput({ stdout, stderr }), close: () => stdout.end() };
-}
-
 /** Keeps the output of a command until the previous commands have printed theirs. */
 export class HeldOutput {
   readonly stdout: OutputStream;
@@ -124,7 +177,7 @@ function streamLike(target: OutputStream, take: (chunk: Buffer) => Promise<void>
   return Object.assign(stream, { isTTY, columns });
 }
 
-/** Names the file or pipe behind a stream of the process. */
+/** Names the file or pipe that a stream of the process writes to. */
 function fileOf(stream: OutputStream): string | undefined {
   if (!('fd' in stream) || typeof stream.fd !== 'number') return undefined;
   const { dev, ino } = fstatSync(stream.fd);

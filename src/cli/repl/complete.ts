@@ -94,7 +94,7 @@ async function namesAfter(
   return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;
 }
 
-/** They are offered only where no name of mokv fits, and only those that lead somewhere. */
+/** The names of other tools are offered only where none of mokv fits, and only those that lead somewhere. */
 function foreignNamesAfter(words: readonly string[]): readonly string[] {
   const start = words.map((word) => `${word.toLowerCase()} `).join('');
   const names = [...foreignCommands].flatMap(([name, { usage }]) =>

@@ -1,45 +1,34 @@
+import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
+import { fileErrorOf } from '../../shared/file-error.ts';
 import { quoted } from '../../shared/quoted.ts';
-import {
-  applySetting,
-  type Settings,
-  settingChoices,
-  settingMeanings,
-  settingNames,
-} from './settings.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { type Row, twoColumns } from '../help/layout.ts';
+import { write } from '../output/output.ts';
+import type { Session } from './session.ts';
+import { applySetting, settingChoices, settingMeanings, settingNames } from './settings.ts';
 
-/** What the dot commands need of the session. */
+/** A session, and the means to run other commands in it. Both return the exit code. */
 export interface Shell {
-  readonly settings: Settings;
-  /** Saves the settings for the next session. */
-  saveSettings(): Promise<void>;
-  print(text: string): Promise<void>;
-  /** Redirects the output of commands to a file, or back to the terminal. */
-  redirect(path: string | undefined): Promise<void>;
-  /** Runs the commands in a file and returns the exit code. */
-  readFile(path: string): Promise<number>;
-  useContext(name: string): Promise<void>;
-  /** Names and values that describe the connection and the output. */
-  facts(): Promise<readonly (readonly [name: string, value: string])[]>;
+  readonly session: Session;
   runCommand(words: readonly string[]): Promise<number>;
-  clearScreen(): Promise<void>;
-  leave(): void;
+  runFile(path: string): Promise<number>;
 }
 
 interface DotCommand {
   readonly usage: string;
   readonly meaning: string;
-  readonly run: (shell: Shell, words: readonly string[]) => Promise<number>;
+  /** One that runs other commands resolves with their exit code. */
+  readonly run: (shell: Shell, words: readonly string[]) => Promise<number> | Promise<void>;
 }
 
 const settingCommands = Object.fromEntries(
   settingNames.map((name): [string, DotCommand] => {
     const [word = ''] = name.split(' ');
     const usage = `.${name} ${settingChoices[name].join('|')}`;
-    const run = async (shell: Shell, words: readonly string[]): Promise<number> => {
-      applySetting(shell.settings, [word, ...words.map((one) => one.toLowerCase())]);
-      await shell.saveSettings();
-      return 0;
+    const run = async ({ session }: Shell, words: readonly string[]): Promise<void> => {
+      applySetting(session.settings, [word, ...words.map((one) => one.toLowerCase())]);
+      await session.options.saveSettings?.();
     };
     return [word, { usage, meaning: settingMeanings[name], run }];
   }),
@@ -56,30 +45,27 @@ const dotCommands: Readonly<Record<string, DotCommand>> = {
   output: {
     usage: '.output [FILE]',
     meaning: 'write data to a file, or stop that',
-    run: async (shell, words) => done(shell.redirect(atMostOne('output', words))),
+    run: redirect,
   },
   read: {
     usage: '.read FILE',
     meaning: 'run a file, up to its first error',
-    run: async (shell, words) => shell.readFile(exactlyOne('read', words)),
+    run: read,
   },
   context: {
     usage: '.context NAME',
     meaning: 'go on with another cluster',
-    run: async (shell, words) => done(shell.useContext(exactlyOne('context', words))),
+    run: ({ session }, words) => session.useContext(exactlyOne('context', words)),
   },
   clear: {
     usage: '.clear',
     meaning: 'clear the screen',
-    run: async (shell) => done(shell.clearScreen()),
+    run: async ({ session }) => session.options.clearScreen?.(),
   },
   quit: {
     usage: '.quit',
     meaning: 'leave, as Ctrl-D does',
-    run: async (shell) => {
-      shell.leave();
-      return 0;
-    },
+    run: async ({ session }) => session.leave(),
   },
 };
 
@@ -105,7 +91,7 @@ export function asDotCommand(words: readonly string[]): readonly string[] | unde
 export async function runDotCommand(shell: Shell, words: readonly string[]): Promise<number> {
   const [name = '', ...rest] = words;
   const command = Object.hasOwn(dotCommands, name) ? dotCommands[name] : undefined;
-  if (command !== undefined) return command.run(shell, rest);
+  if (command !== undefined) return (await command.run(shell, rest)) ?? 0;
   throw new MokvError('USAGE', `unknown command ${quoted(`.${name}`)}`, {
     hint: "'.help' lists the commands of the shell",
   });
@@ -113,11 +99,10 @@ export async function runDotCommand(shell: Shell, words: readonly string[]): Pro
 
 async function help(shell: Shell, words: readonly string[]): Promise<number> {
   if (words.length > 0) return shell.runCommand(['help', ...words]);
-  const commands = Object.values(dotCommands);
-  const width = Math.max(...commands.map(({ usage }) => usage.length));
-  const lines = commands.map(({ usage, meaning }) => `  ${usage.padEnd(width)}  ${meaning}`);
-  await shell.print(`${lines.join('\n')}
-
+  const rows = Object.values(dotCommands).map(({ usage, meaning }): Row => [usage, meaning]);
+  await write(
+    shell.session.context.stdout,
+    `${twoColumns(rows, '  ')}
   Tab              completes commands, flags, keys and nodes
   Up, Ctrl-R       recall lines; one that starts with a blank is not saved
   Ctrl-A, Ctrl-E   go to the start and the end; Ctrl-W and Ctrl-U delete
@@ -125,21 +110,36 @@ async function help(shell: Shell, words: readonly string[]): Promise<number> {
   Ctrl-L, Ctrl-D   clear the screen; leave
 
 'help' lists the other commands, transactions (multi, exec) and repeats.
-`);
+`,
+  );
   return 0;
 }
 
-async function show(shell: Shell): Promise<number> {
-  const settings = settingNames.map((name) => [name, shell.settings[name]] as const);
-  const facts = [...(await shell.facts()), ...settings];
-  const width = Math.max(...facts.map(([name]) => name.length));
-  await shell.print(facts.map(([name, value]) => `${name.padEnd(width)}  ${value}\n`).join(''));
-  return 0;
+function show({ session }: Shell): Promise<void> {
+  const { context, endpoints, security, production } = session.connection;
+  const certificate = security.type === 'insecure' ? 'none, no TLS' : security.cert.value;
+  const facts = twoColumns([
+    ['context', context.value ?? '-'],
+    ['endpoints', endpoints.value.join(',')],
+    ['certificate', escapeLine(certificate)],
+    ['production', production ? 'yes' : 'no'],
+    ['output', escapeLine(session.output.path ?? 'terminal')],
+    ...settingNames.map((name): Row => [name, session.settings[name]]),
+  ]);
+  return write(session.context.stdout, facts);
 }
 
-async function done(work: Promise<void>): Promise<number> {
-  await work;
-  return 0;
+async function redirect({ session }: Shell, words: readonly string[]): Promise<void> {
+  const path = atMostOne('output', words);
+  if (path === undefined) session.output.closeFile();
+  else await session.output.openFile(resolve(path));
+}
+
+function read({ runFile }: Shell, words: readonly string[]): Promise<number> {
+  const path = exactlyOne('read', words);
+  return runFile(path).catch((error: unknown) => {
+    throw fileErrorOf(error, 'read', path);
+  });
 }
 
 function exactlyOne(name: string, words: readonly string[]): string {

@@ -6,6 +6,7 @@ import type { OutputStream } from '../command-context.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
+import { runTyped } from './interpreter.ts';
 import { LineEditor } from './line-editor.ts';
 import { fitsWindow, runPager } from './pager.ts';
 import { promptText, type ServerLink, ServerLinkMonitor } from './prompt.ts';
@@ -179,7 +180,7 @@ export class InteractiveShell {
     if (text.trim() === '') return;
     const running = new AbortController();
     this.#running = running;
-    await session.runTyped(text, AbortSignal.any([running.signal, signal]));
+    await runTyped(session, text, AbortSignal.any([running.signal, signal]));
     this.#running = undefined;
     this.#waitingInput = undefined;
     screen.freshLine();

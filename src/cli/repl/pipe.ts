@@ -3,7 +3,7 @@ import { variableNames } from '../../client/contexts/connection-environment.ts';
 import type { CommandContext, OutputStream } from '../command-context.ts';
 import { runChild, takingCtrlC } from '../run-child.ts';
 
-/** The program behind a `|`, as the command before it sees it. */
+/** The program after a `|`, as the command before it sees it. */
 export interface Pipe {
   readonly input: OutputStream;
   /** Aborted when the program has ended. What is written after that is dropped. */
@@ -44,7 +44,9 @@ export async function runPipe(
   const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
   const program = runChild({
     words: ['/bin/sh', '-c', script],
-    ...{ variables, input, interruption: signal },
+    variables,
+    input,
+    interruption: signal,
     ...(output && { output, end: signal }),
   }).finally(() => {
     ended.abort('SIGINT');

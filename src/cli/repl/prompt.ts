@@ -116,11 +116,10 @@ export class ServerLinkMonitor {
   }
 
   async #request(): Promise<ServerLink> {
-    const context = { ...this.#session.context, signal: this.#closed.signal };
+    const options = { timeout: limits.statusMs };
+    const run = { ...this.#session.context, signal: this.#closed.signal, options };
     try {
-      const status = await withClient(context, { timeout: limits.statusMs }, (client, call) =>
-        this.#statusOf(client.cluster, call),
-      );
+      const status = await withClient(run, (client, call) => this.#statusOf(client.cluster, call));
       return linkTo(status);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;

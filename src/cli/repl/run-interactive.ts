@@ -23,8 +23,10 @@ export async function runInteractive(
   const { environment, signal } = outer;
   const paint = await paintFor(colorLevel({}, environment, outer.stdout));
   const screen = new TerminalOutput(outer.stdout, outer.stderr, paint);
+  const connection = await resolveConnection(environment, {});
   const context: CommandContext = {
     ...outer,
+    environment: { ...environment, context: connection.context.value },
     stdout: screen.stdout,
     stderr: screen.stderr,
     // Each command has a stdin of its own.
@@ -33,14 +35,13 @@ export async function runInteractive(
     },
   };
   const report = async (error: unknown): Promise<void> => {
-    await reportError(error, context, { kind: 'client', json: false });
+    await reportError(error, context);
   };
-  const connection = await resolveConnection(environment, {});
+
   const settingsFile = settingsPath(environment);
   const settings = await orReport(readSettings(settingsFile), report, defaultSettings);
   const session = new Session({
     context,
-    environment: { ...environment, context: connection.context.value },
     connection,
     settings,
     home,
@@ -55,8 +56,14 @@ export async function runInteractive(
   const input = outer.stdin as Keyboard;
   const output = outer.stdout;
   const shell: InteractiveShell = new InteractiveShell({
-    ...{ session, history, screen, paint },
-    ...{ input, output, signal, report },
+    session,
+    history,
+    screen,
+    paint,
+    input,
+    output,
+    signal,
+    report,
   });
   try {
     await shell.run();

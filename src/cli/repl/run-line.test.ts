@@ -111,7 +111,7 @@ describe('a line of the shell', () => {
     expect((await run('help | head -1; sleep 600', true, terminal)).exit).toBeGreaterThan(128);
   });
 
-  it('goes on behind ; up to the first failure', async () => {
+  it('goes on after ; up to the first failure', async () => {
     server.items.set('b', Buffer.from('1'));
     expect(await run('mokv get b; get gone; get b')).toEqual({
       exit: 3,

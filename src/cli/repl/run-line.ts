@@ -17,6 +17,7 @@ import { exitCodeOfSignal } from '../exit-codes.ts';
 import { completeLine } from './complete.ts';
 import { hintFor } from './hint.ts';
 import { History, historyPath } from './history.ts';
+import { runTyped } from './interpreter.ts';
 import { noInput } from './no-input.ts';
 import { Session } from './session.ts';
 import { defaultSettings } from './settings.ts';
@@ -37,11 +38,11 @@ class DashboardSession extends Session {
       hint: "'mokv top -c NAME' shows another",
     });
   }
+}
 
-  override async runCommand(words: readonly string[]): Promise<number> {
-    if (!words.some((word) => /^--exec(=|$)/.test(word))) return super.runCommand(words);
-    throw new MokvError('USAGE', '--exec needs a terminal of its own');
-  }
+function refuseExec(words: readonly string[]): void {
+  if (!words.some((word) => /^--exec(=|$)/.test(word))) return;
+  throw new MokvError('USAGE', '--exec needs a terminal of its own');
 }
 
 export async function openCommandShell(outer: CommandContext): Promise<CommandShell> {
@@ -60,7 +61,7 @@ class ConsoleShell implements CommandShell {
   readonly #clients = new ClientPool();
   readonly #closing = new AbortController();
   readonly #stopConnecting: () => Promise<unknown>;
-  /** That of the line that runs. */
+  /** Takes the output of the line that runs; undefined between lines. */
   #terminal: LineTerminal | undefined;
   #editing: Promise<number> | undefined;
 
@@ -74,14 +75,18 @@ class ConsoleShell implements CommandShell {
     this.#session = new DashboardSession({
       context: {
         ...outer,
-        ...{ environment, stdout: this.#stdout, stderr: this.#stderr },
+        environment,
+        stdout: this.#stdout,
+        stderr: this.#stderr,
         get stdin() {
           // As a terminal, it lets commands ask.
           return Object.assign(noInput('there is no input in here'), { isTTY: true });
         },
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
       },
-      ...{ environment, connection, settings, home: undefined, isInteractive: false },
+      connection,
+      settings,
+      isInteractive: false,
       trace: (attempt) => this.#terminal?.onAttempt?.(attempt),
       terminal: { lend: (work) => this.#lend(work) },
       readOnlyHint: () => this.#terminal?.readOnlyHint,
@@ -92,7 +97,7 @@ class ConsoleShell implements CommandShell {
           hint: this.#terminal?.readOnlyHint,
         });
       },
-      clearScreen: () => undefined,
+      checkCommand: refuseExec,
     });
     this.#stopConnecting = connectAhead(this.#session.context);
   }
@@ -115,9 +120,9 @@ class ConsoleShell implements CommandShell {
     this.#terminal = { ...terminal, onLine };
     this.#session.settings.readonly = this.#readonly;
     try {
-      return await this.#session.runTyped(line, signal);
+      return await runTyped(this.#session, line, signal);
     } finally {
-      await this.#session.endLine();
+      await this.#session.output.endLine();
       for (const stream of [this.#stdout, this.#stderr]) stream.endLine();
       if (this.isInTransaction())
         terminal.onLine(
@@ -164,7 +169,7 @@ function connectAhead(context: CommandContext): () => Promise<unknown> {
   const stop = new AbortController();
   const options = { timeout: limits.connectMs };
   // A line that meets the same failure reports it.
-  const ended = withClient({ ...context, signal: stop.signal }, options, (client, call) =>
+  const ended = withClient({ ...context, signal: stop.signal, options }, (client, call) =>
     client.getServers(call),
   ).catch(() => undefined);
   return () => {

@@ -13,9 +13,9 @@ describe('runScript', () => {
   it.each([
     ['cut anywhere', ['get a\nge', 't b\n', 'get "c', '\nd"\n', 'get e'], []],
     ['with line ends of Windows', ['get a\r\nget b\r\nget "c\nd"\r\nget e'], []],
-    ['with CR, behind a comment', ['get a # mine\rget b\rget "c\nd"\rget e'], []],
+    ['with CR, after a comment', ['get a # mine\rget b\rget "c\nd"\rget e'], []],
     ['with a backslash before CRLF', ['get \\\r\na\r\nget b\r\nget "c\nd"\r\nget e'], []],
-  ])('takes a text %s', async (_, chunks) => {
+  ])('takes a script %s', async (_, chunks) => {
     expect(await linesRun(chunks)).toEqual([
       [['get', 'a']],
       [['get', 'b']],
@@ -194,7 +194,7 @@ describe('a script', () => {
     for (const word of ['multi', 'exec', '.readonly', 'Ctrl-R']) expect(stdout).toContain(word);
   });
 
-  it('goes on behind errors with --continue and ends with the first of them', async () => {
+  it('goes on after errors with --continue and ends with the first of them', async () => {
     expect(await repl(['--continue'], { stdin: 'get none\nget a\nnonsense\nget a' })).toEqual({
       exit: 3,
       stdout: '1\n1',

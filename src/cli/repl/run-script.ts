@@ -8,7 +8,7 @@ export type ScriptText = AsyncIterable<string | Uint8Array> | Iterable<string>;
 const limits = {
   /** The maximum of commands that run at the same time. */
   togetherMax: 64,
-  /** Of a command that goes over several lines. */
+  /** The length of a command that goes over several lines. */
   entryCharsMax: 32 * 1024 * 1024,
 } as const;
 

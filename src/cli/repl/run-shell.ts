@@ -4,10 +4,10 @@ import type { HostPort } from '../../shared/host-port.ts';
 import type { CommandContext } from '../command-context.ts';
 import { exitCodeOfSignal } from '../exit-codes.ts';
 import { reportError } from '../report-error.ts';
+import { runScriptText } from './interpreter.ts';
 import { noInput } from './no-input.ts';
 import type { ScriptText } from './run-script.ts';
 import { Session } from './session.ts';
-import { defaultSettings } from './settings.ts';
 
 export interface ShellRun {
   /** Commands to run instead of those from stdin. */
@@ -60,9 +60,10 @@ async function runScriptIn(
   chunks: ScriptText,
   { continues, home }: { readonly continues: boolean; readonly home: HostPort | undefined },
 ): Promise<number> {
-  const session = await openSession(context, home);
+  const connection = await resolveConnection(context.environment, {});
+  const session = new Session({ context, connection, home, isInteractive: false });
   try {
-    const exit = await session.runScript(chunks, continues);
+    const exit = await runScriptText(session, chunks, continues);
     if (exit === 0 && session.isInTransaction) return await reportOpenTransaction(context);
     return context.signal.aborted ? exitCodeOfSignal(context.signal.reason) : exit;
   } finally {
@@ -73,19 +74,5 @@ async function runScriptIn(
 function reportOpenTransaction(context: CommandContext): Promise<number> {
   const hint = "'exec' sends it, 'discard' forgets it";
   const error = new MokvError('USAGE', 'the commands ended within a transaction', { hint });
-  return reportError(error, context, { kind: 'client', json: false });
-}
-
-/** Uses default settings, so that a script does the same for every user. */
-async function openSession(context: CommandContext, home: HostPort | undefined): Promise<Session> {
-  return new Session({
-    context,
-    environment: context.environment,
-    connection: await resolveConnection(context.environment, {}),
-    settings: defaultSettings(),
-    home,
-    isInteractive: false,
-    saveSettings: async () => undefined,
-    clearScreen: () => undefined,
-  });
+  return reportError(error, context);
 }

@@ -5,6 +5,7 @@ import { isMissingFile } from '../../shared/file-error.ts';
 import { readSmallFile } from '../../shared/small-file.ts';
 import { decodeText } from '../../shared/text.ts';
 import { splitText, wordsOf } from '../../terminal/shell-words.ts';
+import { reworded } from '../errors.ts';
 import { asDotCommand } from './dot-commands.ts';
 import { applySetting, defaultSettings, type Settings, settingLines } from './settings.ts';
 
@@ -18,16 +19,11 @@ export async function readSettings(path: string | undefined): Promise<Settings> 
     try {
       applySetting(settings, asDotCommand(words) ?? words);
     } catch (error) {
-      throw withPath(error, path);
+      if (!(error instanceof MokvError)) throw error;
+      throw reworded(error, { code: 'CONFIG', message: `${path}: ${error.message}` });
     }
   }
   return settings;
-}
-
-function withPath(error: unknown, path: string | undefined): unknown {
-  if (!(error instanceof MokvError)) return error;
-  const { message, hint } = error;
-  return new MokvError('CONFIG', `${path}: ${message}`, { hint, cause: error });
 }
 
 async function textOf(path: string | undefined): Promise<string> {

@@ -1,17 +1,13 @@
 import { type CommandContext, shownCommands } from '../command-context.ts';
-import { topicNames } from '../help/global-help.ts';
+import { namesByGroup } from '../help/global-help.ts';
+import { type Row, wrappedColumns } from '../help/layout.ts';
+import { topicNames } from '../help-topics.ts';
 import { dotCommandNames } from './dot-commands.ts';
-
-const limits = { labelColumns: 14 } as const;
 
 /** Names everything that the shell does, on one screen of 80 by 24. */
 export function shellHelp(context: CommandContext): string {
-  const groups = Map.groupBy(shownCommands(context), ({ group = '' }) => group);
-  const commands = (['Keys', 'Cluster', 'Node', 'Command line'] as const).map(
-    (group) => [group, (groups.get(group) ?? []).map(({ name }) => name).join(' ')] as const,
-  );
-  const rows: readonly (readonly [label: string, text: string])[] = [
-    ...commands,
+  const rows: readonly Row[] = [
+    ...namesByGroup(shownCommands(context)),
     ['Shell', dotCommandNames.map((name) => `.${name}`).join(' ')],
     ['Transaction', 'multi, then set, get, delete and ttl, then exec or discard'],
     ['Other tools', "keys 'a*', SETEX, MSET, kv get, endpoint health: help other-tools"],
@@ -21,15 +17,6 @@ export function shellHelp(context: CommandContext): string {
     ['Typing', 'Tab completes, Up and Ctrl-R recall, Ctrl-C stops, Ctrl-D leaves'],
     ['More', `help COMMAND; .help for the shell; help ${topicNames().join(', ')}`],
   ];
-  const width = Math.max((context.stdout.columns ?? 80) - limits.labelColumns - 1, 20);
-  const lines = rows.flatMap(([label, text]) =>
-    wrapped(text, width).map(
-      (line, index) => (index === 0 ? label : '').padEnd(limits.labelColumns) + line,
-    ),
-  );
-  return `Commands are those of mokv without that word, in any letter case.\n\n${lines.join('\n')}\n`;
-}
-
-function wrapped(text: string, width: number): readonly string[] {
-  return text.match(new RegExp(`\\S(?:.{0,${width - 1}}(?= |$)|\\S*)`, 'g')) ?? [];
+  const lines = wrappedColumns(rows, context.stdout.columns);
+  return `Commands are those of mokv without that word, in any letter case.\n\n${lines}`;
 }

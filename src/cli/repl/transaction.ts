@@ -1,17 +1,16 @@
 import type { Operation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
-import { jsonText, quoted } from '../../shared/quoted.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { parseTtl } from '../arguments/flags.ts';
 import { checkKey } from '../arguments/key-argument.ts';
 import { readValue } from '../arguments/read-input.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';
-import type { CommandContext } from '../command-context.ts';
-import { findCommand } from '../command-context.ts';
-import { isJson, isOutputFormat, write } from '../output/output.ts';
-import { printValue, renderValue, valueFields } from '../output/value-output.ts';
+import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
+import { lineOfResult, outcomeFields } from '../keys/operations/operation-output.ts';
+import { messageLines, printJson, write } from '../output/output.ts';
+import { printValue, valueFields } from '../output/value-output.ts';
 
 const limits = {
   timeoutMs: 5000,
@@ -148,9 +147,8 @@ function noOperation(words: readonly string[]): MokvError {
 /** Sends the operations and prints the result of each. */
 async function execute(context: CommandContext, success: readonly KeyOperation[]): Promise<void> {
   if (success.length === 0) return;
-  const { results } = await withClient(context, { timeout: limits.timeoutMs }, (client, call) =>
-    client.txn({ compares: [], success, failure: [] }, call),
-  );
+  const run = withOptions(context, { timeout: limits.timeoutMs });
+  const { results } = await withClient(run, (client, call) => client.txn({ success }, call));
   for (const [index, result] of results.entries()) {
     const operation = success[index];
     if (operation !== undefined) await print(context, operation, result);
@@ -163,40 +161,23 @@ async function print(
   result: OperationResult,
 ): Promise<void> {
   const { stdout, stderr, environment } = context;
-  const { key } = operation;
-  const { output = 'plain' } = environment;
-  if (isOutputFormat(output) && isJson(output)) {
-    await write(stdout, `${jsonText(recordOf(operation, result))}\n`);
-    return;
+  if (environment.output === 'json' || environment.output === 'ndjson') {
+    return printJson(context, [recordOf(operation, result)]);
   }
-  switch (result.type) {
-    case 'get':
-      if (stdout.show && environment.output === undefined)
-        return printValue(result.value, {}, stdout);
-      await write(stdout, renderValue(result.value, {}, stdout));
-      return write(stdout, '\n');
-    case 'failure':
-      return write(stderr, `mokv: ${escapeLine(result.error.message)}\n`);
-    case 'delete':
-      await write(stdout, 'OK\n');
-      return write(stderr, result.deleted ? '' : `mokv: key ${quoted(key)} did not exist\n`);
-    case 'set':
-    case 'deleteRange':
-    case 'touch':
-      return write(stdout, 'OK\n');
+  if (result.type === 'failure') return write(stderr, messageLines(result.error.message));
+  if (result.type === 'get') {
+    const isShown = stdout.show !== undefined && environment.output === undefined;
+    return isShown
+      ? printValue(result.value, {}, stdout)
+      : write(stdout, lineOfResult(result, stdout));
+  }
+  await write(stdout, 'OK\n');
+  if (result.type === 'delete' && !result.deleted) {
+    await write(stderr, messageLines(`key ${quoted(operation.key)} did not exist`));
   }
 }
 
-function recordOf({ type, key }: KeyOperation, result: OperationResult): object {
-  switch (result.type) {
-    case 'get':
-      return { op: 'get', key, ...valueFields(result.value) };
-    case 'failure':
-      return { op: type, key, error: { code: result.error.code, message: result.error.message } };
-    case 'set':
-    case 'delete':
-    case 'deleteRange':
-    case 'touch':
-      return { op: result.type, key };
-  }
+function recordOf({ type: op, key }: KeyOperation, result: OperationResult): object {
+  if (result.type === 'failure') return { op, key, ...outcomeFields(result) };
+  return { op, key, ...(result.type === 'get' && valueFields(result.value)) };
 }

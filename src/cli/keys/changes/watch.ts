@@ -108,7 +108,7 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
   printer.leftOut.end();
 }
 
-/** For a prefix that no key has. Keys that match it as a pattern may be still to come, so none need exist. */
+/** Warns of a prefix that no key has and that looks like a pattern. No key need match it yet. */
 async function checkPrefix(run: Run<WatchOptions>, argument = ''): Promise<void> {
   if (argument.includes('*') && isAttended(run)) throw patternAsPrefix('watch', argument);
   const hint = patternHint('watch', argument);

@@ -143,8 +143,8 @@ async function* documentEntries(text: string, notes: string[]): AsyncGenerator<E
 }
 
 function nestedValue(name: string): MokvError {
-  return new MokvError('USAGE', `the value of ${quoted(name)} is not a text`, {
-    hint: 'write nested keys in full, as in db/port: 5432, and put a text that begins with [ or { in quotes',
+  return new MokvError('USAGE', `the value of ${quoted(name)} is not a string`, {
+    hint: 'write nested keys in full, as in db/port: 5432, and put a string that begins with [ or { in quotes',
   });
 }
 

@@ -63,7 +63,7 @@ function valuesText(change: PlannedChange): string {
 }
 
 const limits = {
-  /** Of a long line with one change, so many characters are shown before it and after it. */
+  /** A long line with one change shows so many characters before and after the change. */
   contextChars: 40,
 } as const;
 
@@ -101,7 +101,7 @@ function commonLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
   return length;
 }
 
-/** The beginning of a text in quotes, or the size of bytes. */
+/** The beginning of a value in quotes, or its size if it is not text. */
 function shown(value: Uint8Array): string {
   return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
 }

@@ -141,7 +141,9 @@ describe('an export of etcd', () => {
       keys: { empty: '', 'e/db': 'postgres' },
     });
     expect(await cluster.run('diff -', { stdin })).toEqual({
-      ...{ exit: 0, stderr, stdout: '0 to create, 0 to update, 0 to delete, 2 unchanged\n' },
+      exit: 0,
+      stderr,
+      stdout: '0 to create, 0 to update, 0 to delete, 2 unchanged\n',
     });
   });
 

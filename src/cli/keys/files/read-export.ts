@@ -13,7 +13,7 @@ const limits = {
   /** So many keys of another store, or so many characters, tell whether its export is still in Base64. */
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
-  /** An export counts as decoded if it has more than so many plain texts for each that looks like Base64. */
+  /** An export counts as decoded if it has more than so many plain strings for each that looks like Base64. */
   plainPerEncoded: 4,
   fieldNamesMax: 10,
 } as const;
@@ -129,7 +129,7 @@ interface Entry extends Fields {
   readonly number: number;
 }
 
-/** Describes the old cluster, and not the key. */
+/** A field that describes the old cluster, and not the key. */
 const history = z.unknown().optional();
 
 /** Tools that write JSON put null for what is absent. */
@@ -140,7 +140,10 @@ const ofMokv = z
     value_b64: z.base64().nullish(),
     ttl_ms: z.int().min(1).nullish(),
     lease_id: z.string().nullish(),
-    ...{ rev: history, create_rev: history, version: history, age_ms: history },
+    rev: history,
+    create_rev: history,
+    version: history,
+    age_ms: history,
   })
   .transform(({ key, value, value_b64, ttl_ms, lease_id }): Fields => {
     const isLeased = typeof lease_id === 'string';
@@ -151,7 +154,7 @@ const ofMokv = z
     return { key, value: value ?? value_b64 ?? '', isBase64, isLeased, ttlMs: ttl_ms };
   });
 
-/** Of `consul kv export`. */
+/** A key from `consul kv export`. */
 const ofConsul = z
   .object({ key: z.string(), flags: z.unknown(), value: z.string().nullable() })
   .transform(
@@ -163,45 +166,52 @@ const ofConsul = z
     }),
   );
 
-/** Of Consul's `/v1/kv/?recurse`. */
+/** A key from Consul's `/v1/kv/?recurse`. */
 const ofConsulApi = z
   .object({
-    ...{
-      Key: z.string(),
-      Flags: z.number(),
-      Value: z.string().nullable(),
-      Session: z.string().nullish(),
-    },
-    ...{ LockIndex: history, CreateIndex: history, ModifyIndex: history },
+    Key: z.string(),
+    Flags: z.number(),
+    Value: z.string().nullable(),
+    Session: z.string().nullish(),
+    LockIndex: history,
+    CreateIndex: history,
+    ModifyIndex: history,
   })
   .transform(
     ({ Key: key, Flags, Value, Session }): Fields => ({
-      ...{ store: 'Consul', key, value: Value ?? '' },
-      ...{ hasFlags: Flags !== 0, isLeased: Boolean(Session) },
+      store: 'Consul',
+      key,
+      value: Value ?? '',
+      hasFlags: Flags !== 0,
+      isLeased: Boolean(Session),
     }),
   );
 
-/** Of `etcdctl get -w json`. etcd's gateway writes the numbers as strings. */
+/** A key from `etcdctl get -w json`. etcd's gateway writes the numbers as strings. */
 const ofEtcd = z
   .object({
-    ...{
-      key: z.string(),
-      value: z.string().nullish(),
-      lease: z.union([z.number(), z.string()]).nullish(),
-    },
-    ...{ create_revision: history, mod_revision: history, version: history },
+    key: z.string(),
+    value: z.string().nullish(),
+    lease: z.union([z.number(), z.string()]).nullish(),
+    create_revision: history,
+    mod_revision: history,
+    version: history,
   })
   .transform(
     ({ key, value, lease }): Fields => ({
-      ...{ store: 'etcd', key, value: value ?? undefined },
+      store: 'etcd',
+      key,
+      value: value ?? undefined,
       isLeased: Number(lease ?? 0) !== 0,
     }),
   );
 
-/** What is left of it when its keys are taken out. */
+/** What is left of an answer of etcd when its keys are taken out. */
 const answerOfEtcd = z.strictObject({
-  ...{ header: z.object({}).optional(), kvs: z.tuple([]).nullish() },
-  ...{ more: z.boolean().optional(), count: history },
+  header: z.object({}).optional(),
+  kvs: z.tuple([]).nullish(),
+  more: z.boolean().optional(),
+  count: history,
 });
 
 function formatOf(fields: Readonly<Record<string, unknown>>) {
@@ -260,7 +270,7 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 }
 
-/** A word such as `true` is Base64 of bytes, but seldom of a text, and it has no padding. */
+/** A word such as `true` is Base64 of bytes, but seldom of text, and it has no padding. */
 function looksEncoded(text: string): boolean {
   return isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')));
 }

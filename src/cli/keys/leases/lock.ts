@@ -29,7 +29,7 @@ When the lock is lost the program gets SIGTERM, 5 seconds later SIGKILL, and the
 A program that a signal ended counts as 128 + the number of the signal.`,
   arguments: [
     argument('<lock>', 'name of the lock: the keys under LOCK/ are its queue'),
-    argument('[words...]', 'the program to run, behind --'),
+    argument('[words...]', 'the program to run, after --'),
   ],
   flags: [
     queueTtlFlag,

@@ -18,16 +18,22 @@ describe('an operation', () => {
     [
       { op: 'set', key: 'a', value_b64: 'AP8=', ttl: '30s', if_rev: 7, request_id: 'job/2' },
       {
-        ...{ type: 'set', key: 'a', value: Buffer.from([0, 255]), ttlMs: 30_000 },
-        ...{ condition: { type: 'revision', revision: 7 } },
-        ...{ requestId: { client: 'job', sequence: 2 } },
+        type: 'set',
+        key: 'a',
+        value: Buffer.from([0, 255]),
+        ttlMs: 30_000,
+        condition: { type: 'revision', revision: 7 },
+        requestId: { client: 'job', sequence: 2 },
       },
     ],
     [
       { op: 'set', key: 'a', value: '', keep_ttl: true, if_absent: true },
       {
-        ...{ type: 'set', key: 'a', value: Buffer.from('') },
-        ...{ keepTtl: true, condition: { type: 'absent' } },
+        type: 'set',
+        key: 'a',
+        value: Buffer.from(''),
+        keepTtl: true,
+        condition: { type: 'absent' },
       },
     ],
     [

@@ -69,7 +69,7 @@ async function transactionOf(run: Run, file: string | undefined): Promise<Transa
   }
 }
 
-/** Of a request that is far too large, a server can only name the limit of all its messages. */
+/** A server would refuse a far too large request by the limit of all its messages, which misleads. */
 function checkSize({ success, failure }: Transaction): void {
   const sizes = [...success, ...failure].map((one) => (one.type === 'set' ? one.value.length : 0));
   const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);

@@ -94,7 +94,9 @@ describe('delete of a range', () => {
       stderr,
     });
     expect(await cluster.run('delete --prefix y/ -y -j')).toEqual({
-      ...{ exit: 0, stdout: '{"deleted":2,"rev":5}\n', stderr: '' },
+      exit: 0,
+      stdout: '{"deleted":2,"rev":5}\n',
+      stderr: '',
     });
   });
 

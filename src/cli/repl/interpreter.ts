@@ -1,0 +1,198 @@
+import { createReadStream } from 'node:fs';
+import { MokvError } from '../../shared/errors.ts';
+import { formatContact, formatRtt } from '../../shared/quantity.ts';
+import { isJson } from '../../terminal/json-lines.ts';
+import { splitTyped, wordsOf } from '../../terminal/shell-words.ts';
+import { findCommand } from '../command-context.ts';
+import { exitCodeOfSignal } from '../exit-codes.ts';
+import { write } from '../output/output.ts';
+import { reportError } from '../report-error.ts';
+import { run } from '../run.ts';
+import { HeldOutput } from './command-output.ts';
+import { asDotCommand, runDotCommand, type Shell } from './dot-commands.ts';
+import { type Pipe, pipeAtTerminal, runPipe } from './pipe.ts';
+import { runCommand } from './run-command.ts';
+import { runScript, type ScriptText } from './run-script.ts';
+import type { Session } from './session.ts';
+
+const limits = {
+  /** The duration of a slower command is printed. */
+  slowMs: 500,
+  repeatsMax: 1_000_000,
+} as const;
+
+type Commands = readonly (readonly string[])[];
+
+/** Runs what a person has typed, whose last command may feed a program. */
+export async function runTyped(
+  session: Session,
+  text: string,
+  signal: AbortSignal,
+): Promise<number> {
+  session.signal = signal;
+  const { commands, pipe } = splitTyped(text);
+  const words = wordsOf(commands);
+  if (commands.flat().some(({ start, end }) => isBareJson(text.slice(start, end)))) {
+    const hint = `put it into single quotes, as in '{"a":1}'`;
+    return fail(session, new MokvError('USAGE', 'the JSON would lose its double quotes', { hint }));
+  }
+  if (pipe === undefined) return runInSequence(session, words, signal);
+  return attempt(session, async () => {
+    // Several lines are mostly a pasted script, in which the bar is a word, and which the prompt does not show.
+    if (pipe === '' || commands.at(-1)?.length === 0 || text.includes('\n')) {
+      throw new MokvError(
+        'USAGE',
+        '| must stand between a command and a program, in a single line',
+        { hint: "write '|' for a key or value" },
+      );
+    }
+    const exit = await runInSequence(session, words.slice(0, -1), signal);
+    return exit !== 0 || session.isOver ? exit : runPiped(session, words.slice(-1), pipe);
+  });
+}
+
+function runPiped(session: Session, commands: Commands, script: string): Promise<number> {
+  session.refuseIfReadOnly(`| ${script}`);
+  const { terminal, context: screen } = session.options;
+  const { context } = session;
+  const feed = async (pipe: Pipe): Promise<number> => {
+    const exit = await session.output.into(pipe, () =>
+      runInSequence(session, commands, pipe.signal),
+    );
+    return exit === exitCodeOfSignal('SIGINT') && !pipe.signal.aborted ? 0 : exit;
+  };
+  if (terminal?.page === undefined) return runPipe(context, script, feed, screen);
+  return terminal.lend(() => pipeAtTerminal(context, script, feed));
+}
+
+/** Runs the commands of a script as its text arrives. */
+export async function runScriptText(
+  session: Session,
+  chunks: ScriptText,
+  continues: boolean,
+): Promise<number> {
+  return runScript(chunks, {
+    run: (commands) => runInSequence(session, commands, session.signal),
+    runTogether: (commands) => attempt(session, () => runTogether(session, commands)),
+    keyOf: (words) => keyOf(session, words),
+    report: (error) => reportError(error, session.context),
+    stopped: (line) => write(session.context.stderr, `stopped at line ${line}\n`),
+    isOver: () => session.isOver,
+    continues,
+  });
+}
+
+async function runTogether(session: Session, commands: Commands): Promise<number> {
+  const { context } = session;
+  const runs = commands.map(async ([name = '', ...rest]) => {
+    const output = new HeldOutput(context);
+    const { stdout, stderr } = output;
+    const argv = [name.toLowerCase(), ...rest];
+    return { output, exit: await run({ ...context, stdout, stderr, argv }) };
+  });
+  const ended = await Promise.all(runs);
+  for (const { output } of ended) await output.flush(session.context);
+  return ended.find(({ exit }) => exit !== 0)?.exit ?? 0;
+}
+
+/** The key of a `set KEY VALUE` or `get KEY`; undefined for any other command. */
+function keyOf(session: Session, words: readonly string[]): string | undefined {
+  const { timing, readonly } = session.settings;
+  if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
+  const [first = '', key, ...rest] = words;
+  const name = findCommand(session.options.context, first.toLowerCase())?.name;
+  const isSimple = words.every((word) => !word.startsWith('-'));
+  const isOne = (name === 'set' && rest.length === 1) || (name === 'get' && rest.length === 0);
+  return isSimple && isOne ? key : undefined;
+}
+
+/** Runs commands in sequence until one fails, and returns its exit code. `signal` stops them. */
+async function runInSequence(
+  session: Session,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<number> {
+  session.signal = signal;
+  let exit = 0;
+  for (const words of commands) {
+    exit = await runWords(session, words);
+    if (exit !== 0 || session.isOver) break;
+  }
+  if (session.options.isInteractive) await session.output.endLine();
+  return exit;
+}
+
+async function runWords(
+  session: Session,
+  words: readonly string[],
+  isRepeated = false,
+): Promise<number> {
+  const [first = '', ...rest] = words;
+  if (first === 'mokv' && rest.length > 0) return runWords(session, rest, isRepeated);
+  if (/^[1-9]\d*$/.test(first) && rest.length > 0) return repeat(session, Number(first), rest);
+  const startedAt = performance.now() - session.awayMs;
+  const dotWords = asDotCommand(words);
+  const exit = await attempt(session, () =>
+    dotWords === undefined
+      ? runCommand(session, words, isRepeated)
+      : runDotCommand(shellOf(session), dotWords),
+  );
+  const elapsedMs = performance.now() - session.awayMs - startedAt;
+  const isSlow =
+    session.options.isInteractive && !session.output.pipe && elapsedMs >= limits.slowMs;
+  if (isSlow || session.settings.timing === 'on') {
+    await write(session.context.stderr, `(${elapsedText(elapsedMs)})\n`);
+  }
+  return exit;
+}
+
+function shellOf(session: Session): Shell {
+  return {
+    session,
+    runCommand: (words) => runCommand(session, words),
+    runFile: (path) =>
+      session.asScript(() => runScriptText(session, createReadStream(path), false)),
+  };
+}
+
+async function repeat(session: Session, count: number, words: readonly string[]): Promise<number> {
+  if (count > limits.repeatsMax) {
+    const hint = `at most ${limits.repeatsMax} times`;
+    return reportError(new MokvError('USAGE', `${count} is too often`, { hint }), session.context);
+  }
+  for (let turn = 0; turn < count; turn += 1) {
+    const exit = await runWords(session, words, turn > 0);
+    if (exit !== 0) return exit;
+  }
+  return 0;
+}
+
+/** Runs a command, and reports its error or that of its output. */
+async function attempt(session: Session, command: () => Promise<number>): Promise<number> {
+  try {
+    if (session.output.isClosed) {
+      session.leave();
+      throw new MokvError('CANCELLED', 'stdout was closed: the remaining commands did not run');
+    }
+    const exit = await command();
+    session.output.dropFailedFile();
+    // A reader that has enough, such as head, stops the command as a signal would. That is no failure.
+    const isCutOff = session.output.isClosed && exit === exitCodeOfSignal('SIGINT');
+    return isCutOff ? 0 : exit;
+  } catch (error) {
+    return fail(session, error);
+  }
+}
+
+function fail(session: Session, error: unknown): Promise<number> {
+  session.transactions.noteFailure();
+  return reportError(error, session.context);
+}
+
+function isBareJson(typed: string): boolean {
+  return /^[[{].*"/.test(typed) && isJson(typed);
+}
+
+function elapsedText(ms: number): string {
+  return ms < 1000 ? formatRtt(ms) : formatContact(ms);
+}

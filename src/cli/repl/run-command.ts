@@ -1,0 +1,81 @@
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { escapeLine } from '../../terminal/escape-control.ts';
+import { commandIndex, splitCommandLine, withFlags } from '../arguments/argv.ts';
+import { asksForHelp, type CommandContext, findCommand, mayChange } from '../command-context.ts';
+import { withLowerCaseNames } from '../other-tools/letter-case.ts';
+import { lineInShell, translate, writeItAs } from '../other-tools/translate.ts';
+import { write } from '../output/output.ts';
+import { run } from '../run.ts';
+import { isPaged } from './pager.ts';
+import type { Session } from './session.ts';
+import { shellHelp } from './shell-help.ts';
+
+const existsAnswers: Readonly<Record<number, string>> = { 0: 'yes\n', 3: 'no\n' };
+
+/** Runs a command of mokv or of another tool. `isRepeated`: its translation has been shown. */
+export async function runCommand(
+  session: Session,
+  typed: readonly string[],
+  isRepeated = false,
+): Promise<number> {
+  session.options.checkCommand?.(typed);
+  const words = await withLowerCaseNames(session.options.context, typed);
+  const start = commandIndex(words);
+  const translation = translate(withFlags(words.slice(start), words.slice(0, start)));
+  if (translation === undefined) return runOwn(session, words);
+  const line = lineInShell(translation);
+  if (translation.caveat !== undefined) throw writeItAs(line, translation.caveat);
+  if (!isRepeated) await write(session.context.stderr, `= ${escapeLine(line)}\n`);
+  if (translation.operations === undefined) return runOwn(session, translation.words);
+  session.refuseIfReadOnly(words[start] ?? '');
+  await session.transactions.run(session.context, translation.operations);
+  return 0;
+}
+
+async function runOwn(session: Session, words: readonly string[]): Promise<number> {
+  const context = session.contextFor(words);
+  const { commands } = session.options.context;
+  if (/^(help|\?|--help|-h|help (multi|exec|discard))$/i.test(words.join(' '))) {
+    await write(context.stdout, shellHelp(context));
+    return 0;
+  }
+  if (asksForHelp(words)) return runNamed(session, 'help', { ...context, commands, argv: words });
+  const { name = '' } = splitCommandLine(words);
+  const entry = findCommand({ commands }, name);
+  if (entry !== undefined && !session.offers(entry)) {
+    throw new MokvError('USAGE', `${quoted(name)} is no command of the shell`, {
+      hint: `run 'mokv ${name}' outside of it`,
+    });
+  }
+  const isChange = session.transactions.commitsChanges(words) || mayChange(context, words);
+  if (isChange) session.refuseIfReadOnly(name);
+  if (await session.transactions.take(context, words)) return 0;
+  // A reader that has enough, such as head, stops a read. A change goes on to its end.
+  const signal =
+    session.output.pipe && !isChange
+      ? AbortSignal.any([context.signal, session.output.pipe.ended])
+      : context.signal;
+  const exit = await runNamed(session, entry?.name ?? name, { ...context, signal, argv: words });
+  // Nobody sees the exit code of a command in a shell, and that is all the answer of exists.
+  const answer = name === 'exists' && context.stdout.isTTY ? existsAnswers[exit] : undefined;
+  await write(context.stderr, answer ?? '');
+  return exit;
+}
+
+async function runNamed(session: Session, name: string, context: CommandContext): Promise<number> {
+  const { terminal } = session;
+  const page =
+    session.settings.pager === 'on' && isPaged(name, context) ? terminal?.page : undefined;
+  if (terminal === undefined || !(page || name === 'edit')) return run(context);
+  let awayAt = performance.now();
+  const exit = page
+    ? await page(() =>
+        run(context).finally(() => {
+          awayAt = performance.now();
+        }),
+      )
+    : await terminal.lend(() => run(context));
+  session.awayMs += performance.now() - awayAt;
+  return exit;
+}
