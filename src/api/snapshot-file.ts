@@ -1,9 +1,9 @@
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type FileHandle, open, rename, stat, unlink } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { fileErrorOf } from '../shared/file-error.ts';
+import { replaceFiles } from '../shared/replace-files.ts';
 import { refuseDatabaseOfEtcd } from '../shared/text.ts';
 import { mokv } from './gen/messages.js';
 import { RecordSplitter } from './record-splitter.ts';
@@ -84,26 +84,9 @@ export async function writeSnapshotFile(
   pieces: AsyncIterable<Uint8Array>,
   verify?: (part: string) => Promise<unknown>,
 ): Promise<number> {
-  const part = `${path}.part`;
-  const file = await open(part, 'w', 0o600).catch((error: unknown) => {
-    throw fileErrorOf(error, 'write', part);
-  });
-  try {
-    const written = await writeAll(file, pieces);
-    await verify?.(part);
-    await rename(part, path);
-    await syncDirectory(dirname(path));
-    return written;
-  } catch (error) {
-    await unlink(part).catch(() => undefined);
-    throw error instanceof MokvError ? error : fileErrorOf(error, 'write', path);
-  }
-}
-
-async function writeAll(file: FileHandle, pieces: AsyncIterable<Uint8Array>): Promise<number> {
   let bytes = 0;
-  let syncedBytes = 0;
-  try {
+  const content = async (file: FileHandle, part: string): Promise<void> => {
+    let syncedBytes = 0;
     for await (const piece of pieces) {
       await file.writeFile(piece);
       bytes += piece.length;
@@ -111,21 +94,12 @@ async function writeAll(file: FileHandle, pieces: AsyncIterable<Uint8Array>): Pr
       await file.datasync();
       syncedBytes = bytes;
     }
-    await file.sync();
-    return bytes;
-  } finally {
-    await file.close();
-  }
-}
-
-/** Without this, the new name could be lost in a power failure. */
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path);
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+    if (verify === undefined) return;
+    await file.datasync();
+    await verify(part);
+  };
+  await replaceFiles({ path, content, suffix: '.part' });
+  return bytes;
 }
 
 /**

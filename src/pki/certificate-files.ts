@@ -11,7 +11,7 @@ import { type NewFile, writeNewFile } from './private-file.ts';
 export interface CertificatePlace {
   readonly directory: string;
   readonly base: string;
-  /** See NewFile. */
+  /** The files are not synced, because they are only needed while the process runs. */
   readonly isTemporary?: boolean | undefined;
 }
 

@@ -21,7 +21,7 @@ export interface IdentitySet {
   readonly hosts: readonly string[];
   readonly profiles: Profiles;
   readonly now: Date;
-  /** See NewFile. */
+  /** The files are not synced, because they are only needed while the process runs. */
   readonly isTemporary?: boolean | undefined;
 }
 

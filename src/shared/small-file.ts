@@ -30,7 +30,7 @@ export async function readSmallFile(path: string, rules: FileRules = {}): Promis
     while (!content.isWhole) content.add((await handle.read(content.room())).bytesRead);
     return content.file;
   } catch (error) {
-    throw unreadable(path, error);
+    throw fileErrorOf(error, 'read', path);
   } finally {
     await handle?.close();
   }
@@ -45,7 +45,7 @@ export function readSmallFileSync(path: string): SmallFile {
     while (!content.isWhole) content.add(readSync(descriptor, content.room()));
     return content.file;
   } catch (error) {
-    throw unreadable(path, error);
+    throw fileErrorOf(error, 'read', path);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
@@ -59,10 +59,6 @@ export async function readSmallText(path: string, rules?: FileRules): Promise<st
 export async function readPemFile(path: string): Promise<PemSource> {
   const { bytes } = await readSmallFile(path, { bytesMax: limits.pemBytesMax, isRegular: true });
   return { name: path, content: bytes };
-}
-
-function unreadable(path: string, error: unknown): MokvError {
-  return error instanceof MokvError ? error : fileErrorOf(error, 'read', path);
 }
 
 /** What is read of a file so far. The bytes are counted, because a pipe or a device has no size. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { JournalEvent } from '../observability/journal.ts';
-import { writeFileAtomically } from '../storage/directory.ts';
+import { writeDataFile } from '../storage/directory.ts';
 
 const limits = {
   /** How many of the newest events are kept. The file holds up to twice as many. */
@@ -70,7 +70,7 @@ export class AdminEvents {
       const text = (isFull ? this.#lines : this.#lines.slice(-due)).join('\n');
       this.#inFile = isFull ? this.#lines.length : this.#inFile + due;
       const written = isFull
-        ? writeFileAtomically(this.#path, Buffer.from(`${text}\n`))
+        ? writeDataFile(this.#path, `${text}\n`)
         : appendFile(this.#path, `${text}\n`, { mode: 0o600 });
       // The log of the node is on the same disk. When that disk fails, writing the log stops the node.
       await written.catch(() => undefined);

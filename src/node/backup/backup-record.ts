@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readSmallText } from '../../shared/small-file.ts';
-import { writeFileAtomically } from '../storage/directory.ts';
+import { writeDataFile } from '../storage/directory.ts';
 
 const recordSchema = z.object({
   /** The cluster that all of this is about. */
@@ -34,7 +34,7 @@ export function readRecord(dataDir: string): Promise<BackupRecord | undefined> {
 }
 
 export function writeRecord(dataDir: string, record: BackupRecord): Promise<void> {
-  return writeFileAtomically(pathIn(dataDir), Buffer.from(`${JSON.stringify(record)}\n`));
+  return writeDataFile(pathIn(dataDir), `${JSON.stringify(record)}\n`);
 }
 
 function pathIn(dataDir: string): string {

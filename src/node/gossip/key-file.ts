@@ -1,8 +1,8 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { replaceFiles } from '../../shared/replace-files.ts';
 import { withConfigurationFile } from '../../shared/spare-threads.ts';
 import { decodeText } from '../../shared/text.ts';
-import { replaceFile } from './replace-file.ts';
 import { Keyring } from './transport/keyring.ts';
 
 const limits = { fileBytesMax: 64 * 1024 } as const;
@@ -31,7 +31,7 @@ export async function readKeyFile(path: string): Promise<Keyring> {
 export async function writeKeyFile(path: string, keyring: Keyring): Promise<void> {
   const texts = keyring.keys.map((key) => Buffer.from(key).toString('base64'));
   const text = `${JSON.stringify(texts, undefined, 2)}\n`;
-  await withConfigurationFile(path, () => replaceFile(path, text));
+  await withConfigurationFile(path, () => replaceFiles({ path, content: text }));
 }
 
 /** The raw key, or undefined when the text is not canonical base64. */

@@ -1,11 +1,11 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { MokvError } from '../../shared/errors.ts';
+import type { MokvError } from '../../shared/errors.ts';
 import { fileErrorOf, isMissingFile } from '../../shared/file-error.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
+import { privateMode, replaceFiles } from '../../shared/replace-files.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { Endpoint } from './core/messages.ts';
 import type { RestoredGossip, SnapshotRecord } from './core/output.ts';
-import { privateMode, replaceFile } from './replace-file.ts';
 import { bytesOfIp, endpointText } from './transport/ip-address.ts';
 
 const limits = {
@@ -102,9 +102,7 @@ export class SerfSnapshot {
       else await this.#appendToFile(lines);
     } catch (error) {
       this.#fileBytes = undefined;
-      this.#options.onFailure(
-        error instanceof MokvError ? error : fileErrorOf(error, 'write', this.#options.path),
-      );
+      this.#options.onFailure(fileErrorOf(error, 'write', this.#options.path));
     }
   }
 
@@ -119,7 +117,7 @@ export class SerfSnapshot {
     await this.#file?.close();
     this.#file = undefined;
     const text = this.#state.records().map(lineOf).join('');
-    await replaceFile(this.#options.path, text);
+    await replaceFiles({ path: this.#options.path, content: text });
     this.#fileBytes = Buffer.byteLength(text);
   }
 }

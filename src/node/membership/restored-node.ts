@@ -5,7 +5,7 @@ import { readSmallText } from '../../shared/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import { writeFileAtomically } from '../storage/directory.ts';
+import { writeDataFile } from '../storage/directory.ts';
 import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';
 
 const limits = { pollMs: 250 } as const;
@@ -19,7 +19,7 @@ export interface RestoredNodeOptions {
 
 /** Notes that the directory holds a restored backup, as a cluster that no other node has joined yet. */
 export function markRestored(dataDir: string, clusterId: string): Promise<void> {
-  return writeFileAtomically(markIn(dataDir), Buffer.from(clusterId));
+  return writeDataFile(markIn(dataDir), clusterId);
 }
 
 /**

@@ -4,7 +4,7 @@ import type { NodeLogger } from './logger.ts';
 
 const limits = {
   lookMs: 1000,
-  /** New rules take two syncs to write and one to copy, and a slow disk needs 5 s for each. */
+  /** A new policy takes two syncs to write and two to copy, and a slow disk needs up to 5 s for each. */
   hangsMs: 20_000,
 } as const;
 

@@ -2,6 +2,7 @@ import { close, constants, fstat, open, type Stats, write } from 'node:fs';
 import { open as openHandle, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { errnoCodeOf } from '../../shared/file-error.ts';
+import { privateMode } from '../../shared/replace-files.ts';
 import { serialQueue } from '../../shared/serial-queue.ts';
 import type { Reserve } from '../storage/reserve.ts';
 
@@ -12,7 +13,6 @@ const stateOf = promisify(fstat);
 
 /** Without O_NONBLOCK, opening a named pipe would wait for a reader. */
 const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
-const fileMode = 0o600;
 
 /** Reading `process.stdout` or `process.stderr` makes a pipe or a socket non-blocking, so that it holds no thread. */
 const streams: Readonly<Record<number, () => number>> = {
@@ -51,7 +51,7 @@ export class LineFile {
     }
     const before = this.#file;
     if (before !== undefined && (await isAt(place, before.state))) return false;
-    const fd = await openFile(place, flags, fileMode);
+    const fd = await openFile(place, flags, privateMode);
     const state = await stateOf(fd);
     this.#file = { fd, state };
     if (before !== undefined) await closeFile(before.fd);

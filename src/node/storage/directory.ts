@@ -1,13 +1,13 @@
 import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { chmod, lchown, lstat, mkdir, open, readdir, rename, stat } from 'node:fs/promises';
+import { chmod, lchown, lstat, mkdir, readdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { isMissing } from './disk-error.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
+import { replaceFiles, syncPath } from '../../shared/replace-files.ts';
+import { diskError, isMissing } from './disk-error.ts';
 
 const directoryMode = 0o700;
-
-export const fileMode = 0o600;
 
 export async function exists(path: string): Promise<boolean> {
   try {
@@ -19,40 +19,17 @@ export async function exists(path: string): Promise<boolean> {
   }
 }
 
-/** Makes a created, renamed or removed file survive a power failure. */
-export function syncDirectory(path: string): Promise<void> {
-  return syncPath(path);
-}
-
-async function syncPath(path: string): Promise<void> {
-  const handle = await open(path, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
-
 /** Makes a directory and the files in it durable. */
 export async function syncFilesIn(path: string): Promise<void> {
   for (const file of await readdir(path)) await syncPath(join(path, file));
   await syncPath(path);
 }
 
-/**
- * Replaces a file. After a crash at any moment it holds either its old content or all of `bytes`.
- */
-export async function writeFileAtomically(path: string, bytes: Uint8Array): Promise<void> {
-  const temporary = `${path}.tmp`;
-  const handle = await open(temporary, 'w', fileMode);
-  try {
-    await writeFully(handle, bytes, 0);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-  await rename(temporary, path);
-  await syncDirectory(dirname(path));
+/** Replaces a file of the data directory. Rejects with DISK or FILE_PERMISSION, as the rest of the storage does. */
+export function writeDataFile(path: string, content: string | Uint8Array): Promise<void> {
+  return replaceFiles({ path, content, suffix: '.tmp' }).catch(({ cause }: MokvError) => {
+    throw diskError(path, cause);
+  });
 }
 
 /**
@@ -62,7 +39,7 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array): Prom
 export async function prepareDirectory(path: string): Promise<void> {
   const firstMade = await mkdir(path, { recursive: true, mode: directoryMode }).catch(
     (error: unknown) => {
-      if (error instanceof Error && 'code' in error && error.code === 'EEXIST') {
+      if (errnoCodeOf(error) === 'EEXIST') {
         throw new MokvError('CONFIG', `${path} is not a directory`, {
           hint: 'name a directory as data-dir',
           cause: error,
@@ -86,7 +63,7 @@ export async function refuseForeignLink(path: string): Promise<void> {
 
 async function syncParents(last: string, first: string): Promise<void> {
   for (let made = last; made.length >= first.length; made = dirname(made)) {
-    await syncDirectory(dirname(made));
+    await syncPath(dirname(made));
   }
 }
 
@@ -96,7 +73,7 @@ async function syncParents(last: string, first: string): Promise<void> {
  */
 export async function makePrivateDirectory(path: string): Promise<void> {
   const made = await mkdir(path, { recursive: true, mode: directoryMode });
-  if (made !== undefined) await syncDirectory(dirname(path));
+  if (made !== undefined) await syncPath(dirname(path));
   else if ((await stat(path)).uid === process.getuid?.()) await chmod(path, directoryMode);
 }
 

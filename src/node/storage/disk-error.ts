@@ -1,4 +1,5 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 
 /** Translates an error of the operating system or of LevelDB. A MokvError stays as it is. */
@@ -40,11 +41,7 @@ const startEmptyHint =
 
 /** Whether a system call found nothing at its path. */
 export function isMissing(error: unknown): boolean {
-  return (
-    error instanceof Error &&
-    'code' in error &&
-    (error.code === 'ENOENT' || error.code === 'ENOTDIR')
-  );
+  return errnoCodeOf(error) === 'ENOENT' || errnoCodeOf(error) === 'ENOTDIR';
 }
 
 export type StorageFailure = MokvError | InvariantViolation;

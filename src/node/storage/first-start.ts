@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { exists, syncDirectory, syncFilesIn } from './directory.ts';
+import { syncPath } from '../../shared/replace-files.ts';
+import { exists, syncFilesIn } from './directory.ts';
 import { corrupt } from './disk-error.ts';
 import { HighWaterMark } from './high-water-mark.ts';
 import { openLogDatabase } from './log-database.ts';
@@ -25,7 +26,7 @@ export async function createLog(path: string, nodeId: string): Promise<void> {
     if (!(await exists(path))) throw error;
     await rm(unfinished, { recursive: true, force: true });
   }
-  await syncDirectory(dirname(path));
+  await syncPath(dirname(path));
 }
 
 export interface FirstStart {
@@ -45,7 +46,7 @@ export async function finishFirstStart(start: FirstStart, head: Head): Promise<v
     throw corrupt(start.nodePath, 'is gone, though the directory holds the state of a node');
   }
   // A killed process may not have synced its name.
-  if (start.highWaterExists) await syncDirectory(dirname(start.highWaterPath));
+  if (start.highWaterExists) await syncPath(dirname(start.highWaterPath));
   else await HighWaterMark.create(start.highWaterPath, markOf(head));
   await writeNodeFile(start.nodePath, start.nodeId);
 }

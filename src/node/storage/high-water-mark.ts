@@ -1,6 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import { readFully, writeFileAtomically, writeFully } from './directory.ts';
+import { readFully, writeDataFile, writeFully } from './directory.ts';
 import { corrupt, diskError, type FailureLatch, isMissing } from './disk-error.ts';
 
 /** The newest write that is known to be durable, and the end of the log in it. */
@@ -51,7 +51,7 @@ export class HighWaterMark {
   static async create(path: string, mark: Mark): Promise<void> {
     const bytes = Buffer.alloc(fileBytes);
     encodeMark(mark).copy(bytes);
-    await writeFileAtomically(path, bytes);
+    await writeDataFile(path, bytes);
   }
 
   /** Throws CORRUPT when the file is missing or neither slot is intact. */

@@ -47,7 +47,7 @@ function missingLevelDb(cause: unknown): MokvError {
 
 function openError(path: string, error: unknown): MokvError {
   const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
-  const code = reason instanceof Error && 'code' in reason ? reason.code : undefined;
+  const code = errnoCodeOf(reason);
   if (code === 'LEVEL_LOCKED') return inUse(path, reason);
   const text = messageOf(reason);
   if (code === 'LEVEL_IO_ERROR' && !/No such file|not a directory/i.test(text)) {

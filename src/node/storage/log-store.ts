@@ -1,8 +1,8 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { syncPath } from '../../shared/replace-files.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { HardState, Write } from '../raft/persistence.ts';
-import { syncDirectory } from './directory.ts';
 import type { HighWaterMark, Mark } from './high-water-mark.ts';
 import { LogBatch } from './log-batch.ts';
 import type { LogDatabase } from './log-database.ts';
@@ -135,7 +135,7 @@ export class LogStore {
     batch.put(headKey, encodeHead(this.#head()));
     await batch.write();
     // LevelDB may have started a file, and does not sync its name.
-    await syncDirectory(this.path);
+    await syncPath(this.path);
     this.#segments.removeThrough(log.base.index);
   }
 

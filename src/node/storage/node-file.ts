@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { exists, type ReadFile, writeFileAtomically } from './directory.ts';
+import { exists, type ReadFile, writeDataFile } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 
 export function nodeFileIn(dataDir: string): string {
@@ -119,7 +119,7 @@ export function otherNode(
 }
 
 async function writeFields(path: string, fields: NodeFields): Promise<void> {
-  await writeFileAtomically(path, Buffer.from(`${JSON.stringify(fields, undefined, 2)}\n`));
+  await writeDataFile(path, `${JSON.stringify(fields, undefined, 2)}\n`);
 }
 
 async function readFields(

@@ -1,9 +1,10 @@
 import { join, resolve } from 'node:path';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
+import { syncPath } from '../../shared/replace-files.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { type DurableState, inTerm } from '../raft/persistence.ts';
-import { exists, prepareDirectory, syncDirectory } from './directory.ts';
+import { exists, prepareDirectory } from './directory.ts';
 import { corrupt, diskError, FailureLatch, type StorageFailure } from './disk-error.ts';
 import {
   createLog,
@@ -104,7 +105,7 @@ async function openChecked(opening: Opening): Promise<OpenedStorage> {
   // Segments prove the format, whatever became of node.json.
   if (found.segments.length > 0) await format.raise(clusterVersions.segments);
   // A killed process may not have synced the names of its files.
-  for (const path of [paths.log, paths.snapshots, paths.dir]) await syncDirectory(path);
+  for (const path of [paths.log, paths.snapshots, paths.dir]) await syncPath(path);
   if (found.head.generation > mark.generation) highWaterMark.advance(markOf(found.head));
   const log = new LogStore({ database, segments, format, highWaterMark, found });
   const entries = await joinLogToSnapshot(paths, { log, found, snapshot });

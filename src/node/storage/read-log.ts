@@ -1,3 +1,5 @@
+import { messageOf } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import type { Entry } from '../raft/entry.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import type { LogDatabase } from './log-database.ts';
@@ -30,8 +32,8 @@ export async function readLog(database: LogDatabase, path: string): Promise<LogO
     const rows = database.iterator({ fillCache: false, highWaterMarkBytes: limits.readAheadBytes });
     for await (const [key, value] of rows) reader.take(key, value);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION') {
-      throw corrupt(path, error.message, error);
+    if (errnoCodeOf(error) === 'LEVEL_CORRUPTION') {
+      throw corrupt(path, messageOf(error), error);
     }
     throw diskError(path, error);
   }

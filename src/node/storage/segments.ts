@@ -1,7 +1,8 @@
 import { constants, writev } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileMode, readFully, syncDirectory, writeFully } from './directory.ts';
+import { privateMode, syncPath } from '../../shared/replace-files.ts';
+import { readFully, writeFully } from './directory.ts';
 import { diskError, type FailureLatch } from './disk-error.ts';
 import { encodeFrameHeader, type Frame } from './frames.ts';
 
@@ -148,13 +149,13 @@ class SegmentFile {
    */
   static async open(directory: string, segment: Segment): Promise<SegmentFile> {
     const flags = constants.O_RDWR | constants.O_CREAT | syncFlag;
-    const handle = await open(segmentPath(directory, segment.number), flags, fileMode);
+    const handle = await open(segmentPath(directory, segment.number), flags, privateMode);
     try {
       const { lastStart, end } = segment;
       await writeFully(handle, await readFully(handle, lastStart, end - lastStart), lastStart);
       await handle.truncate(end);
       await handle.sync();
-      await syncDirectory(directory);
+      await syncPath(directory);
     } catch (error) {
       await handle.close();
       throw error;

@@ -1,7 +1,8 @@
 import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { exists, syncDirectory, syncFilesIn } from './directory.ts';
+import { syncPath } from '../../shared/replace-files.ts';
+import { exists, syncFilesIn } from './directory.ts';
 import { diskError } from './disk-error.ts';
 
 /** What a node stores about its cluster. Other files in the directory stay. */
@@ -29,10 +30,10 @@ async function moveInto(dir: string, clusterId: string, unfinished: string): Pro
   for (const part of dataParts) {
     if (present.has(part)) await rename(join(dir, part), join(unfinished, part));
   }
-  await syncDirectory(unfinished);
+  await syncPath(unfinished);
   const final = pathOf(dir, clusterId, '');
   await rename(unfinished, final);
-  await syncDirectory(dir);
+  await syncPath(dir);
   return final;
 }
 
@@ -54,7 +55,7 @@ export async function copyAside(dir: string, name: string): Promise<string> {
     await discard();
     await copyTo(unfinished, dir);
     await rename(unfinished, final);
-    await syncDirectory(dir);
+    await syncPath(dir);
   } catch (error) {
     await discard().catch(() => undefined);
     throw diskError(dir, error);

@@ -2,8 +2,9 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { syncPath } from '../../shared/replace-files.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
-import { makePrivateDirectory, type OpenToRead, syncDirectory } from './directory.ts';
+import { makePrivateDirectory, type OpenToRead } from './directory.ts';
 import { corrupt, diskError, isMissing } from './disk-error.ts';
 import { SnapshotFile, SnapshotSink } from './snapshot-file.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
@@ -113,7 +114,7 @@ export class SnapshotDirectory {
     for (const file of await readdir(this.path)) {
       if (file.endsWith('.tmp')) await rm(join(this.path, file));
     }
-    await syncDirectory(this.path);
+    await syncPath(this.path);
   }
 
   async #committed({ index, term }: SnapshotMeta): Promise<void> {

@@ -2,16 +2,10 @@ import { type FileHandle, open, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { invariant } from '../../shared/invariant.ts';
+import { privateMode, syncPath } from '../../shared/replace-files.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Configuration, ServerId } from '../raft/membership/configuration.ts';
-import {
-  fileMode,
-  type OpenToRead,
-  type ReadHandle,
-  readFully,
-  syncDirectory,
-  writeFully,
-} from './directory.ts';
+import { type OpenToRead, type ReadHandle, readFully, writeFully } from './directory.ts';
 import { corrupt, diskError } from './disk-error.ts';
 import { UnlinkedFile } from './unlinked-file.ts';
 
@@ -244,7 +238,7 @@ export class SnapshotSink {
     onCommit: () => Promise<void>,
   ): Promise<SnapshotSink> {
     const header = encodeHeader(meta);
-    const handle = await open(names.temporary, 'wx', fileMode).catch((error: unknown) => {
+    const handle = await open(names.temporary, 'wx', privateMode).catch((error: unknown) => {
       throw diskError(names.temporary, error);
     });
     const sink = new SnapshotSink(names, handle, header.length, onCommit);
@@ -286,7 +280,7 @@ export class SnapshotSink {
       await this.#handle.sync();
       await this.#handle.close();
       await rename(this.#names.temporary, this.#names.final);
-      await syncDirectory(dirname(this.#names.final));
+      await syncPath(dirname(this.#names.final));
       await this.#onCommit();
     });
     this.#state = 'done';

@@ -12,7 +12,7 @@ import { isVoter, votersOf } from '../raft/membership/configuration.ts';
 import { isReachable } from '../raft/voter-health.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { PoolMember } from '../server/administration/gossip-service.ts';
-import { writeFileAtomically } from '../storage/directory.ts';
+import { writeDataFile } from '../storage/directory.ts';
 import { type ContentsReport, reportOf, reportOn, tagOf } from './contents-report.ts';
 import { judge, type Standings } from './standings.ts';
 
@@ -163,9 +163,9 @@ export class ContentsComparison {
     if (isOutvoted === this.#isOutvoted) return;
     this.#isOutvoted = isOutvoted;
     const { replica, log } = this.#options;
-    const text = Buffer.from(this.#fileText(replica.clusterId));
+    const text = this.#fileText(replica.clusterId);
     this.#writes(() =>
-      isOutvoted ? writeFileAtomically(this.#path, text) : rm(this.#path, { force: true }),
+      isOutvoted ? writeDataFile(this.#path, text) : rm(this.#path, { force: true }),
     ).catch((error: unknown) => log.warn({ reason: messageOf(error) }, 'the verdict is not kept'));
   }
 

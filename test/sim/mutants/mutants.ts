@@ -216,7 +216,7 @@ export const mutants: readonly Mutant[] = [
     'constants.O_CREAT | syncFlag;': 'constants.O_CREAT;',
   }),
   one('the name of a new segment is not synced', `${storage}/segments.ts`, {
-    '      await syncDirectory(directory);\n': '',
+    '      await syncPath(directory);\n': '',
   }),
   one('a start does not write the last frame again', `${storage}/segments.ts`, {
     'await writeFully(handle, await readFully(handle, lastStart, end - lastStart), lastStart);': '',

@@ -88,6 +88,11 @@ export class Handle {
     return { bytesWritten: await this.writev([from.subarray(offset, offset + length)], position) };
   }
 
+  async writeFile(content: string | Uint8Array): Promise<void> {
+    const bytes = Buffer.from(content);
+    for (let at = 0; at < bytes.length; ) at += await this.writev([bytes.subarray(at)], at);
+  }
+
   writev(parts: readonly Uint8Array[], position: number): Promise<number> {
     return call(this.#system, async () => {
       const bytes = Buffer.concat(parts);

@@ -1,7 +1,7 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { writeFileAtomically, writeFully } from '../../../src/node/storage/directory.ts';
+import { writeDataFile, writeFully } from '../../../src/node/storage/directory.ts';
 import type { Operation } from '../../../src/node/storage/level-database.ts';
 
 const limits = { journalBytes: 16 * 1024 } as const;
@@ -48,7 +48,7 @@ export class Level {
   async compactRange(): Promise<void> {
     const names = (await readdir(this.location)).filter(isDatabaseFile);
     const rows = [...this.iterator()].map(([key, value]) => ({ type: 'put', key, value }) as const);
-    await writeFileAtomically(this.#nextPath('table'), encodeBatch(rows));
+    await writeDataFile(this.#nextPath('table'), encodeBatch(rows));
     for (const name of names) await rm(join(this.location, name));
     this.#journal = undefined;
   }

@@ -1,7 +1,8 @@
-import { access, constants, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { access, constants, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
-import { errnoCodeOf, fileErrorOf } from '../../../shared/file-error.ts';
+import { errnoCodeOf } from '../../../shared/file-error.ts';
+import { type Replacement, replaceFiles } from '../../../shared/replace-files.ts';
 import { readSmallFile } from '../../../shared/small-file.ts';
 import { decodeText } from '../../../shared/text.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
@@ -88,20 +89,12 @@ async function refuseReadOnly(file: string): Promise<void> {
   );
 }
 
-/** Replaces each file by a rename, so that no reader sees a part of it, and none before all are written. */
+/** Replaces the files together. Each keeps its mode. */
 export async function writeChanges(changes: readonly FileChange[]): Promise<void> {
-  const attempt = (file: string, work: Promise<void>) =>
-    work.catch((error: unknown) => {
-      throw fileErrorOf(error, 'write', file);
-    });
-  try {
-    for (const { file, content } of changes) {
-      const { mode } = await stat(file).catch(() => ({ mode: 0o644 }));
-      await attempt(file, writeFile(`${file}.new`, content, { mode: mode & 0o777, flush: true }));
-    }
-    for (const { file } of changes) await attempt(file, rename(`${file}.new`, file));
-  } catch (error) {
-    await Promise.allSettled(changes.map(({ file }) => rm(`${file}.new`)));
-    throw error;
+  const files: Replacement[] = [];
+  for (const { file: path, content } of changes) {
+    const { mode } = await stat(path).catch(() => ({ mode: 0o644 }));
+    files.push({ path, content, mode: mode & 0o777, suffix: '.new' });
   }
+  await replaceFiles(...files);
 }

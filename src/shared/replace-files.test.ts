@@ -1,0 +1,55 @@
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { replaceFiles } from './replace-files.ts';
+
+let directory: string;
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'mokv-replace-file-'));
+});
+
+afterEach(async () => {
+  await rm(directory, { recursive: true });
+});
+
+it('lets nodes that share a file write it at the same time', async () => {
+  const path = join(directory, 'gossip.key');
+  const texts = Array.from({ length: 20 }, (_, index) => `key ${index}`);
+
+  await Promise.all(texts.map((content) => replaceFiles({ path, content })));
+
+  expect(texts).toContain(await readFile(path, 'utf8'));
+  expect(await readdir(directory)).toEqual(['gossip.key']);
+});
+
+it('replaces none of several files if one cannot be written, and names that one', async () => {
+  const [path, lost] = [join(directory, 'model'), join(directory, 'gone/policy')];
+  await writeFile(path, 'old');
+
+  await expect(
+    replaceFiles({ path, content: 'new' }, { path: lost, content: 'new' }),
+  ).rejects.toThrow(`cannot write ${lost}: no such file or directory`);
+
+  expect(await readFile(path, 'utf8')).toBe('old');
+  expect(await readdir(directory)).toEqual(['model']);
+});
+
+it('takes over the temporary file that a crash has left', async () => {
+  const path = join(directory, 'node.json');
+  await writeFile(`${path}.tmp`, 'half of something longer');
+
+  await replaceFiles({ path, content: 'whole', suffix: '.tmp' });
+
+  expect(await readFile(path, 'utf8')).toBe('whole');
+  expect(await readdir(directory)).toEqual(['node.json']);
+});
+
+it('makes a file private before its first byte', async () => {
+  expect.assertions(1);
+  await replaceFiles({
+    path: join(directory, 'key'),
+    content: async (_, temporary) => expect((await stat(temporary)).mode & 0o777).toBe(0o600),
+  });
+});
