@@ -22,6 +22,7 @@ import {
   wireNumber,
 } from './check-arguments.ts';
 import { clientCall, keyCall } from './client-call.ts';
+import { withOneDeadline } from './connection/call-limits.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
 import { runBatch } from './keys/batch.ts';
 import { importItems } from './keys/import-items.ts';
@@ -90,7 +91,6 @@ import type {
   WriteOptions,
 } from './kv-api.ts';
 import { callKinds, readKind } from './routing/call-kinds.ts';
-import { withOneDeadline } from './routing/call-limits.ts';
 import type { ClientState } from './routing/client-state.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
 

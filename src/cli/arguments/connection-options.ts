@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { clusterReasons } from '../../api/cluster-header.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import {
   defaultEndpoints,
   type ResolvedConnection,
@@ -7,7 +8,6 @@ import {
 } from '../../client/contexts/resolve-connection.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import type { ClientOptions, KvClient } from '../../client/kv-client.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
 import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';

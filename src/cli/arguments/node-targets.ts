@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import { memberNotFound } from '../../client/administration/member-records.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { type HostPort, parseEndpoint } from '../../shared/host-port.ts';
 

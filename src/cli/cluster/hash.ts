@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
   addConnectionOptions,

@@ -12,7 +12,7 @@ import {
   quorumRecord,
   quorumText,
 } from '../../client/administration/quorum.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { electionTimeouts, scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';

@@ -3,12 +3,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Command, Option } from 'commander';
 import { memberRecords } from '../../client/administration/member-records.ts';
 import { canVote } from '../../client/administration/quorum.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import {
   type ResolvedSecurity,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
 import {

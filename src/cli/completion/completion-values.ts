@@ -1,6 +1,6 @@
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { readContexts } from '../../client/contexts/context-file.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
 import { isPlainWord } from '../../shared/shell-word.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { underPrefix } from '../arguments/key-argument.ts';

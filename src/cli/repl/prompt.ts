@@ -1,6 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
-import type { CallLimits } from '../../client/routing/call-limits.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { withClient } from '../arguments/connection-options.ts';

@@ -1,7 +1,7 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { gossipService } from '../../api/services.ts';
+import type { CallLimits } from '../connection/call-limits.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import type { CallLimits } from '../routing/call-limits.ts';
 import type { NodeCalls } from './node-calls.ts';
 
 export type KeyOperation = 'list' | 'install' | 'use' | 'remove';

@@ -3,13 +3,13 @@ import type { Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
 import { checkedOptions } from '../check-arguments.ts';
+import { type CallLimits, streamTimeoutMs, whileProgressing } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { errorForCaller, errorOfCall } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
-import { type CallLimits, streamTimeoutMs, whileProgressing } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 /** What operators call: one particular node with the option `at`, else the server that answers best. */

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
-import type { CallLimits } from '../routing/call-limits.ts';
+import type { CallLimits } from './call-limits.ts';
 import { ClusterPin } from './cluster-pin.ts';
 import { Connection, type Wait } from './connection.ts';
 import type { ClientSecurity } from './credentials.ts';

@@ -5,7 +5,7 @@ import { keysService, type Method } from '../../api/services.ts';
 import { isAnswerOfMokv } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort } from '../../shared/host-port.ts';
-import { type CallLimits, pause } from '../routing/call-limits.ts';
+import { type CallLimits, pause } from './call-limits.ts';
 import { type FailedCall, malformedAnswer } from './call-status.ts';
 import type { ClusterPin } from './cluster-pin.ts';
 import { connectionFailure } from './connection-failure.ts';

@@ -2,7 +2,7 @@ import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'nod
 import { frameOf, MessageSplitter } from '../../api/message-frame.ts';
 import type { Method } from '../../api/services.ts';
 import { messageOf } from '../../shared/errors.ts';
-import type { CallLimits } from '../routing/call-limits.ts';
+import type { CallLimits } from './call-limits.ts';
 import {
   cancelledCall,
   FailedCall,

@@ -3,9 +3,9 @@ import { keysService } from '../../api/services.ts';
 import { knownFields, mustBe } from '../../shared/check-fields.ts';
 import { afterWrites } from '../../shared/leader-errors.ts';
 import { bytesOf, checkKey, isDuration, wireNumber } from '../check-arguments.ts';
+import { streamTimeoutMs, whileProgressing, withOneDeadline } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import { streamTimeoutMs, whileProgressing, withOneDeadline } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {

@@ -4,6 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { escapePattern } from '../../shared/key-pattern.ts';
 import type { serialQueue } from '../../shared/serial-queue.ts';
 import { bytesOf, checkedOptions, checkedRange, checkKey } from '../check-arguments.ts';
+import { withOneDeadline } from '../connection/call-limits.ts';
 import type {
   Bytes,
   CallOptions,
@@ -15,7 +16,6 @@ import type {
   SetOptions,
   SetResult,
 } from '../kv-api.ts';
-import { withOneDeadline } from '../routing/call-limits.ts';
 import { FollowedMap, type FollowOptions } from './followed-map.ts';
 import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';

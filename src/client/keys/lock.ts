@@ -2,9 +2,9 @@ import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
+import { deadlineOf } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import { deadlineOf } from '../routing/call-limits.ts';
 import { Contact } from './watch-search.ts';
 
 const limits = {

@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
+import { deadlineOf } from '../connection/call-limits.ts';
 import type { RequestId, RequestOptions } from '../kv-api.ts';
 import { writeHint } from '../routing/call-errors.ts';
-import { deadlineOf } from '../routing/call-limits.ts';
 import type { QueuedJob } from './key-queue.ts';
 import { withRequestId } from './kv-messages.ts';
 import type { SentWrite, Writes } from './writes.ts';

@@ -3,6 +3,7 @@ import { keysService } from '../../api/services.ts';
 import { mayBeInexact } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { wireNumber } from '../check-arguments.ts';
+import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type {
   KeyRange,
@@ -14,7 +15,6 @@ import type {
 } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { readKind } from '../routing/call-kinds.ts';
-import type { CallLimits } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { entriesOf, nameOf, rangeRequest } from './kv-messages.ts';
 import { rangeMessages } from './match-range.ts';

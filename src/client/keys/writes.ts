@@ -1,11 +1,11 @@
 import type { api } from '../../api/gen/messages.js';
 import { keysService, type Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId, WriteOptions } from '../kv-api.ts';
 import { errorOfCall, isVerdict, readErrorOf, writeErrorOf } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import type { CallLimits } from '../routing/call-limits.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { RequestIds } from './request-ids.ts';
 

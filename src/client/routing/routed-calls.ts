@@ -2,6 +2,13 @@ import { setMaxListeners } from 'node:events';
 import type { Method } from '../../api/services.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import {
+  type CallLimits,
+  deadlineOf,
+  pause,
+  streamTimeoutMs,
+  whileProgressing,
+} from '../connection/call-limits.ts';
 import { isOfOtherCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool } from '../connection/connection-pool.ts';
@@ -15,13 +22,6 @@ import {
   lateBefore,
 } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
-import {
-  type CallLimits,
-  deadlineOf,
-  pause,
-  streamTimeoutMs,
-  whileProgressing,
-} from './call-limits.ts';
 import { type ClientState, StateReport } from './client-state.ts';
 import { leaderNamedBy, Route, type Step } from './route.ts';
 import { ServerDiscovery } from './server-discovery.ts';

@@ -1,7 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import type { AccessClient } from '../../../client/administration/access-client.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';

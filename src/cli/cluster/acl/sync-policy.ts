@@ -1,7 +1,7 @@
 import { agreementOf } from '../../../client/administration/agreement.ts';
 import { memberNotFound } from '../../../client/administration/member-records.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
 import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';

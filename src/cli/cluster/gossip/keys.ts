@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';

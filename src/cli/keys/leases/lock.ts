@@ -1,7 +1,7 @@
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { HeldLock } from '../../../client/keys/lock.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { wordToPaste } from '../../../shared/shell-word.ts';

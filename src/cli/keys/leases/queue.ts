@@ -1,5 +1,5 @@
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
 import { durationOption } from '../../arguments/flags.ts';
 import { peek } from '../read-keys.ts';
 /** A lock and an election are both a queue: the keys under NAME/, each with the lease of one who waits. */

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../api/gen/messages.js';
 import { refusedFiles } from '../../../client/administration/certificates-in-force.ts';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
-import type { CallLimits } from '../../../client/routing/call-limits.ts';
+import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
 import { everyNode } from '../../arguments/node-targets.ts';
 import { callEach } from '../../cluster/call-nodes.ts';
