@@ -121,3 +121,8 @@ describe('a transaction', () => {
     expect(() => parseTransaction(document)).toThrowError(message);
   });
 });
+
+it('a range to delete has only the bounds that are given', () => {
+  const { failure } = parseTransaction({ else: [{ op: 'delete_range', from: 'a' }] });
+  expect(failure).toStrictEqual([{ type: 'deleteRange', range: { start: 'a' } }]);
+});

@@ -155,8 +155,14 @@ function operationOf(
     case 'delete':
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
-      const { prefix, from: start, to: end } = fields;
-      return { type: 'deleteRange', range: { prefix, start, end } };
+      const { prefix, from, to } = fields;
+      // The client refuses to delete a range with a bound that is there, but undefined.
+      const range = {
+        ...(prefix === undefined ? {} : { prefix }),
+        ...(from === undefined ? {} : { start: from }),
+        ...(to === undefined ? {} : { end: to }),
+      };
+      return { type: 'deleteRange', range };
     }
     case 'get':
     case 'touch':
