@@ -12,10 +12,7 @@ import {
   type OutputSchemas,
 } from '../command-context.ts';
 import { write } from '../output/output.ts';
-
-interface SchemaOptions {
-  readonly lines?: boolean;
-}
+import { schemaParts } from '../output/schema-parts.ts';
 
 export const command: Declaration = {
   sentence: 'Print the JSON Schema of what a command prints under -o json.',
@@ -32,16 +29,23 @@ export const command: Declaration = {
   action: printSchema,
 };
 
-async function printSchema(run: LocalRun<SchemaOptions>, words: readonly string[]): Promise<void> {
-  const { lines } = run.options;
-  const { stdout } = run;
+async function printSchema(
+  run: LocalRun<{ readonly lines?: boolean }>,
+  words: string[],
+): Promise<void> {
+  const { stdout, options } = run;
   if (words.length === 0) {
     await write(stdout, (await commandsWithSchema(run)).map((path) => `${path}\n`).join(''));
     return;
   }
   const found = await findSchema(run, words);
   if (found === undefined || found.path !== words.join(' ')) throw await noSchema(run, words);
-  const document = await jsonSchemaOf(found, lines ? 'ndjson' : 'json');
+  const format = options.lines ? 'ndjson' : 'json';
+  // As the schema of an input it allows further fields, which later versions may add.
+  const schema = schemaParts.z.toJSONSchema(found.schema[format] ?? found.schema.json, {
+    io: 'input',
+  });
+  const document = { title: `mokv ${found.path} -o ${format}`, ...schema };
   await write(stdout, `${JSON.stringify(document, null, 2)}\n`);
 }
 
@@ -82,7 +86,6 @@ export async function findSchema(
 
 /** Returns the schemas of a command and its subcommands. */
 async function schemasOf({ name, load }: CommandEntry): Promise<OutputSchemas> {
-  const { schemaParts } = await import('../output/schema-parts.ts');
   const { command, schemas } = await load();
   const below = (path: string, one: Declaration | GroupDeclaration): [string, OutputSchema][] => {
     if ('subcommands' in one)
@@ -93,17 +96,4 @@ async function schemasOf({ name, load }: CommandEntry): Promise<OutputSchemas> {
     return schema ? [[path, 'json' in schema ? schema : { json: schema }]] : [];
   };
   return command ? Object.fromEntries(below(name, command)) : (schemas?.(schemaParts) ?? {});
-}
-
-/** Converts a schema to JSON Schema. It allows further fields, because later versions may add some. */
-async function jsonSchemaOf(
-  { path, schema: { json, ndjson = json } }: NamedSchema,
-  format: 'json' | 'ndjson',
-): Promise<object> {
-  const { schemaParts } = await import('../output/schema-parts.ts');
-  const schema = format === 'json' ? json : ndjson;
-  return {
-    title: `mokv ${path} -o ${format}`,
-    ...schemaParts.z.toJSONSchema(schema, { io: 'input' }),
-  };
 }

@@ -33,7 +33,10 @@ interface Position {
   readonly isLiteral: boolean;
 }
 
-async function positionAfter(context: CommandContext, words: readonly string[]): Promise<Position> {
+export async function positionAfter(
+  context: CommandContext,
+  words: readonly string[],
+): Promise<Position> {
   let position: Position = {
     command: rootCommand(context),
     argumentCount: 0,

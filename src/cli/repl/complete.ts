@@ -33,7 +33,7 @@ export async function completeLine(
   const current = isOnWord ? last.value : '';
   const found = await within(waitMs, candidatesFor(context, withoutRepeat(before), current));
   return {
-    candidates: found.filter((word) => word.startsWith(current)).map(quoteCandidate),
+    candidates: (found ?? []).filter((word) => word.startsWith(current)).map(quoteCandidate),
     typed: isOnWord ? line.slice(last.start) : '',
   };
 }
@@ -119,17 +119,11 @@ async function commandCandidates(
   return candidates.map(({ word }) => word);
 }
 
-async function within(
-  waitMs: number,
-  found: Promise<readonly string[]>,
-): Promise<readonly string[]> {
-  const late = Promise.withResolvers<readonly string[]>();
-  const timer = setTimeout(() => late.resolve([]), waitMs);
-  try {
-    return await Promise.race([found, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+/** Resolves with undefined when the time is over. The work goes on. */
+export function within<Value>(waitMs: number, work: Promise<Value>): Promise<Value | undefined> {
+  const late = Promise.withResolvers<undefined>();
+  const timer = setTimeout(late.resolve, waitMs, undefined);
+  return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
 }
 
 /** The words that may follow in a setting: the rest of its name, or its values. */

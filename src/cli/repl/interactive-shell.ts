@@ -3,7 +3,7 @@ import type { ChalkInstance } from 'chalk';
 import { bracketedPaste, PastedText } from '../../terminal/paste.ts';
 import { splitTyped } from '../../terminal/shell-words.ts';
 import type { OutputStream } from '../command-context.ts';
-import { completeLine } from './complete.ts';
+import { completeLine, within } from './complete.ts';
 import { hintFor } from './hint.ts';
 import type { History } from './history.ts';
 import { runTyped } from './interpreter.ts';
@@ -76,7 +76,7 @@ export class InteractiveShell {
     const leave = (): void => this.#leave();
     signal.addEventListener('abort', leave, { once: true });
     this.#editor.history = history.entries;
-    await this.#firstAnswer();
+    await within(limits.firstAnswerMs, this.#watch.refresh());
     output.write(bracketedPaste.on);
     this.#prompt();
     await this.#over.promise;
@@ -129,13 +129,6 @@ export class InteractiveShell {
 
   clearScreen(): void {
     this.#editor.clearScreen();
-  }
-
-  async #firstAnswer(): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const timer = setTimeout(late.resolve, limits.firstAnswerMs);
-    await Promise.race([this.#watch.refresh(), late.promise]);
-    clearTimeout(timer);
   }
 
   #take(text: string): void {

@@ -19,12 +19,10 @@ export interface ShellRun {
 }
 
 /** Runs a shell until its commands or its user end it, and returns the exit code. */
-export async function runShell(
-  context: CommandContext,
-  { commands, continues, home }: ShellRun,
-): Promise<number> {
+export async function runShell(context: CommandContext, shell: ShellRun): Promise<number> {
   const { stdin, stdout, environment } = context;
-  if (commands !== undefined) return runScriptIn(context, [commands], { continues, home });
+  const { commands, home } = shell;
+  if (commands !== undefined) return runScriptIn(context, [commands], shell);
   if (stdin.isTTY && stdout.isTTY && environment.term !== 'dumb') {
     const { runInteractive } = await import('./run-interactive.ts');
     return runInteractive(context, home);
@@ -35,7 +33,7 @@ export async function runShell(
     'there is no value, and stdin holds the commands',
     'give it as in: set KEY VALUE or set KEY @file',
   );
-  return runScriptIn({ ...context, stdin: taken }, lines, { continues, home });
+  return runScriptIn({ ...context, stdin: taken }, lines, shell);
 }
 
 /** Ends at the signal, even if the other end of stdin neither writes nor closes it. */
@@ -58,7 +56,7 @@ async function* untilAborted(
 async function runScriptIn(
   context: CommandContext,
   chunks: ScriptText,
-  { continues, home }: { readonly continues: boolean; readonly home: HostPort | undefined },
+  { continues, home }: ShellRun,
 ): Promise<number> {
   const connection = await resolveConnection(context.environment, {});
   const session = new Session({ context, connection, home, isInteractive: false });

@@ -30,16 +30,8 @@ export const settingMeanings: Readonly<Record<SettingName, string>> = {
 const unsaved: readonly SettingName[] = ['readonly'];
 
 export function defaultSettings(): Settings {
-  const { mode, consistency, timing, hints, pager, readonly } = settingChoices;
-  return {
-    mode: mode[0],
-    consistency: consistency[0],
-    timing: timing[0],
-    'complete keys': settingChoices['complete keys'][0],
-    hints: hints[0],
-    pager: pager[0],
-    readonly: readonly[0],
-  };
+  const firsts = settingNames.map((name) => [name, settingChoices[name][0]]);
+  return Object.fromEntries(firsts);
 }
 
 /**

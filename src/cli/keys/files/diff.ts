@@ -8,7 +8,7 @@ import { ReportedExit } from '../../exit-codes.ts';
 import { printResult } from '../../output/output.ts';
 import { valueFields } from '../../output/value-output.ts';
 import { makePlan, type PlannedChange, type PlanOptions } from './apply-plan.ts';
-import { lineDifferences } from './line-differences.ts';
+import { lineDifferences, sharedStart } from './line-differences.ts';
 import { countsOf, planHelp, printPlan, summaryOf } from './plan-output.ts';
 
 export const command: Declaration = {
@@ -71,7 +71,7 @@ const limits = {
 function updateText(before: Buffer, after: Buffer): string {
   const both = `\t${shown(before)} -> ${shown(after)}`;
   if (!isUtf8(before) || !isUtf8(after)) {
-    return `${both}, from offset ${commonLength(before, after)} on`;
+    return `${both}, from offset ${sharedStart(before, after)} on`;
   }
   const [old, next] = [before.toString(), after.toString()];
   if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
@@ -86,19 +86,13 @@ function updateText(before: Buffer, after: Buffer): string {
 function narrowed(lines: string[]): string[] {
   const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
   if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
-  const head = commonLength(old, next);
-  const tail = commonLength(old.slice(head).reverse(), next.slice(head).reverse());
+  const head = sharedStart(old, next);
+  const tail = sharedStart(old.slice(head).reverse(), next.slice(head).reverse());
   const start = Math.max(head - limits.contextChars, 0);
   const cut = Math.max(tail - limits.contextChars, 0);
   const part = (line: string[]): string =>
     `${start > 0 ? '…' : ''}${line.slice(start, line.length - cut).join('')}${cut > 0 ? '…' : ''}`;
   return [`-${part(old)}`, `+${part(next)}`];
-}
-
-function commonLength<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length += 1;
-  return length;
 }
 
 /** The beginning of a value in quotes, or its size if it is not text. */

@@ -5,12 +5,8 @@
 export function lineDifferences(before: string, after: string): string[] {
   const a = linesOf(before);
   const b = linesOf(after);
-  let head = 0;
-  while (head < a.length && head < b.length && a[head] === b[head]) head += 1;
-  let tail = 0;
-  while (tail < a.length - head && tail < b.length - head && a.at(-1 - tail) === b.at(-1 - tail)) {
-    tail += 1;
-  }
+  const head = sharedStart(a, b);
+  const tail = sharedStart(a.slice(head).reverse(), b.slice(head).reverse());
   return changedLines(a.slice(head, a.length - tail), b.slice(head, b.length - tail));
 }
 
@@ -70,4 +66,11 @@ function removed(line: string): string {
 
 function added(line: string): string {
   return `+${line}`;
+}
+
+/** How many items both begin with. */
+export function sharedStart<Item>(a: ArrayLike<Item>, b: ArrayLike<Item>): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length += 1;
+  return length;
 }

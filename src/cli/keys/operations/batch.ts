@@ -54,7 +54,11 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
         const operation = operationIn(line);
         const call = { deadline: Date.now() + run.options.timeout, signal: run.signal };
         open.push(
-          printer.print(line, operation, callClient(client, operation, call).catch(asFailure)),
+          printer.print(
+            line.number,
+            operation,
+            callClient(client, operation, call).catch(asFailure),
+          ),
         );
         if (open.length >= limits.openMax) await open.shift();
       }
@@ -144,11 +148,7 @@ class ResultPrinter {
     this.#output = new BufferedOutput(run.stdout);
   }
 
-  print(
-    line: InputLine,
-    operation: SingleOperation,
-    result: Promise<OperationResult>,
-  ): Promise<void> {
+  print(line: number, operation: SingleOperation, result: Promise<OperationResult>): Promise<void> {
     this.#open += 1;
     this.#printed = this.#printed.then(async () =>
       this.#printResult(line, operation, await result),
@@ -164,7 +164,7 @@ class ResultPrinter {
   }
 
   async #printResult(
-    { number }: InputLine,
+    number: number,
     operation: SingleOperation,
     result: OperationResult,
   ): Promise<void> {

@@ -95,19 +95,12 @@ export type SingleOperation = Exclude<Operation, { readonly type: 'deleteRange' 
 /** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
 export function parseOperation(document: unknown): SingleOperation {
   const fields = parsed(alone, document);
-  switch (fields.op) {
-    case 'set': {
-      const conditions = conditionFields(fields);
-      // What only creates a key cannot empty one.
-      const isCreation = fields.if_absent === true || fields.if_rev === 0;
-      return { ...setOf(fields, isCreation), ...conditions };
-    }
-    case 'delete':
-      return { type: 'delete', key: fields.key, ...conditionFields(fields) };
-    case 'get':
-    case 'touch':
-      return simpleOf(fields);
-  }
+  if (fields.op === 'get' || fields.op === 'touch') return simpleOf(fields);
+  const conditions = conditionFields(fields);
+  if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
+  // What only creates a key cannot empty one.
+  const isCreation = fields.if_absent === true || fields.if_rev === 0;
+  return { ...setOf(fields, isCreation), ...conditions };
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
