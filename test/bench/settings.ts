@@ -61,8 +61,17 @@ export function settingsOf(args: readonly string[]): BenchSettings | undefined {
   const { values } = parseArgs({
     args: [...args],
     options: {
-      ...{ only: text, 'in-flight': text, nodes: text, security: text, systems: text },
-      ...{ rounds: text, quick: flag, program: text, profile: flag, out: text, help: flag },
+      only: text,
+      'in-flight': text,
+      nodes: text,
+      security: text,
+      systems: text,
+      rounds: text,
+      quick: flag,
+      program: text,
+      profile: flag,
+      out: text,
+      help: flag,
     },
   });
   if (values.help) return undefined;

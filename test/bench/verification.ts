@@ -48,8 +48,12 @@ const meta = snapshotMeta(store.appliedIndex, 1);
 await saveSnapshot(storage, meta, encodeSnapshot(store.state()));
 const log = new CapturedLog();
 const scrub = new FileScrub({
-  ...{ everyMs: 3_600_000, storage, log, alarms: new Alarms(log, new Journal(Date.now)) },
-  ...{ takeSnapshot: async () => meta.index, remedy: () => '' },
+  everyMs: 3_600_000,
+  storage,
+  log,
+  alarms: new Alarms(log, new Journal(Date.now)),
+  takeSnapshot: async () => meta.index,
+  remedy: () => '',
 });
 // The pauses of the scrub keep no process alive.
 const alive = setInterval(() => {}, 1000);

@@ -15,7 +15,7 @@ export interface LoadPlan {
   /** Keys are drawn from so many. */
   readonly keys: number;
   readonly valueBytes: number;
-  /** The keys are taken in their order, and the load ends behind the last. */
+  /** The keys are taken in their order, and the load ends after the last. */
   readonly isEveryKeyOnce?: boolean;
   /** Of a caller, before each call. */
   readonly pauseMs?: number;

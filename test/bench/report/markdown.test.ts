@@ -3,7 +3,7 @@ import type { CellResult, Results, Summary } from '../measure/results.ts';
 import { markdownOf } from './markdown.ts';
 
 describe('the report', () => {
-  it('says of each aim whether it is reached', () => {
+  it('compares mokv with etcd, and a command with bare Node', () => {
     const lines = linesOf({
       cells: [
         cell(1, { mokv: summary(3000, 2), etcd: summary(1000, 4) }),
@@ -14,12 +14,12 @@ describe('the report', () => {
         { command: 'mokv get', medianMs: 100, cpuMs: 90 },
       ],
     });
-    expect(lines).toContain('| Set, 3 nodes, plain | 3.00 (2) | **2.00 (2) missed** |');
-    expect(lines).toContain('| Set, 3 nodes, plain | 0.50 | **1.25 missed** |');
-    expect(lines).toContain('| `mokv get` | 100 | 90 | **2.50 (2.2) missed** |');
+    expect(lines).toContain('| Set, 3 nodes, plain | 3.00 | 2.00 |');
+    expect(lines).toContain('| Set, 3 nodes, plain | 0.50 | 1.25 |');
+    expect(lines).toContain('| `mokv get` | 100 | 90 | 2.50 |');
   });
 
-  it('counts no aim as reached where operations failed or a system is missing', () => {
+  it('says where operations failed or a system is missing', () => {
     const lines = linesOf({
       cells: [
         cell(1, { mokv: { ...summary(3000, 2), failures: 7 }, etcd: summary(1000, 4) }),
@@ -27,7 +27,7 @@ describe('the report', () => {
       ],
       remarks: ['etcd dropped out'],
     });
-    expect(lines).toContain('| Set, 3 nodes, plain | **3.00 (2) missed** | not measured |');
+    expect(lines).toContain('| Set, 3 nodes, plain | 3.00, with failures | not measured |');
     expect(lines).toContain(
       '| Set, 3 nodes, plain | 16 | 3,000 (2.0) |  | 9,000 (1.0) |  | 20 / - / 20 | 1.5 / - / 1.5 |',
     );
@@ -56,7 +56,6 @@ function cell(inFlight: number, systems: CellResult['systems']): CellResult {
     security: 'plain',
     valueBytes: 128,
     inFlight,
-    aim: 2,
     systems,
   };
 }

@@ -1,7 +1,6 @@
 import type { SystemName } from '../load/plan.ts';
-import { commandAim } from '../measure/cells.ts';
 import type { CellResult, CommandResult, Results, Summary } from '../measure/results.ts';
-import { countText, table, titleOf, verdict } from './words.ts';
+import { countText, table, titleOf } from './words.ts';
 
 const compared = ['mokv', 'etcd', 'NATS', 'Redis'] as const;
 
@@ -13,7 +12,7 @@ export function markdownOf(results: Results): string {
     `${machine}. All nodes and the client share these cores and one disk. Keys have 23 B, and values 128 B where no ` +
       `size is named. Medians of ${rounds} rounds of ${measuredMs / 1000} s in which the systems took turns.`,
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
-    ...aimSections(cells),
+    ...ratioSection(cells),
     ...floorSection(cells),
     ...commandSection(commands),
     ...loadSection(cells),
@@ -24,33 +23,29 @@ export function markdownOf(results: Results): string {
   return `${sections.join('\n\n')}\n`;
 }
 
-function aimSections(all: readonly CellResult[]): string[] {
-  const cells = all.filter(({ aim }) => aim !== undefined);
+function ratioSection(cells: readonly CellResult[]): string[] {
   if (cells.length === 0) return [];
   const columns = [...new Set(cells.map(({ inFlight }) => inFlight))].sort((a, b) => a - b);
-  const tableOf = (text: (mokv: Summary, etcd: Summary, aim: number) => string): string => {
+  const tableOf = (figure: 'operationsPerSecond' | 'p99Ms'): string => {
     const rows = [...Map.groupBy(cells, titleOf)].map(([title, row]) => [
       title,
       ...columns.map((column) => {
         const cell = row.find(({ inFlight }) => inFlight === column);
-        if (cell?.aim === undefined) return '';
+        if (cell === undefined) return '';
         const { mokv, etcd } = cell.systems;
-        return mokv && etcd ? text(mokv, etcd, cell.aim) : 'not measured';
+        if (mokv === undefined || etcd === undefined) return 'not measured';
+        const ratio = (mokv[figure] / etcd[figure]).toFixed(2);
+        return mokv.failures + etcd.failures === 0 ? ratio : `${ratio}, with failures`;
       }),
     ]);
     return table(['in flight', ...columns.map(String)], rows);
   };
   return [
-    '## Aims',
-    "mokv's rate as a multiple of etcd's, with the aim in brackets. Gets are linearizable.",
-    tableOf((mokv, etcd, aim) => {
-      const ratio = mokv.operationsPerSecond / etcd.operationsPerSecond;
-      return verdict(`${ratio.toFixed(2)} (${aim})`, ratio >= aim && mokv.failures === 0);
-    }),
-    "mokv's p99 as a multiple of etcd's. The aim is at most 1.",
-    tableOf((mokv, etcd) =>
-      verdict((mokv.p99Ms / etcd.p99Ms).toFixed(2), mokv.p99Ms <= etcd.p99Ms),
-    ),
+    '## Beside etcd',
+    "mokv's rate as a multiple of etcd's, so above 1 mokv is faster. Gets are linearizable.",
+    tableOf('operationsPerSecond'),
+    "mokv's p99 as a multiple of etcd's, so below 1 mokv is faster.",
+    tableOf('p99Ms'),
   ];
 }
 
@@ -73,14 +68,13 @@ function floorSection(cells: readonly CellResult[]): string[] {
 function commandSection(commands: readonly CommandResult[]): string[] {
   const [node] = commands;
   if (node === undefined) return [];
-  const rows = commands.map(({ command, medianMs, cpuMs }) => {
-    const ratio = medianMs / node.medianMs;
-    const text = ratio.toFixed(2);
-    const judged =
-      command === 'mokv get' ? verdict(`${text} (${commandAim})`, ratio <= commandAim) : text;
-    return [`\`${command}\``, countText(medianMs), countText(cpuMs), judged];
-  });
-  const header = ['command', 'ms', 'CPU ms', `to \`${node.command}\` (aim)`];
+  const rows = commands.map(({ command, medianMs, cpuMs }) => [
+    `\`${command}\``,
+    countText(medianMs),
+    countText(cpuMs),
+    (medianMs / node.medianMs).toFixed(2),
+  ]);
+  const header = ['command', 'ms', 'CPU ms', `to \`${node.command}\``];
   return [
     '## A command, from its start to its end, with TLS',
     '`CALL` is one bare call to mokv with `node:http2`.',
@@ -92,9 +86,12 @@ function loadSection(cells: readonly CellResult[]): string[] {
   if (cells.length === 0) return [];
   const names = compared.filter((name) => cells.some(({ systems }) => name in systems));
   const rows = cells.map((cell) => [
-    ...[titleOf(cell), `${cell.inFlight}`, ...names.map((name) => rateText(cell.systems[name]))],
+    titleOf(cell),
+    `${cell.inFlight}`,
+    ...names.map((name) => rateText(cell.systems[name])),
     ratioRange(cell),
-    ...[cpuText(cell, names, 'server'), cpuText(cell, names, 'client')],
+    cpuText(cell, names, 'server'),
+    cpuText(cell, names, 'client'),
   ]);
   return [
     '## All loads',

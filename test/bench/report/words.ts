@@ -21,8 +21,3 @@ export function table(
   const lines = [header, header.map((_, at) => (at < textColumns ? '---' : '--:')), ...rows];
   return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
-
-/** What was measured, and in bold whether that misses the aim. */
-export function verdict(measured: string, isReached: boolean): string {
-  return isReached ? measured : `**${measured} missed**`;
-}

@@ -20,7 +20,7 @@ import {
 
 const call = { timeoutMs: 600_000 } as const;
 const callers = 512;
-/** The time that is allowed for writing what is to expire, and what is left free behind it. */
+/** The time that is allowed for writing what is to expire, and what is left free after it. */
 const writingMsPerKey = 0.1;
 const marginMs = 1500;
 const value = Buffer.alloc(valueBytes, 'v');

@@ -1,11 +1,8 @@
 import { longMs } from '../load/meter.ts';
 import type { Results } from '../measure/results.ts';
-import { countText, table, verdict } from '../report/words.ts';
+import { countText, table } from '../report/words.ts';
 import type { Row } from './measure-steadiness.ts';
 import { type Store, titles, valueBytes } from './operation.ts';
-
-/** Of mokv. Those of memory and of the restart are for a million keys. */
-const aims = { longestMs: 50, bytesPerKey: 450, restartSeconds: 5, keys: 1_000_000 } as const;
 
 export interface Steadiness extends Pick<Store, 'keys'> {
   readonly machine: string;
@@ -27,7 +24,7 @@ export function markdownOf(results: Steadiness): string {
     `${machine}. Keys of 23 B, values of ${valueBytes} B, TLS.`,
     systems.map(({ name, description }) => `- **${name}**: ${description}`).join('\n'),
     'While one client does the operation, another one sets and gets a key at the leader, one call at a time. ' +
-      `Its waits count until the nodes are quiet again. The aim is no wait above ${aims.longestMs} ms. ` +
+      'Its waits count until the nodes are quiet again. ' +
       `"Without disk" is the longest wait without the time in which the disk held a bare writer beside the nodes for ${longMs} ms or more. ` +
       'The longest turn is that of the event loop of any node. While the cores are busy, it includes waiting for one. ' +
       'CPU is that of one node, memory that of the largest one afterwards.',
@@ -48,7 +45,7 @@ export function markdownOf(results: Steadiness): string {
       2,
     ),
     table(
-      ['figure', 'system', 'aim', 'measured'],
+      ['figure', 'system', 'measured'],
       byOperation.flatMap((row) => figureCells(row, results)),
       2,
     ),
@@ -59,10 +56,11 @@ export function markdownOf(results: Steadiness): string {
 
 export function waitCells(row: Row, { keys }: Pick<Store, 'keys'>): string[] {
   const { operation, system, waits, longestTurnMs, busy, seconds, cpuSeconds, residentBytes } = row;
-  const isReached = (waits?.longest ?? 0) <= aims.longestMs && row.remarks.length === 0;
   return [
-    ...[titles[operation]({ ...row, keys }), system, waits?.p99.toFixed(1) ?? ''],
-    waits === undefined ? '' : verdict(countText(waits.longest), system !== 'mokv' || isReached),
+    titles[operation]({ ...row, keys }),
+    system,
+    waits?.p99.toFixed(1) ?? '',
+    waits === undefined ? '' : countText(waits.longest),
     row.longestWithoutDiskMs === undefined ? '' : countText(row.longestWithoutDiskMs),
     ...[longestTurnMs, busy && 100 * busy].map((figure) => figure?.toFixed(0) ?? ''),
     ...[seconds, cpuSeconds].map((time) => time?.toFixed(1) ?? ''),
@@ -72,22 +70,18 @@ export function waitCells(row: Row, { keys }: Pick<Store, 'keys'>): string[] {
 
 function figureCells(row: Row, { keys, nodes }: Steadiness): string[][] {
   const { operation, system, seconds, cpuSeconds, residentBytes } = row;
-  const cells = (figure: string, measured: number | undefined, digits: number, most?: number) => {
-    if (measured === undefined) return [];
-    const aim = system === 'mokv' && keys === aims.keys ? most : undefined;
-    const isReached = aim === undefined || measured <= aim;
-    return [[figure, system, `${aim ?? ''}`, verdict(measured.toFixed(digits), isReached)]];
-  };
+  const cells = (figure: string, measured: number | undefined, digits: number) =>
+    measured === undefined ? [] : [[figure, system, measured.toFixed(digits)]];
   const perKey = residentBytes && residentBytes / keys;
   const memory = (after: string) =>
-    cells(`bytes of the whole process for a key, after the ${after}`, perKey, 0, aims.bytesPerKey);
+    cells(`bytes of the whole process for a key, after the ${after}`, perKey, 0);
   if (operation === 'idle') return memory('import');
   if (operation !== 'restart') return [];
   const restart = nodes === 1 ? 'restart' : `restart of ${nodes} nodes at once`;
   const alone = 'restart of a follower, seconds until it answers a linearizable read';
   return [
-    ...cells(alone, row.followerSeconds, 1, aims.restartSeconds),
-    ...cells(`${restart}, seconds until a linearizable read`, seconds, 1, aims.restartSeconds),
+    ...cells(alone, row.followerSeconds, 1),
+    ...cells(`${restart}, seconds until a linearizable read`, seconds, 1),
     ...cells('restart, CPU seconds of a node', cpuSeconds, 1),
     ...memory('restart'),
   ];

@@ -40,7 +40,8 @@ async function startNats({ nodes, directory }: SystemRequest, program: string): 
   for (const [at, port] of ports.entries()) {
     const cluster = { name: 'bench', listen: `127.0.0.1:${routePorts[at]}`, routes };
     const configuration = {
-      ...{ server_name: `${port}`, listen: `127.0.0.1:${port}` },
+      server_name: `${port}`,
+      listen: `127.0.0.1:${port}`,
       jetstream: { store_dir: join(directory, `${port}`), sync_interval: 'always' },
       ...(nodes > 1 ? { cluster } : {}),
     };
@@ -64,9 +65,15 @@ async function startNats({ nodes, directory }: SystemRequest, program: string): 
 /** The stream that the clients of NATS make for a bucket with their defaults. */
 function bucketOf(replicas: number): object {
   return {
-    ...{ name: natsBucket.name, subjects: [`${natsBucket.subjectPrefix}>`] },
-    ...{ storage: 'file', num_replicas: replicas, max_msgs_per_subject: 1, discard: 'new' },
-    ...{ allow_rollup_hdrs: true, deny_delete: true, allow_direct: true },
+    name: natsBucket.name,
+    subjects: [`${natsBucket.subjectPrefix}>`],
+    storage: 'file',
+    num_replicas: replicas,
+    max_msgs_per_subject: 1,
+    discard: 'new',
+    allow_rollup_hdrs: true,
+    deny_delete: true,
+    allow_direct: true,
   };
 }
 

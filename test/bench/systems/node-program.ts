@@ -6,7 +6,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 const stopMs = 15_000;
 
 const running = new Set<ChildProcess>();
-// However a run ends, it leaves no server behind.
+// However a run ends, it leaves no server running.
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });

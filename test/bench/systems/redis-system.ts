@@ -23,7 +23,7 @@ export async function redisContender(): Promise<Contender> {
     name: 'Redis',
     description:
       `${version}, with \`appendfsync always\`. Three nodes are a primary and two replicas, and a set counts when ` +
-      '`WAITAOF 1 1`, behind a `WAIT`, says that two of them have synced it; sets that leave together share one. ' +
+      '`WAITAOF 1 1`, after a `WAIT`, says that two of them have synced it; sets that leave together share one. ' +
       'There is no consensus: nothing elects a new primary, and reads see sets that no replica has yet.',
     start: startRedis,
   };
