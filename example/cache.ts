@@ -1,4 +1,4 @@
-// What takes long to find out is kept for a minute, for all processes:  node example/cache.ts
+// Caches a slow result for a minute, for all processes:  node example/cache.ts
 import { connect } from 'mokv';
 
 await using kv = await connect();

@@ -1,4 +1,4 @@
-// So many requests of a user in a minute, whichever process they come to:  node example/rate-limit.ts
+// Limits the requests of a user in a minute, across all processes:  node example/rate-limit.ts
 import { connect } from 'mokv';
 
 const limit = 3;

@@ -101,11 +101,11 @@ function shapeOf({ column, first, text }: Run, row: number): string {
     );
     return `<path d="M${x} ${y + cell.height}${steps.join('')}V${y + cell.height}z" fill="${color}" shape-rendering="crispEdges"/>`;
   }
-  const behind = first.isInverse()
+  const backdrop = first.isInverse()
     ? `<rect x="${x}" y="${y}" width="${width}" height="${cell.height}" fill="${color}" shape-rendering="crispEdges"/>`
     : '';
-  if (text.trim() === '') return behind;
+  if (text.trim() === '') return backdrop;
   const escaped = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
   const style = `fill="${first.isInverse() ? background : color}"${first.isBold() ? ' font-weight="bold"' : ''}${faint}`;
-  return `${behind}<text x="${x}" y="${y + cell.baseline}" textLength="${width}" ${style}>${escaped}</text>`;
+  return `${backdrop}<text x="${x}" y="${y + cell.baseline}" textLength="${width}" ${style}>${escaped}</text>`;
 }

@@ -9,7 +9,7 @@ export const libraries = {
   'grpc-js': 'src/grpc-js/index.ts',
 } as const;
 
-/** Half as much code as all of the client, and only for those who have a file of contexts. */
+/** The parser of contexts is loaded only for those who have such a file, because it is half as large as the client. */
 const contexts = { name: 'client-contexts', source: 'src/client/contexts/parse-contexts.ts' };
 
 /**
@@ -32,7 +32,7 @@ async function bundleLibrary(
   const bundle = await rolldown({
     input: source,
     platform: 'node',
-    // What it registers has to be known to the copy that the program uses.
+    // mokv/grpc-js must register its target with the copy of grpc-js that the program uses.
     external: ['@grpc/grpc-js'],
     transform,
     plugins: [withoutUnused, usedMessages(source), contextsBeside(extension)],

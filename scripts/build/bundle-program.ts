@@ -39,7 +39,7 @@ export async function bundleProgram(): Promise<OutputChunk[]> {
 
 const input = {
   platform: 'node',
-  // A native module, which it looks for beside its own code, where npm put it; and the library, as this package has it.
+  // classic-level looks for its native module beside its own code. The client library is a file of this package.
   external: ['classic-level', 'mokv'],
   transform,
 } satisfies InputOptions;

@@ -7,14 +7,14 @@ import { libraries } from './bundle-libraries.ts';
 const directory = './dist/declarations';
 
 /**
- * One file of declarations for each entry, which needs nothing but Node's own types, and a copy for
- * CommonJS: what a .d.ts says is of an ES module.
+ * Writes one file of declarations for each entry, which needs only Node's own types. CommonJS gets a copy, because a
+ * .d.ts here describes an ES module.
  */
 export async function declareTypes(): Promise<void> {
   const entries = { ...libraries, node: 'src/node/embed.ts' };
   emitDeclarations(Object.values(entries));
   for (const file of globSync(`${directory}/client/**/*.d.ts`)) {
-    // Clients come from connect(). What makes them would bring along the types of everything inside.
+    // Clients come from connect(). Their constructors would bring along the types of everything inside.
     const code = readFileSync(file, 'utf8');
     writeFileSync(
       file,
@@ -36,7 +36,7 @@ export async function declareTypes(): Promise<void> {
   rmSync(directory, { recursive: true });
 }
 
-/** The generated messages have theirs already. */
+/** The generated messages have their declarations already. */
 function emitDeclarations(sources: readonly string[]): void {
   const config = 'dist/tsconfig.types.json';
   const compilerOptions = {
@@ -58,7 +58,7 @@ function emitDeclarations(sources: readonly string[]): void {
   copyFileSync('src/api/gen/messages.d.ts', `${directory}/api/gen/messages.d.ts`);
 }
 
-/** What it takes to make, write and read a message. */
+/** Matches the functions that create, encode and decode a message. */
 const codecs = /^ *\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n *(?:constructor|public static)\b.*\n/gm;
 /** A message or an enumeration in its namespace, with the line of comment before it. */
 const shape = /^( +)\/\*\* .* \*\/\n\1(?:interface|enum) (\w+) \{\n[\s\S]*?^\1\}\n/gm;

@@ -42,7 +42,7 @@ export function joinLicenses(texts: readonly string[]): string {
 /** The innermost package that a file belongs to. */
 const packageOf = /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//;
 
-/** Those whose code dist/ holds beside ours. */
+/** The packages whose code is bundled into dist/. */
 function bundledPackages(chunks: readonly OutputChunk[]): BundledPackage[] {
   const sources = chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => relative('.', id)));
   const directories = new Set(sources.flatMap((source) => packageOf.exec(source)?.[1] ?? []));
@@ -88,7 +88,7 @@ function writeBillOfMaterials(bundled: readonly BundledPackage[]): void {
 
 const checksumsFile = 'dist/SHA256SUMS';
 
-/** Of every other file of the package, for `sha256sum -c dist/SHA256SUMS` where it is installed. */
+/** Writes the checksums of all other files of the package, for `sha256sum -c dist/SHA256SUMS` where it is installed. */
 export function writeChecksums(): void {
   const paths = manifest()
     .files.flatMap((directory) => globSync(`${directory}/**/*`))

@@ -19,11 +19,11 @@ const messagesFile = /\/gen\/messages\.js$/;
 /** E.g. `api.GetRequest.encode`. */
 const codecName = /\b(?:api|mokv|google|grpc)(?:\.\w+)+\.(?:encode|decode)\b/g;
 
-/** In the generated code, with the comment that says of which message it is. */
+/** Matches a codec in the generated code, with the comment that names its message. */
 const codec =
   /^ *\/\*\*(?:(?!\*\/)[\s\S])*@memberof (\S+)\n(?:(?!\*\/)[\s\S])*\*\/\n( *)\w+\.(encode|decode|create) = function[\s\S]*?^\2\};\n/gm;
 
-/** All of one, with its enumerations. */
+/** Matches a whole message, with its enumerations. */
 const message =
   /^( *)\w+\.\w+ = \(function\(\) \{\n\n *\/\*\*\n *\* Properties of [\s\S]*?^\1\}\)\(\);\n/gm;
 
@@ -32,7 +32,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
     [...code.matchAll(codec)].map(([text, type, , name]) => [`${type}.${name}`, text]),
   );
   const used = new Set(asked);
-  // A set goes on to what is added to it meanwhile.
+  // The loop also visits the names that it adds to the set.
   for (const name of used) {
     for (const [inner] of codecs.get(name)?.matchAll(codecName) ?? []) used.add(inner);
   }
@@ -45,7 +45,7 @@ function withoutUnused(code: string, asked: readonly string[]): string {
     );
 }
 
-/** What is left of the code of this entry names them, or has them in a table of methods. */
+/** Finds the codecs that the bundled code of this entry names, directly or in a table of methods. */
 async function codecsOf(entry: string): Promise<string[]> {
   const bundle = await rolldown({
     input: entry,

@@ -51,7 +51,7 @@ export async function writeDebianPackage(
   return [name];
 }
 
-/** Debian asks for one in its own format. */
+/** Debian asks for a changelog in its own format. */
 function changelog(control: string): string {
   const [, maintainer] = /^Maintainer: (.*)/m.exec(control) ?? [];
   const date = new Date().toUTCString().replace('GMT', '+0000');

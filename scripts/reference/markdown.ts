@@ -32,7 +32,7 @@ const literal = new RegExp(
   'g',
 );
 
-/** Turns a help text, which is written for a terminal, into Markdown. */
+/** Turns help text, which is written for a terminal, into Markdown. */
 export function inline(text: string): string {
   return text.replaceAll(literal, (found) => code(found.replaceAll(/['`]/g, '')));
 }

@@ -99,15 +99,26 @@ const ofCall: ChecksOf<CallOptions> = {
 const ofList = { ...ofCall, consistency: isOneOf('linearizable', 'stale'), maxLagMs: isDuration };
 const ofRead: ChecksOf<ReadOptions> = { ...ofList, revision: orEndless(isWholeNumber) };
 const ofRange: ChecksOf<RangeOptions> = {
-  ...{ ...ofRead, limit: isLimit, reverse: isBoolean, keysOnly: isBoolean },
-  ...{ delimiter: isText, match: isText, ignoreCase: isBoolean },
-  ...{ softDelimiter: isText, valueContains: isText, valueBytesMax: isWholeNumber },
+  ...ofRead,
+  limit: isLimit,
+  reverse: isBoolean,
+  keysOnly: isBoolean,
+  delimiter: isText,
+  match: isText,
+  ignoreCase: isBoolean,
+  softDelimiter: isText,
+  valueContains: isText,
+  valueBytesMax: isWholeNumber,
 };
 const ofContact: ChecksOf<ContactListeners> = { onOutOfTouch: isFunction, onInTouch: isFunction };
 const ofWatch: ChecksOf<WatchOptions> = {
   ...ofContact,
-  ...{ signal: isSignal, fromRevision: isWholeNumber, initial: isBoolean },
-  ...{ keysOnly: isBoolean, previous: isBoolean, progressIntervalMs: isDuration },
+  signal: isSignal,
+  fromRevision: isWholeNumber,
+  initial: isBoolean,
+  keysOnly: isBoolean,
+  previous: isBoolean,
+  progressIntervalMs: isDuration,
 };
 const ofImport: ChecksOf<ImportOptions> = {
   ifAbsent: isBoolean,
@@ -119,7 +130,9 @@ const ofKeyWrite = { condition: isCondition, requestId: isRequestId };
 const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
 const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   ...ofDelete,
-  ...{ ttlMs: isDuration, keepTtl: isBoolean, leaseId: isWholeNumber },
+  ttlMs: isDuration,
+  keepTtl: isBoolean,
+  leaseId: isWholeNumber,
 };
 
 /** A call that ignored one of these would take all keys for those that match. */
@@ -130,13 +143,28 @@ const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId
 
 /** The names by which other libraries narrow a range. A delete that ignored one would take too many keys. */
 const narrowings = [
-  ...['limit', 'suffix', 'pattern', 'from', 'to', 'after', 'before', 'until', 'stop'],
-  ...['gt', 'gte', 'lt', 'lte', 'startKey', 'startAfter', 'endKey', 'rangeEnd'],
+  'limit',
+  'suffix',
+  'pattern',
+  'from',
+  'to',
+  'after',
+  'before',
+  'until',
+  'stop',
+  'gt',
+  'gte',
+  'lt',
+  'lte',
+  'startKey',
+  'startAfter',
+  'endKey',
+  'rangeEnd',
 ];
 
 interface Options {
   readonly known: Checks;
-  /** Other options are ignored, so that one object can serve several calls. These are not. */
+  /** The options that the method refuses. It ignores other unknown ones, so that one object can serve several calls. */
   readonly refused: readonly string[];
 }
 
@@ -178,7 +206,7 @@ const methods = {
 
 export type Method = keyof typeof methods;
 
-/** The options that the method has, checked. */
+/** Checks the options, and returns those that the method has. */
 export function checkedOptions<Given extends object>(method: Method, given: Given): Partial<Given> {
   const { known, refused } = methods[method];
   const options = knownFields('the options', given, known);
@@ -225,7 +253,12 @@ export function checkKey(key: unknown): void {
 export function bytesOf(value: string | Uint8Array): Uint8Array {
   const expected = isBytes(value);
   if (expected === undefined) return Buffer.from(value);
-  throw mustBe('the value', expected, value, 'json() of the client takes what JSON can say');
+  throw mustBe(
+    'the value',
+    expected,
+    value,
+    'json() of the client takes any value that JSON can hold',
+  );
 }
 
 const boundNames = ['prefix', 'start', 'end'] as const satisfies (keyof KeyRange)[];
@@ -250,7 +283,7 @@ export function checkedDeleteRange(given: KeyRange, beside: object): KeyRange {
       });
     }
   }
-  // What also stands beside the range is heeded or refused there.
+  // A field that also stands beside the range is checked there.
   const unheeded = restraints.filter((name) => !Reflect.get(beside, name));
   refuseFields('the range', given, [...unheeded, ...narrowings]);
   refuseFields('the options', beside, narrowings);

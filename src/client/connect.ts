@@ -77,11 +77,11 @@ const known: Readonly<Record<keyof (ClientOptions & Identity), Check>> = {
 };
 
 /**
- * A client of the cluster that has these servers, e.g. `mokv:///a:8400,b:8400`; one of them is enough. What is not
- * given comes from where the command line takes it: the variables MOKV_ENDPOINTS, MOKV_CERT and so on, then the context
- * in use, then 127.0.0.1:8400 and the certificates in ~/.mokv.
- * It dials nothing. Rejects with USAGE for a wrong address and for certificates beside `tls: false`,
- * with CONFIG or FILE_PERMISSION for a certificate that is missing or wrong.
+ * Creates a client of the cluster that has these servers, e.g. `mokv:///a:8400,b:8400`; one of them is enough. What is
+ * not given comes from where the command line takes it: the variables MOKV_ENDPOINTS, MOKV_CERT and so on, then the
+ * context in use, then 127.0.0.1:8400 and the certificates in ~/.mokv. The first call makes the connection. Rejects
+ * with USAGE for a wrong address and for certificates beside `tls: false`, with CONFIG or FILE_PERMISSION for a
+ * certificate that is missing or wrong.
  */
 export function connect(target: string, options: ConnectOptions): Promise<KvClient>;
 export function connect(target: string, options?: ContextOptions): Promise<KvClient>;

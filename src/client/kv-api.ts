@@ -2,20 +2,18 @@ import type { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/host-port.ts';
 import type { ClientState } from './routing/client-state.ts';
 
-/** The types of the client library's calls. Every revision is a number of the cluster's counter of changes. */
+/** The types of the client library's calls. A revision is the store's count of changes. */
 
 /** A value that a caller gives: a string is stored as UTF-8. Values that are read are always bytes. */
 export type Bytes = string | Uint8Array;
 
 /** How long one call may take, and how to end it early. */
 export interface CallOptions {
-  /** How long to wait, in milliseconds; by default 5 s (30 s for what streams in). */
+  /** How long to wait, in milliseconds; by default 5 s (30 s for streams). */
   readonly timeoutMs?: number | undefined;
-  /** The same as a point in time, in Unix milliseconds. */
+  /** When to stop waiting, in Unix milliseconds. With `timeoutMs` too, the earlier one counts. */
   readonly deadline?: number | undefined;
-  /**
-   * For calls that may take long: how many milliseconds may pass without any progress. It may stand beside a deadline.
-   */
+  /** How many milliseconds a long call may go without progress. A deadline applies as well. */
   readonly patienceMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -27,25 +25,33 @@ export interface ReadOptions extends CallOptions {
   readonly consistency?: Consistency | undefined;
   /** How many milliseconds the server of a stale read may lag behind. */
   readonly maxLagMs?: number | undefined;
-  /** Reads the store as it was at this revision; COMPACTED when no server that answers has it. */
+  /** Reads the store as it was at this revision. The call rejects with COMPACTED if the history no longer has it. */
   readonly revision?: number | undefined;
 }
 
 export interface Item {
   readonly key: string;
-  /** Only of a key that is not UTF-8, as etcd's API can write them. `key` has U+FFFD then, and does not name it. */
+  /**
+   * The bytes of a key that is not UTF-8, as etcd's API can write one. `key` then has U+FFFD, and cannot be used in
+   * calls.
+   */
   readonly rawKey?: Uint8Array;
   readonly value: Uint8Array;
   /** The size of the whole value, only when `valueBytesMax` has cut it. */
   readonly valueBytes?: number;
   readonly createRevision: number;
+  /** The revision of the last change of the key. */
   readonly modRevision: number;
+  /** 1 for a new key, and one more after each change. */
   readonly version: number;
-  /** Unix milliseconds by the clock of the cluster, which may differ from yours; undefined when the key does not expire. */
+  /**
+   * When the key expires, in Unix milliseconds by the clock of the cluster, which may differ from yours. Undefined if
+   * it does not expire.
+   */
   readonly expiresAtMs: number | undefined;
   /** The time to live that was left when the server answered; undefined when the key does not expire. */
   readonly remainingMs?: number | undefined;
-  /** 0 when the key has no lease. */
+  /** The lease with which the key expires, or 0. */
   readonly leaseId: number;
 }
 
@@ -78,8 +84,11 @@ export interface WriteOptions<Value = Uint8Array> extends RequestOptions {
 }
 
 export interface SetOptions<Value = Uint8Array> extends WriteOptions<Value> {
+  /** The key expires after so many milliseconds. */
   readonly ttlMs?: number | undefined;
+  /** Keeps the expiry and the lease of an existing key. */
   readonly keepTtl?: boolean | undefined;
+  /** The key expires with this lease. */
   readonly leaseId?: number | undefined;
   readonly returnPrevious?: boolean | undefined;
 }
@@ -106,22 +115,25 @@ export interface DeleteResult {
  */
 export interface KeyRange {
   readonly prefix?: string | undefined;
-  /** The first key. */
+  /** The range begins at this key. */
   readonly start?: string | undefined;
-  /** The end of the range; this key itself is not in it. */
+  /** The range ends before this key. */
   readonly end?: string | undefined;
 }
 
-/** @deprecated Use `KeyRange`. This type and the type parameter of the calls on ranges are kept for programs of 0.2.0. */
+/**
+ * @deprecated Use `KeyRange`. This type and the type parameter of the calls on ranges are kept for existing programs.
+ */
 export type Bounded<Range extends KeyRange> = Range;
 
 export interface MatchOptions extends ReadOptions {
   /**
-   * Only keys that match this pattern as a whole: `*` is any text, `?` one character, `[a-c]` one of these, `[^a-c]`
-   * any other, and a backslash takes the next character as it is. Limits, groups and counts are of the keys that match.
+   * Selects the keys that match this pattern as a whole: `*` is any text, `?` one character, `[a-c]` one of these,
+   * `[^a-c]` any other, and a backslash takes the next character as it is. Limits, groups and counts apply to the keys
+   * that match.
    */
   readonly match?: string | undefined;
-  /** Only keys whose value has this text, of at most 256 bytes. */
+  /** Selects the keys whose value contains this text, which has at most 256 bytes. */
   readonly valueContains?: string | undefined;
   /** Whether `match` and `valueContains` take letters in either case. */
   readonly ignoreCase?: boolean | undefined;
@@ -131,7 +143,7 @@ export interface RangeOptions extends MatchOptions {
   readonly limit?: number | undefined;
   readonly reverse?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
-  /** Keys that have this text after the prefix come as one group for each text up to it. */
+  /** Groups keys like folders: those that are equal up to the first delimiter after the prefix become one entry. */
   readonly delimiter?: string | undefined;
   /** A second delimiter, which makes no group of a single key. Older servers ignore it. */
   readonly softDelimiter?: string | undefined;
@@ -143,7 +155,7 @@ export type RangeEntry =
   | ({ readonly type: 'item' } & Item)
   | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
 
-/** One page. */
+/** One page of a range. */
 export interface RangeResult {
   readonly entries: readonly RangeEntry[];
   readonly revision: number;
@@ -159,7 +171,7 @@ export interface DeleteRangeResult {
 
 export interface TouchResult {
   readonly revision: number;
-  /** As in Item. */
+  /** When the key expires, in Unix milliseconds by the clock of the cluster. Undefined if it does not expire. */
   readonly expiresAtMs: number | undefined;
   readonly remainingMs?: number | undefined;
 }
@@ -201,7 +213,7 @@ export type OperationResult =
   | ({ readonly type: 'delete' } & DeleteResult)
   | ({ readonly type: 'deleteRange' } & DeleteRangeResult)
   | ({ readonly type: 'touch' } & TouchResult)
-  /** Also the result of a get whose key is absent, with NOT_FOUND. */
+  /** A get of an absent key also fails, with NOT_FOUND. */
   | { readonly type: 'failure'; readonly error: MokvError };
 
 export interface TxnResult {
@@ -216,7 +228,7 @@ export interface TxnResult {
  */
 export interface ContactListeners {
   readonly onOutOfTouch?: ((reason: MokvError) => void) | undefined;
-  /** Is called after `onOutOfTouch`, when a server was found. The changes of the meantime follow. */
+  /** Called after `onOutOfTouch`, when a server was found. The changes of the meantime follow. */
   readonly onInTouch?: (() => void) | undefined;
 }
 
@@ -226,6 +238,7 @@ export interface WatchOptions extends ContactListeners {
   /** Whether the present items come before the changes. */
   readonly initial?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
+  /** Whether each event has the item that it replaced. */
   readonly previous?: boolean | undefined;
   readonly progressIntervalMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -244,7 +257,7 @@ export type WatchEvent =
   | {
       readonly type: 'delete';
       readonly key: string;
-      /** As in Item. */
+      /** The bytes of a key that is not UTF-8. */
       readonly rawKey?: Uint8Array;
       readonly revision: number;
       readonly previous: Item | undefined;
@@ -280,13 +293,13 @@ export interface ImportOptions {
   readonly ifAbsent?: boolean | undefined;
   /** Counts what would be written, and writes nothing. */
   readonly dryRun?: boolean | undefined;
-  /** Is called with the number of items that were sent so far. The result has how many were written. */
+  /** Called with the number of items that were sent so far. The result has how many were written. */
   readonly onProgress?: ((progress: { readonly sent: number }) => void) | undefined;
 }
 
 export interface ImportResult {
   readonly written: number;
-  /** Keys that existed, with `ifAbsent`. */
+  /** How many keys `ifAbsent` has skipped. */
   readonly skipped: number;
   readonly revision: number;
 }
@@ -299,7 +312,7 @@ export type Outcome =
 /** What the cluster remembers of one client's request ids. */
 export interface SessionInfo {
   readonly user: string;
-  /** As in RequestId. */
+  /** The name of the client in its request ids. */
   readonly client: string;
   readonly lastSequence: number;
   /** How many answers are remembered. */
@@ -309,9 +322,9 @@ export interface SessionInfo {
 }
 
 export interface SessionsResult {
-  /** Those that wrote last come first. */
+  /** The clients that wrote last come first. */
   readonly sessions: readonly SessionInfo[];
-  /** How many the caller may see, whatever the limit. */
+  /** How many sessions the caller may see, whatever the limit. */
   readonly total: number;
 }
 

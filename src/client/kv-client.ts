@@ -100,7 +100,7 @@ import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
 export interface ClientOptions extends RoutingOptions {
   /** The name of this client in its request ids; by default a random UUID. No two clients may share one. */
   readonly clientId?: string | undefined;
-  /** Operations that are issued at the same time travel together; by default they do. */
+  /** Whether operations that are issued at the same time share one stream. The default is true. */
   readonly pipeline?: boolean | undefined;
 }
 
@@ -142,22 +142,22 @@ export class KvClient implements AsyncDisposable {
     return this.#calls.state.current;
   }
 
-  /** Keys whose values are strings: those with a prefix, or all. */
+  /** Returns a view of the keys with a prefix, or of all keys, whose values are strings. */
   text(...prefix: [] | [prefix: string]): KvView<string> {
     return new KvView(this, prefixOf(prefix), textCodec, this.#updates);
   }
 
-  /** Keys whose values are stored as JSON: those with a prefix, or all. */
+  /** Returns a view of the keys with a prefix, or of all keys, whose values are stored as JSON. */
   json<Value>(...prefix: [] | [prefix: string]): KvView<Value> {
     return new KvView<Value>(this, prefixOf(prefix), jsonCodec, this.#updates);
   }
 
-  /** NOT_FOUND when the key is absent. Linearizable by default. */
+  /** Reads a key, by default linearizably. Rejects with NOT_FOUND if it is absent. */
   get(key: string, options: ReadOptions = {}): Promise<ItemRead> {
     return keyCall('get', key, options, (call) => this.#get(key, call));
   }
 
-  /** As `get`, but undefined when the key is absent. */
+  /** Reads a key like `get`, but resolves with undefined if it is absent. */
   find(key: string, options: ReadOptions = {}): Promise<ItemRead | undefined> {
     return keyCall('find', key, options, async (call) => {
       try {
@@ -169,6 +169,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
+  /** Sets a key. Resolves when the write is on the disks of a majority. */
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
       const operation = { set: setRequest(key, value, call) };
@@ -176,7 +177,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Deleting an absent key succeeds. */
+  /** Deletes a key. It also succeeds if the key is absent. */
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
       const operation = { delete: deleteRequest(key, call) };
@@ -184,7 +185,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Gives a key another time to live; 0 stands for ever. NOT_FOUND when it is absent. */
+  /** Gives a key a new time to live, or none with 0. Rejects with NOT_FOUND if the key is absent. */
   touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
     return keyCall('touch', key, options, async (call) => {
       checkGiven('ttlMs', ttlMs, isDuration);
@@ -195,7 +196,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** One page, at most `limit` entries. */
+  /** Reads one page of a range, with at most `limit` entries. */
   range<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: RangeOptions = {},
@@ -205,7 +206,7 @@ export class KvClient implements AsyncDisposable {
     );
   }
 
-  /** All entries from one revision, as they come, up to `limit`. */
+  /** Yields the entries of a range as they were at one revision, up to `limit`. */
   rangeAll<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: RangeOptions = {},
@@ -215,6 +216,7 @@ export class KvClient implements AsyncDisposable {
     return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
   }
 
+  /** Counts the keys of a range. */
   count<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: MatchOptions = {},
@@ -248,7 +250,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Operations in order, each on its own; one that fails does not keep the others from being done. */
+  /** Runs operations in order. It is not atomic: if one fails, the others still run. */
   batch(
     operations: readonly Operation<Bytes>[],
     options: CallOptions = {},
@@ -275,7 +277,10 @@ export class KvClient implements AsyncDisposable {
     );
   }
 
-  /** Every change, without a gap. It ends when the loop is left, or with CANCELLED when the signal comes. */
+  /**
+   * Yields every change of a range, without a gap. It ends when you leave the loop, or with CANCELLED when the signal
+   * aborts.
+   */
   watch<Range extends KeyRange = KeyRange>(
     range: NoInfer<Range>,
     options: WatchOptions = {},
@@ -285,7 +290,7 @@ export class KvClient implements AsyncDisposable {
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
   }
 
-  /** The outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
+  /** Looks up the outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
   outcome(requestId: RequestId, options: CallOptions = {}): Promise<Outcome> {
     return clientCall({ method: 'outcome' }, options, async (call) => {
       checkGiven('requestId', requestId, isRequestId);
@@ -298,7 +303,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** The clients whose request ids the cluster remembers, at most 1,000. Those of other users need `observe`. */
+  /** Lists the clients whose request ids the cluster remembers, at most 1,000. Those of other users need `observe`. */
   sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
     return clientCall({ method: 'sessions' }, options, async (call) => {
       const request = { limit: wireNumber(call.limit ?? 0) };
@@ -309,6 +314,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
+  /** Creates a lease. Its keys are deleted when nobody has renewed it for `ttlMs`. */
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkGiven('ttlMs', ttlMs, isMilliseconds);
@@ -317,7 +323,10 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Renews a lease. @returns its time to live in milliseconds. NOT_FOUND when it has ended. */
+  /**
+   * Renews a lease once. Rejects with NOT_FOUND if it has ended.
+   * @returns its time to live in milliseconds.
+   */
   keepLease(leaseId: number, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'keepLease' }, options, async (call) => {
       checkGiven('leaseId', leaseId, isWholeNumber);
@@ -326,7 +335,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Renews a lease until the signal comes, or for ever. Rejects with NOT_FOUND when it has ended. */
+  /** Renews a lease until the signal aborts, or for ever. Rejects with NOT_FOUND if the lease has ended. */
   keepLeaseAlive(
     leaseId: number,
     signal: AbortSignal = new AbortController().signal,
@@ -334,7 +343,7 @@ export class KvClient implements AsyncDisposable {
     return keepLeaseAlive((options) => this.keepLease(leaseId, options), signal);
   }
 
-  /** Ends a lease at once, and deletes its keys. NOT_FOUND when it has ended. */
+  /** Ends a lease at once, and deletes its keys. Rejects with NOT_FOUND if it has ended already. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
       checkGiven('leaseId', leaseId, isWholeNumber);
@@ -344,8 +353,8 @@ export class KvClient implements AsyncDisposable {
   }
 
   /**
-   * The leases that the caller may see, by id and without their keys, at most 10,000; with `leaseId` only that one,
-   * with its keys.
+   * Lists up to 10,000 leases that the caller may see, in the order of their ids and without their keys. With `leaseId`
+   * it returns only that lease, with its keys.
    */
   leases(
     options: CallOptions &
@@ -360,6 +369,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
+  /** Lists the servers of the cluster, with their addresses for clients. */
   getServers(options: CallOptions = {}): Promise<readonly ServerInfo[]> {
     return clientCall({ method: 'getServers' }, options, async (call) => {
       const response = await this.#calls.unary(kvService.getServers, {}, callKinds.query, call);
@@ -371,7 +381,7 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Every key in byte order, from one point in time. Leaving the loop early ends the call. */
+  /** Yields every key in byte order, from one point in time. Leaving the loop early ends the call. */
   list(
     options: CallOptions & { readonly consistency?: Consistency | undefined } = {},
   ): AsyncGenerator<KeyValue, void, void> {
@@ -379,7 +389,7 @@ export class KvClient implements AsyncDisposable {
     return stoppable(call.signal, (signal) => this.#list({ ...call, signal }));
   }
 
-  /** Ends all calls. */
+  /** Ends all calls, and closes the connections. */
   close(): void {
     this.#calls.close();
     this.#watches.close();

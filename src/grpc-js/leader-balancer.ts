@@ -8,19 +8,22 @@ import { type ReachedServer, ServerConnections } from './server-connections.ts';
 import { ServerPicker } from './server-picker.ts';
 
 const limits = {
-  /** Between two queries for the list of servers. */
+  /** The time between two queries for the list of servers. */
   queryMs: 2000,
-  /** The same while no leader is reached. */
+  /** The time between two queries while no leader is reached. */
   leaderlessQueryMs: 100,
-  /** At least so much lies between two queries, however many calls fail. */
+  /** The shortest time between two queries, however many calls fail. */
   pauseMs: 20,
-  /** For a server to answer a query. */
+  /** How long a server may take to answer a query. */
   answerMs: 1000,
   /** How long a write waits for a leader. */
   leaderlessMs: 10_000,
   /** How long a write waits for the connection to the leader. Then another server forwards it. */
   connectMs: 300,
-  /** The same once a leader was reached. The next election may be under way then, and not every release forwards. */
+  /**
+   * How long it waits once a leader was reached. The next election may be under way then, and not every release
+   * forwards.
+   */
   electionMs: 3000,
 } as const;
 
@@ -189,7 +192,7 @@ interface ListedServer {
   readonly isLeader: boolean;
 }
 
-/** The servers of the cluster as the one behind this connection lists them; none when it gives no list. */
+/** Asks one server for the servers of its cluster. The list is empty if it gives none. */
 function listServers({ address, subchannel }: ReachedServer): Promise<readonly ListedServer[]> {
   // The connection has the credentials of the program, so those that a Client requires here are not used.
   const client = new Client('mokv', credentials.createInsecure(), {

@@ -4,12 +4,12 @@ import { pickInformation } from './seed-resolver.ts';
 type Subchannel = experimental.SubchannelInterface;
 
 export interface PickedServers {
-  /** Or a server that forwards to it. Undefined while there is neither. */
+  /** The leader, or a server that forwards to it. Undefined while there is neither. */
   readonly leader: Subchannel | undefined;
   readonly followers: readonly Subchannel[];
   /** The picker for a call that none of them can take. */
   readonly otherwise: experimental.Picker;
-  /** Is called when a call ended with UNAVAILABLE. */
+  /** Called when a call ended with UNAVAILABLE. */
   onUnavailable(atLeader: boolean): void;
 }
 

@@ -4,7 +4,7 @@ import type { Line } from './styled-text.ts';
 /** The shell inside of a program that owns the terminal. It is all that the dashboard knows of the command line. */
 export interface CommandShell {
   readonly commands: readonly string[];
-  /** The same as that of `mokv repl`, newest entry first. */
+  /** The history that `mokv repl` uses too, newest entry first. */
   readonly history: { readonly entries: readonly string[]; add(line: string): Promise<void> };
   /** Runs one line at a time. @returns the exit code of the first command that fails. */
   run(line: string, terminal: LineTerminal): Promise<number>;

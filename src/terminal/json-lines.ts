@@ -20,7 +20,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** Whether some ending makes JSON of the text. */
+/** Whether the text is the beginning of a JSON document. */
 export function isJsonHead(text: string): boolean {
   const tokens: string[] = text.match(token) ?? [];
   const last = (tokens.pop() ?? '').replace(/^".*/s, '""').replace(/^[-\dtfn][\w.+-]*$/, '0');

@@ -35,8 +35,8 @@ export function splitText(text: string): SplitText {
 }
 
 /**
- * Splits what a person has typed. A lone, unquoted `|` ends the commands, and `pipe` is the text behind it, for
- * /bin/sh to read. Scripts have no pipes.
+ * Splits what a person has typed. A lone, unquoted `|` ends the commands, and `pipe` is the text after it, for /bin/sh
+ * to read. Scripts have no pipes.
  */
 export function splitTyped(text: string): SplitText & { readonly pipe?: string } {
   const whole = splitText(text);

@@ -1,4 +1,4 @@
-/** The meaning of a text. Symbols or words say the same where there are no colours. */
+/** The meaning of a span. Symbols or words say the same where there are no colours. */
 export type Tone = keyof typeof styles;
 
 /** A piece of a line in one tone. */

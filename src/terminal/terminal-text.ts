@@ -4,12 +4,12 @@ import { escapeLine } from './escape-control.ts';
 /** The characters that a terminal can show. */
 export type Charset = 'unicode' | 'ascii';
 
-/** Joiners, selectors and line ends. Terminals disagree on the width of a text with them. */
+/** Joiners, selectors and line ends. Terminals disagree on the width of text that has them. */
 const variableWidth =
   /[\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cs}\p{Cn}]|\p{Variation_Selector}|\p{Emoji_Modifier}/gu;
 const beyondAscii = /[^\x20-\x7e]/gu;
 
-/** Escapes a text, so that a terminal shows it on one line and as wide as `widthOf` says. */
+/** Escapes text, so that a terminal shows it on one line and as wide as `widthOf` says. */
 export function printable(text: string, charset: Charset): string {
   const pattern = charset === 'ascii' ? beyondAscii : variableWidth;
   return escapeLine(text).replace(pattern, escaped);
@@ -20,7 +20,7 @@ export function widthOf(text: string): number {
   return isAscii(text) ? text.length : stringWidth(text);
 }
 
-/** Cuts a text off after `width` cells, with an ellipsis at its end. */
+/** Cuts text off after `width` cells, with an ellipsis at its end. */
 export function clip(text: string, width: number, charset: Charset): string {
   if (width <= 0) return '';
   if (widthOf(text) <= width) return text;
@@ -28,7 +28,7 @@ export function clip(text: string, width: number, charset: Charset): string {
   return `${headOf(text, width - 1)}${ellipsis}`;
 }
 
-/** The same with the ellipsis in its middle, for names that differ at either end. */
+/** Shortens text with an ellipsis in its middle, for names that differ at either end. */
 export function shortenMiddle(text: string, width: number, charset: Charset): string {
   if (widthOf(text) <= width) return text;
   const head = clip(text, Math.ceil(width / 2), charset);
@@ -40,7 +40,7 @@ export function shortenMiddle(text: string, width: number, charset: Charset): st
   return head + tail;
 }
 
-/** What all texts begin with. It never ends within a character. */
+/** The common beginning of the strings. It never ends within a character. */
 export function commonStart([first = '', ...others]: readonly string[]): string {
   let start = '';
   for (const character of first) {
@@ -50,7 +50,7 @@ export function commonStart([first = '', ...others]: readonly string[]): string 
   return start;
 }
 
-/** Cuts or fills a text to exactly `width` cells. */
+/** Cuts or fills text to exactly `width` cells. */
 export function padTo(
   text: string,
   width: number,
@@ -62,14 +62,14 @@ export function padTo(
   return align === 'left' ? `${clipped}${blanks}` : `${blanks}${clipped}`;
 }
 
-/** Breaks an escaped text into lines of at most `width` cells, after a blank where one is near. */
+/** Breaks escaped text into lines of at most `width` cells, after a blank where one is near. */
 export function wrapLine(text: string, width: number): readonly string[] {
   // A wide character must fit.
   if (width < 2) return [clip(text, width, 'ascii')];
   const lines: string[] = [];
   let rest = text;
   for (;;) {
-    // The segmenter is slow on a long text. Only a heap of accents has more code units for a cell.
+    // The segmenter is slow on long text. Only a heap of accents has more code units for a cell.
     const near = rest.slice(0, 32 * width);
     const head = headOf(near, width) || near.slice(0, 1);
     if (head.length === rest.length) return [...lines, rest];

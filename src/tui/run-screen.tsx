@@ -106,7 +106,7 @@ function useKeyboard(options: ScreenOptions): TerminalControl {
     const carryOut = createEffects(options, control, typeAhead);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
-  // Before the first frame, so that no key is echoed, and at once when Ink ends.
+  // A layout effect starts before the first frame, so that no key is echoed, and stops at once when Ink ends.
   useLayoutEffect(() => {
     keyboard.start();
     return () => keyboard.stop();

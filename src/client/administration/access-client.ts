@@ -5,7 +5,7 @@ import type { NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { NodeCalls } from './node-calls.ts';
 
-/** Who may do what, by the access control files of one node: the one at `at`, else the first that answers. */
+/** Reads and changes the access rules of one node: the one at `at`, or else the first that answers. */
 export class AccessClient {
   readonly #calls: NodeCalls;
 
@@ -17,7 +17,7 @@ export class AccessClient {
     return this.#calls.unary(accessService.whoAmI, {}, callKinds.query, options);
   }
 
-  /** Whether a user may do something, and why. */
+  /** Says whether a user may do something, and why. */
   explain(
     question: { readonly user: string; readonly action: string; readonly object: string },
     options: NodeCallOptions = {},
@@ -25,7 +25,7 @@ export class AccessClient {
     return this.#calls.unary(accessService.explain, question, callKinds.query, options);
   }
 
-  /** Every user of the policy that may do it. */
+  /** Lists the users of the policy who may do something. */
   async whoCan(
     question: { readonly action: string; readonly object: string },
     options: NodeCallOptions = {},
@@ -44,13 +44,13 @@ export class AccessClient {
   }
 
   /**
-   * Changes the policy of one node: each has a file of its own. CONDITION_FAILED when the policy in force has another
-   * digest.
+   * Changes the policy of one node: each has a file of its own. Rejects with CONDITION_FAILED if the policy in force
+   * has another digest.
    */
   setPolicy(
     change: {
       readonly policy: string;
-      /** Undefined: the model file stays. Older nodes take none, and say so by `modelTaken`. */
+      /** Replaces the model file too. Older nodes ignore it, and `modelTaken` is then false. */
       readonly model?: string | undefined;
       readonly validateOnly?: boolean;
       readonly expectedDigest?: string;

@@ -10,7 +10,10 @@ export interface CertificateInForce extends Validity {
 
 type Reported = Pick<mokv.v1.IStatusResponse, 'certificates' | 'certificateExpiryMs'>;
 
-/** What a node reports, the first to end first. The status of an older node has the server's end only. */
+/**
+ * The certificates that a node reports, in the order of their expiry. An older node reports only its server
+ * certificate.
+ */
 export function certificatesInForce({
   certificates,
   certificateExpiryMs,
@@ -50,7 +53,7 @@ export function formatLeft(ms: number): string {
   return ms > 0 && ms < 86_400_000 ? formatAge(ms) : formatDays(ms);
 }
 
-/** What gives a node a newer certificate of this kind. */
+/** The remedy for a certificate that expires. */
 export function renewalOf(certificate: Pick<CertificateInForce, 'use'>, node: string): string {
   return isAuthority(certificate)
     ? 'change to a new CA: mokv cert rotate-ca'

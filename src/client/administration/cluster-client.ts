@@ -21,7 +21,7 @@ export interface MembersView {
 }
 
 export interface Snapshot {
-  /** Begins to read its data; called again when a server turns out not to lead. */
+  /** Reads the snapshot from its start. It is called again if a server turns out not to lead. */
   read(): AsyncIterable<Uint8Array>;
   /** The SHA-256 of all data as the file has it; by default that of the data that are read. */
   readonly digest?: Uint8Array | undefined;
@@ -32,14 +32,14 @@ const limits = {
   leaderMs: 20_000,
   /** How long the leader looks for a new member before the caller hears that it is not there. */
   absentMs: 1000,
-  /** What its last look may take beyond that. Its answer must come before the deadline. */
+  /** How much longer the leader's last attempt may take. Its answer must come before the deadline. */
   lastLookMs: 2500,
   restoreMs: 300_000,
 } as const;
 
 const { ServingStatus } = grpc.health.v1.HealthCheckResponse;
 
-/** What an operator reads and changes of a cluster. A change whose outcome is unknown ends with OUTCOME_UNKNOWN. */
+/** Inspects and changes a cluster. A change whose outcome is unknown ends with OUTCOME_UNKNOWN. */
 export class ClusterClient {
   readonly #calls: NodeCalls;
   readonly #gossip: GossipClient;
@@ -49,17 +49,17 @@ export class ClusterClient {
     this.#gossip = gossip;
   }
 
-  /** As they were given. */
+  /** The addresses that the client was given. */
   get endpoints(): readonly HostPort[] {
     return this.#calls.endpoints;
   }
 
-  /** The only endpoint; USAGE when there are several. */
+  /** The only endpoint. Throws USAGE if there are several. */
   get only(): HostPort {
     return this.#calls.only;
   }
 
-  /** The view of the node at `at`, else of the first that answers. */
+  /** Reads the status of the node at `at`, or else of the first that answers. */
   status(options: NodeCallOptions = {}): Promise<Status> {
     return this.#status({}, options);
   }
@@ -75,7 +75,10 @@ export class ClusterClient {
     return status;
   }
 
-  /** The view of the leader, which alone knows how far the others are; NO_LEADER when there is none. */
+  /**
+   * Reads the status of the leader, which alone knows the progress of the others. Rejects with NO_LEADER if there is
+   * none.
+   */
   async leaderStatus(call: CallOptions): Promise<Status> {
     const status = await this.#status({ ofLeader: true }, call);
     if (status.role === 'leader') return status;
@@ -85,12 +88,12 @@ export class ClusterClient {
     throw noLeader(ofLeader);
   }
 
-  /** The view of the node at the only endpoint; USAGE when there are several. */
+  /** Reads the status of the node at the only endpoint. Rejects with USAGE if there are several. */
   async statusOfOnly(call: CallOptions): Promise<Status> {
     return this.#statusAt(this.#calls.only, call);
   }
 
-  /** The view of the node at this address, which need not be a member. */
+  /** Reads the status of the node at this address, which need not be a member. */
   async statusAt(address: string, call: CallOptions): Promise<Status> {
     return this.#statusAt(parseEndpoint(address), call);
   }
@@ -99,7 +102,7 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.status, {}, callKinds.query, { ...call, at });
   }
 
-  /** The view of one member; NOT_FOUND when the configuration has none of this name. */
+  /** Reads the status of one member. Rejects with NOT_FOUND if no member has this name. */
   async statusOf(id: string, call: CallOptions): Promise<Status> {
     const { servers } = await this.status(call);
     const server = servers.find((one) => one.id === id);
@@ -145,7 +148,10 @@ export class ClusterClient {
     await this.#calls.unary(clusterService.removeMember, { id }, callKinds.leaderChange, call);
   }
 
-  /** @returns the new leader; without a target the voter that holds most of the log. */
+  /**
+   * Hands leadership to `target`, by default to the voter with most of the log.
+   * @returns the new leader.
+   */
   async transferLeadership(target: string | undefined, call: CallOptions): Promise<string> {
     const request = { targetId: target ?? '' };
     const { leaderId } = await this.#calls.unary(
@@ -161,13 +167,16 @@ export class ClusterClient {
     await this.#calls.unary(clusterService.stepDown, {}, callKinds.leaderChange, call);
   }
 
-  /** Every node in the configuration or in the pool. Of one that does not answer in 500 ms the others report. */
+  /**
+   * Lists every node in the configuration or in the pool. For a node that does not answer in 500 ms, the list has what
+   * the others know.
+   */
   async members(options: CallOptions = {}): Promise<MembersView> {
     const view = await gatherView({ cluster: this, gossip: this.#gossip }, options);
     return { members: memberRecords(view), view };
   }
 
-  /** What happened on one node and what it saw of the others. Leaving the loop early ends the call. */
+  /** Yields the events that one node has recorded. Leaving the loop early ends the call. */
   events(
     request: { readonly after?: number; readonly follow?: boolean; readonly last?: number } = {},
     options: NodeCallOptions = {},
@@ -175,7 +184,7 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.events, request, options);
   }
 
-  /** One bucket for each of the last `seconds` of one node and, with `follow`, for each further second. */
+  /** Yields the load of one node for each of the last `seconds` and, with `follow`, for each further second. */
   stats(
     request: { readonly seconds?: number; readonly follow?: boolean } = {},
     options: NodeCallOptions = {},
@@ -183,7 +192,7 @@ export class ClusterClient {
     return this.#calls.stream(clusterService.stats, request, options);
   }
 
-  /** A hash of everything that one node has applied up to `index`, by default of all that it has applied. */
+  /** Reads a hash of everything that one node has applied up to `index`, by default of all that it has applied. */
   hash(
     request: { readonly index?: number; readonly contents?: boolean } = {},
     options: NodeCallOptions = {},
@@ -199,7 +208,7 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.nodeInfo, { logLines }, callKinds.query, options);
   }
 
-  /** Whether the cluster goes on when these nodes stop, as the leader sees it. */
+  /** Asks the leader whether the cluster keeps its quorum if these nodes stop. */
   okToStop(
     nodeIds: readonly string[],
     options: CallOptions = {},
@@ -208,7 +217,7 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.okToStop, request, callKinds.leaderQuery, options);
   }
 
-  /** The store at one revision: first a summary, then the data, and last the SHA-256 of all data. */
+  /** Yields the store at one revision: first a summary, then the data, and last the SHA-256 of all data. */
   saveSnapshot(options: NodeCallOptions = {}): AsyncGenerator<mokv.v1.SnapshotPart, void, void> {
     return this.#calls.stream(clusterService.saveSnapshot, {}, options);
   }
@@ -224,7 +233,10 @@ export class ClusterClient {
     return this.#calls.upload(method, requests, call, limits.restoreMs);
   }
 
-  /** Has a node write a snapshot and drop the log behind it. @returns the index of the snapshot. */
+  /**
+   * Has a node write a snapshot and drop the log that it covers.
+   * @returns the index of the snapshot.
+   */
   async compact(options: NodeCallOptions = {}): Promise<number> {
     const response = await this.#calls.unary(clusterService.compact, {}, callKinds.change, options);
     return response.snapshotIndex;
@@ -247,7 +259,7 @@ export class ClusterClient {
     return response.level;
   }
 
-  /** A drained node gives up leadership and says that it is not ready; `false` takes it back. */
+  /** Drains a node: it gives up leadership and reports that it is not ready. `false` ends the drain. */
   async drain(drained: boolean, options: NodeCallOptions = {}): Promise<void> {
     await this.#calls.unary(clusterService.drain, { drained }, callKinds.change, options);
   }

@@ -189,7 +189,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       status: { ...status, clusterId: '0123456789abcdef', clusterVersion: 2 },
       pool: { ...pool, members: [...pool.members, member(4), member(5)] },
       nodes: {
-        ...{ n1: node(1, { clusterVersion: 2 }), n2: node(2, { clusterVersion: 2 }) },
+        n1: node(1, { clusterVersion: 2 }),
+        n2: node(2, { clusterVersion: 2 }),
         n4: node(4, { clusterVersion: 2, servers: [server(1), server(4)] }),
         n5: node(5, { clusterVersion: 2, clusterId: 'f'.repeat(16), servers: [server(1)] }),
       },
@@ -235,8 +236,8 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     },
     [
       'warning|n4 is in the gossip pool and not in the cluster|alive at 10.0.0.4:8401|mokv member add n4 10.0.0.4:8400; if it was removed on purpose, stop it',
-      'notice|n5 is in the gossip pool and no node of the cluster|failed at 10.0.0.5:8401|mokv gossip force-leave n5',
-      'notice|n7 is in the gossip pool and no node of the cluster|alive at 10.0.0.7:8401|stop it if it is not yours',
+      'notice|n5 is in the gossip pool and is not a node of the cluster|failed at 10.0.0.5:8401|mokv gossip force-leave n5',
+      'notice|n7 is in the gossip pool and is not a node of the cluster|alive at 10.0.0.7:8401|stop it if it is not yours',
     ],
   ],
   [
@@ -312,7 +313,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
       pool: { ...pool, members: [member(1), member(2)] },
     },
     [
-      'notice|2 voters stand no more than 1 would|2 are needed, 0 can be lost|mokv member add NAME ADDR, or mokv member demote NAME',
+      'notice|2 voters survive no more failures than 1 would|2 are needed, 0 can be lost|mokv member add NAME ADDR, or mokv member demote NAME',
     ],
   ],
   [
@@ -341,7 +342,7 @@ const table: readonly (readonly [name: string, change: Partial<Picture>, lines: 
     'a file that is refused',
     { nodes: { ...nodes, n2: ruled(2, { refusal: 'policy.csv:2: what?' }), n3: ruled(3) } },
     [
-      'warning|the access control files of n2 are refused, and older rules in force|policy.csv:2: what?|mend the file, which is read again at once, or: mokv acl policy sync --from n3',
+      'warning|the access control files of n2 are refused, and older rules in force|policy.csv:2: what?|fix the file, which is read again at once, or: mokv acl policy sync --from n3',
     ],
   ],
   [

@@ -112,7 +112,7 @@ function versionFindings(members: readonly MemberRecord[]): Finding[] {
   ];
 }
 
-/** A notice, because the cluster works: it runs by the longest, but for nodes of releases without the setting. */
+/** This is only a notice, because the cluster runs by the longest timeout. Older nodes keep their own. */
 function timeoutFindings(
   { status, nodes }: ClusterView,
   members: readonly MemberRecord[],
@@ -141,7 +141,7 @@ function voterFindings({ status }: ClusterView): Finding[] {
   return [
     {
       severity: 'notice',
-      what: `${voters} voters stand no more than ${voters - 1} would`,
+      what: `${voters} voters survive no more failures than ${voters - 1} would`,
       evidence: `${needed} are needed, ${can_lose} can be lost`,
       remedy: 'mokv member add NAME ADDR, or mokv member demote NAME',
     },

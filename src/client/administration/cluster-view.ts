@@ -6,9 +6,9 @@ import type { Build } from '../../shared/version.ts';
 import { within } from '../../shared/within.ts';
 import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 
-/** Both grow with the election timeout of the cluster. */
+/** These grow with the election timeout of the cluster. */
 const limits = {
-  /** For each node to give its state: a slow one must not delay the view. */
+  /** How long each node has to give its status, so that a slow one does not delay the view. */
   nodeMs: 500,
   poolMs: 2000,
 } as const;
@@ -18,7 +18,7 @@ const tags = { rpcAddress: 'rpc_addr', version: 'mokv', commit: 'commit' } as co
 
 /** What the leader, the gossip pool and each node report, at about one moment. */
 export interface ClusterView {
-  /** From the leader; without a leader, from some node. */
+  /** The status of the leader or, without a leader, of any node. */
   readonly status: mokv.v1.StatusResponse;
   /** Undefined when the server has no pool, or did not answer. */
   readonly pool: mokv.v1.MembersResponse | undefined;

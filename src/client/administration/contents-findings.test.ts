@@ -5,7 +5,9 @@ import type { ClusterView } from './cluster-view.ts';
 
 const servers = [1, 2, 3].map((number) => ({ id: `n${number}`, addr: `10.0.0.${number}:8400` }));
 const members = [1, 2, 3].map((number) => ({
-  ...{ name: `n${number}`, addr: `10.0.0.${number}:8401`, status: 'alive' },
+  name: `n${number}`,
+  addr: `10.0.0.${number}:8401`,
+  status: 'alive',
 }));
 const view: ClusterView = {
   status: mokv.v1.StatusResponse.create({ nodeId: 'n1', appliedIndex: 9, servers }),

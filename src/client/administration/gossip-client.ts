@@ -6,7 +6,7 @@ import type { NodeCalls } from './node-calls.ts';
 
 export type KeyOperation = 'list' | 'install' | 'use' | 'remove';
 
-/** What an operator reads and changes of the gossip pool, through the first endpoint that answers. */
+/** Inspects and changes the gossip pool, through the first endpoint that answers. */
 export class GossipClient {
   readonly #calls: NodeCalls;
 
@@ -18,14 +18,17 @@ export class GossipClient {
     return await this.#calls.unary(gossipService.members, {}, callKinds.query, call);
   }
 
-  /** Milliseconds; an empty name stands for the node that answers. UNAVAILABLE while it is unknown. */
+  /**
+   * Estimates the round trip between two members. An empty name stands for the node that answers. Rejects with
+   * UNAVAILABLE while there is no estimate.
+   */
   async rttMs(from: string, to: string, call: CallLimits): Promise<number> {
     const request = { from, to };
     const { rttMs } = await this.#calls.unary(gossipService.rtt, request, callKinds.query, call);
     return rttMs;
   }
 
-  /** The events of the pool from this moment. Leaving the loop early ends the call. */
+  /** Yields the events of the pool from now on. Leaving the loop early ends the call. */
   events(call: CallLimits): AsyncGenerator<mokv.v1.PoolEvent, void, void> {
     return this.#calls.stream(gossipService.events, {}, call);
   }
@@ -63,7 +66,8 @@ export class GossipClient {
   }
 
   /**
-   * The answers of the members to a query, as they come, until its time is over. Leaving the loop early ends the call.
+   * Yields the answers of the members to a query, as they come, until its time is over. Leaving the loop early ends the
+   * call.
    */
   query(
     name: string,
@@ -73,7 +77,10 @@ export class GossipClient {
     return this.#calls.stream(gossipService.query, { name, payload }, call);
   }
 
-  /** Has the node at the only endpoint leave pool and cluster, and stop; USAGE when there are several. */
+  /**
+   * Has the node at the only endpoint leave the pool and the cluster, and stop. Rejects with USAGE if there are several
+   * endpoints.
+   */
   async leave(call: CallLimits): Promise<void> {
     const options = { ...call, at: this.#calls.only };
     await this.#calls.unary(gossipService.leave, {}, callKinds.change, options);

@@ -5,7 +5,9 @@ import { memberRecords } from './member-records.ts';
 
 it('a voter that answers the leader and cannot vote is no spare one', () => {
   const status = mokv.v1.StatusResponse.create({
-    ...{ nodeId: 'n1', role: 'leader', leaderId: 'n1' },
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}:1`, voter: true })),
     peers: [
       { id: 'n2', matchIndex: 0, lastContactMs: 10 },
@@ -25,7 +27,11 @@ it('a voter that answers the leader and cannot vote is no spare one', () => {
 
 it('names a voter that receives a snapshot, and one that does not apply', () => {
   const status = mokv.v1.StatusResponse.create({
-    ...{ nodeId: 'n1', role: 'leader', leaderId: 'n1', commitIndex: 5000, lastIndex: 5000 },
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
+    commitIndex: 5000,
+    lastIndex: 5000,
     servers: ['n1', 'n2', 'n3'].map((id) => ({ id, addr: `${id}:1`, voter: true })),
     peers: [
       { id: 'n2', matchIndex: 0, lastContactMs: 10, state: 'snapshot', behind: false },
@@ -40,7 +46,7 @@ it('names a voter that receives a snapshot, and one that does not apply', () => 
     ...members.flatMap((one) => raftFindings(view, one)),
   ];
   expect(found.map(({ what, evidence, remedy }) => [what, evidence, remedy].join('|'))).toEqual([
-    'one more failure stops the cluster|2 of 3 voters keep up, 2 are needed; behind: n3|mend what holds up n3',
+    'one more failure stops the cluster|2 of 3 voters keep up, 2 are needed; behind: n3|fix what holds up n3',
     'n2, a voter, lags|5000 entries behind commit index 5000, and receives a snapshot|mokv raft info n2',
     'n3, a voter, lags|4990 entries and 4.2s behind commit index 5000|mokv raft info n3',
   ]);

@@ -59,7 +59,7 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
   }
   if (voting === voters || voting > needed) return [];
   const otherwise =
-    behind.length > 0 ? `mend what holds up ${behind.join(', ')}` : `mokv wait --nodes ${voters}`;
+    behind.length > 0 ? `fix what holds up ${behind.join(', ')}` : `mokv wait --nodes ${voters}`;
   return [
     {
       severity: 'critical',
@@ -73,7 +73,7 @@ export function quorumFindings(view: ClusterView, members: readonly MemberRecord
 
 const runInside = 'run this where each node can be reached at its own address';
 
-/** A load balancer or a port forward leads to one node, and only a node itself can tell these things. */
+/** Names the nodes that this client cannot examine, as when a load balancer leads it to only one. */
 export function reachFindings(view: ClusterView): Finding[] {
   const ids = outOfReach(view).join(', ');
   if (ids === '') return [];
@@ -222,8 +222,7 @@ function nonMemberFindings(view: ClusterView, member: MemberRecord): Finding[] {
   if (own.length === 0 || clusterId === view.status.clusterId) {
     return [nonMemberFinding(view, member)];
   }
-  // After a recovery, the old cluster has members with the same names. If it has an id,
-  // clusterFindings reports it.
+  // After a recovery, the old cluster has members with the same names. If it has an id, clusterIdFindings reports it.
   const isOfBefore = own.some((one) => view.status.servers.some(({ id }) => id === one.id));
   if (!isOfBefore) return [nonMemberFinding(view, member)];
   if (clusterId !== '') return [];
@@ -266,7 +265,7 @@ function nonMemberFinding(view: ClusterView, member: MemberRecord): Finding {
   }
   return {
     severity: 'notice',
-    what: `${id} is in the gossip pool and no node of the cluster`,
+    what: `${id} is in the gossip pool and is not a node of the cluster`,
     evidence,
     remedy:
       gossip === 'alive'

@@ -5,7 +5,7 @@ import { buildOf, type ClusterView, rpcAddressOf } from './cluster-view.ts';
 
 const limits = {
   silentMs: 2000,
-  /** A leader of an older release does not say who is behind. There, one that lacks more entries is. */
+  /** An older leader does not say who is behind. A member then counts as behind if it lacks more entries than this. */
   lagEntries: 1000,
 } as const;
 

@@ -12,7 +12,7 @@ import { errorForCaller, errorOfCall } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
-/** What operators call: one particular node with the option `at`, else the server that answers best. */
+/** Sends the calls of administration to the node at `at`, or else to the server that answers best. */
 export class NodeCalls {
   readonly endpoints: readonly HostPort[];
   readonly addresses: NodeAddresses;
@@ -24,7 +24,7 @@ export class NodeCalls {
     this.addresses = new NodeAddresses(endpoints);
   }
 
-  /** The only endpoint; USAGE when there are several. */
+  /** The only endpoint. Throws USAGE if there are several. */
   get only(): HostPort {
     const [endpoint, ...others] = this.endpoints;
     if (endpoint !== undefined && others.length === 0) return endpoint;

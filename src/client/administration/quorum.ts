@@ -23,7 +23,7 @@ export interface Attendance {
   readonly current: number;
 }
 
-/** `status` is that of the leader. */
+/** `status` must come from the leader. */
 export function attendanceOf(status: mokv.v1.StatusResponse): Attendance {
   const inContact = status.servers
     .filter((server) => server.voter)
@@ -88,7 +88,7 @@ export function attendanceText(voters: number, { inContact, voting, current }: A
   return `${current} of ${count(voters, 'voter')} ${state}`;
 }
 
-/** The same numbers as JSON. */
+/** The numbers of `quorumText`, for JSON. */
 export function quorumRecord(voters: number) {
   const needed = majorityOf(voters);
   return { voters, needed, can_lose: Math.max(voters - needed, 0) };

@@ -12,7 +12,9 @@ it.each([
 ])('doctor, about election timeouts that %s', (_, electionTimeoutMs, ownMs, evidence) => {
   const answers = ownMs.map((ownElectionTimeoutMs, at) =>
     mokv.v1.StatusResponse.create({
-      ...{ nodeId: `n${at + 1}`, electionTimeoutMs, ownElectionTimeoutMs },
+      nodeId: `n${at + 1}`,
+      electionTimeoutMs,
+      ownElectionTimeoutMs,
       servers: ids.map((id) => ({ id, addr: `${id}:1`, voter: true })),
     }),
   );

@@ -6,7 +6,9 @@ const now = Date.UTC(2026, 0, 1);
 
 function found(nodes: Readonly<Record<string, mokv.v1.IStatusResponse>>): string[] {
   const view = {
-    ...{ now, pool: undefined, status: mokv.v1.StatusResponse.create() },
+    now,
+    pool: undefined,
+    status: mokv.v1.StatusResponse.create(),
     nodes: new Map(
       Object.entries(nodes).map(([id, status]) => [id, mokv.v1.StatusResponse.create(status)]),
     ),

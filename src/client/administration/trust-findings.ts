@@ -55,7 +55,7 @@ function refusedFileFindings(id: string, status: mokv.v1.StatusResponse): Findin
     severity: 'warning',
     what: `the files of the ${use} certificate of ${id} are refused, and older ones in force`,
     evidence: reason,
-    remedy: `mend them on ${id} before it starts again; they are read again by themselves`,
+    remedy: `fix them on ${id} before it starts again; they are read again by themselves`,
   }));
 }
 
@@ -163,7 +163,7 @@ function refusalFindings(view: ClusterView): Finding[] {
     severity: 'warning',
     what: `the access control files of ${ids.join(', ')} are refused, and older rules in force`,
     evidence: reason,
-    remedy: `mend the file, which is read again at once${orSync}`,
+    remedy: `fix the file, which is read again at once${orSync}`,
   }));
 }
 

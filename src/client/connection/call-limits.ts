@@ -4,6 +4,9 @@ import type { CallOptions } from '../kv-api.ts';
 /** How long a call that streams may take when its caller sets no limit. */
 export const streamTimeoutMs = 30_000;
 
+/** The longest that a timer of Node waits. A later deadline counts as none. */
+export const timerMsMax = 2 ** 31 - 1;
+
 /** When one call ends, whatever its server does. */
 export interface CallLimits {
   /** In Unix milliseconds. */
@@ -28,7 +31,7 @@ export function deadlineOf({ deadline, timeoutMs }: CallOptions): number | undef
   return Math.min(Date.now() + timeoutMs, deadline ?? Number.POSITIVE_INFINITY);
 }
 
-/** For an operation that takes several calls: `timeoutMs` is for all of them together. */
+/** Turns `timeoutMs` into a deadline, so that it holds for all calls of an operation together. */
 export function withOneDeadline<Options extends CallOptions>(options: Options): Options {
   if (options.timeoutMs === undefined) return options;
   return { ...options, deadline: deadlineOf(options), timeoutMs: undefined };

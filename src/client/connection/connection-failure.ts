@@ -79,7 +79,7 @@ function tryTls(endpoint: HostPort, credentials: Credentials): Promise<TlsOutcom
       resolve(outcome);
     };
     socket.setTimeout(limits.diagnosisMs, () => finish({ type: 'silent' }));
-    // Node closes the socket of a certificate that it refuses, and then shows that no longer.
+    // Node closes the socket when it refuses a certificate, and the certificate can no longer be read then.
     socket.prependOnceListener('secure', () => {
       shown = socket.getPeerCertificate();
     });
@@ -205,7 +205,7 @@ function unavailable(where: string, reason: string, hint: string, cause?: unknow
   return new MokvError('UNAVAILABLE', `cannot connect to ${where}: ${reason}`, { hint, cause });
 }
 
-/** An error that does not pass by itself. */
+/** An error that no further attempt would fix. */
 function incompatibleError(
   where: string,
   reason: string,

@@ -17,7 +17,7 @@ export class ConnectionPool {
     this.pin = new ClusterPin(clusterId);
   }
 
-  /** Resolves when the connection stands. When it rejects, nothing was sent. */
+  /** Resolves when the connection is ready. If it rejects, nothing was sent. */
   async open(endpoint: HostPort, call: CallLimits, wait?: Wait): Promise<Connection> {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
     const address = formatHostPort(endpoint);
@@ -28,7 +28,7 @@ export class ConnectionPool {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
       if (!isDropped || call.signal?.aborted) throw cause;
       // The server has moved or was removed while the call waited for it. Another one can take the call.
-      throw new MokvError('UNAVAILABLE', `${address} is no server of the cluster any more`, {
+      throw new MokvError('UNAVAILABLE', `${address} is no longer a server of the cluster`, {
         cause,
       });
     });
@@ -39,7 +39,7 @@ export class ConnectionPool {
     return this.#connections.get(address)?.inFlight ?? 0;
   }
 
-  /** The connections that stand. */
+  /** The connections that are ready. */
   get standing(): readonly Connection[] {
     return [...this.#connections.values()].filter(({ session }) => session !== undefined);
   }

@@ -15,11 +15,11 @@ import { type CallListener, OpenCall, UnreadMessages } from './open-call.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
-  /** Then a call tries other servers, while the attempt to connect goes on. */
+  /** How long a call waits for a connection before it tries other servers. The attempt to connect goes on. */
   connectMs: 2000,
-  /** The same for a call that has another way, counted from the beginning of the attempt. */
+  /** How long a call waits if it has another way, counted from the start of the attempt. */
   brieflyMs: 300,
-  /** After an attempt that failed although nothing seems to be wrong with the server. */
+  /** The pause after an attempt that failed although nothing seems to be wrong with the server. */
   reconnectMs: 100,
   /** The largest number of eight digits: a timeout has no more (gRPC over HTTP/2, "Timeout"). */
   timeoutMax: 99_999_999,
@@ -74,14 +74,14 @@ export class Connection {
     return this.#isMokv;
   }
 
-  /** Undefined unless the connection stands. Through a load balancer, each session may lead to another server. */
+  /** Undefined unless the connection is ready. Through a load balancer, each session may lead to another server. */
   get session(): Pick<Http2Session, 'forwards' | 'begunMs'> | undefined {
     return this.#subchannel.state === 'ready' ? this.#subchannel.session : undefined;
   }
 
   /**
-   * Resolves when the connection stands. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED;
-   * nothing was sent then.
+   * Resolves when the connection is ready. Rejects with UNAVAILABLE, UNAUTHENTICATED or CANCELLED; nothing was sent
+   * then.
    */
   async ready({ deadline, signal }: CallLimits, wait: Wait = 'fully'): Promise<void> {
     this.#subchannel.followRenewal();
@@ -178,7 +178,7 @@ export class Connection {
     return limits.brieflyMs - pastMs;
   }
 
-  /** UNAVAILABLE when the connection was lost since `ready`: nothing was sent then. */
+  /** Throws UNAVAILABLE if the connection was lost since `ready`. Nothing was sent then. */
   #open<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     callLimits: CallLimits,
@@ -246,7 +246,7 @@ function targetOf(endpoint: HostPort, security: ClientSecurity): CallTarget {
   return { scheme: 'https', authority: formatHostPort({ ...endpoint, host }) };
 }
 
-/** Undefined when the time or the abort comes first. */
+/** Resolves with undefined if the time is over or the signal aborts first. */
 function within<Result>(
   result: Promise<Result>,
   endsAt: number,

@@ -73,7 +73,7 @@ it.each([
 it('does not repeat a key that is given in place of its path', async () => {
   const key = await readFile(file('root-client-key.pem'), 'utf8');
   await expect(readCredentials({ ...identity({}), key })).rejects.toMatchObject({
-    message: 'a text in PEM is given where the path of a file is expected',
+    message: 'PEM text is given where the path of a file is expected',
   });
 });
 

@@ -56,7 +56,7 @@ export async function readSecurity(security: ResolvedSecurity): Promise<ClientSe
   return readCredentials(files, serverName.value);
 }
 
-/** CONFIG or FILE_PERMISSION name the file that is missing or wrong. */
+/** Rejects with CONFIG or FILE_PERMISSION, and names the file that is missing or wrong. */
 export async function readCredentials(
   files: CredentialFiles,
   serverName?: string,
@@ -92,7 +92,9 @@ export function credentialsOf(
     return identity.context;
   };
   return {
-    ...{ files, secureContext, serverName },
+    files,
+    secureContext,
+    serverName,
     defect: () => defectOf(identity, files),
     authorityDefect: () => authorityDefectOf(identity, files),
   };
@@ -102,7 +104,7 @@ interface Identity {
   readonly pems: Pems<Buffer>;
   readonly context: SecureContext;
   readonly trusted: readonly PemCertificate[];
-  /** What the context has of them. */
+  /** The CAs that the TLS context was made with, in PEM. */
   readonly ca: Buffer;
   readonly certificate: X509Certificate;
   /** The certificate and the others of its file. */
@@ -119,7 +121,9 @@ function identityOf(pems: Pems<Buffer>, files: CredentialFiles): Identity {
   );
   const ca = trustedPemOf(trusted, Date.now());
   return {
-    ...{ pems, trusted, ca },
+    pems,
+    trusted,
+    ca,
     context: secureContextOf({ ...tlsPemsOf(pair), ca, minVersion: 'TLSv1.2' }, files.cert),
     certificate: pair.chain[0].certificate,
     chain: pair.chain.map(({ certificate }) => certificate),
@@ -175,7 +179,7 @@ function readerOf(source: string | Buffer): () => Buffer {
   if (typeof source !== 'string') return () => source;
   if (source.includes('-----BEGIN ')) {
     // The message for a missing file would put the key into a log.
-    throw new MokvError('CONFIG', 'a text in PEM is given where the path of a file is expected', {
+    throw new MokvError('CONFIG', 'PEM text is given where the path of a file is expected', {
       hint: 'name its file; the library also takes its bytes, as in Buffer.from(text)',
     });
   }

@@ -21,7 +21,7 @@ const limits = {
   lookMs: 1000,
   /** After so much silence a session with open calls sends a ping, and is given up. grpc-go punishes frequent pings. */
   silence: { pingMs: 10_000, msMax: 15_000 },
-  /** The same for its watches, which have no deadline to end them. Only mokv serves them, and it does not count pings. */
+  /** Watches are given up sooner, because no deadline ends them. Only mokv serves them, and it does not count pings. */
   watchSilence: { pingMs: 1000, msMax: 4000 },
 } as const;
 
@@ -47,7 +47,7 @@ export class Http2Session {
   streamsMax = Number.POSITIVE_INFINITY;
   /** How many of the open streams may last for any time. */
   lastingStreams = 0;
-  /** By performance.now(). */
+  /** When the attempt to connect began, by `performance.now()`. */
   readonly begunMs = performance.now();
   /**
    * Whether its server is asked to forward calls to the leader. A node of 0.2.0 does not check the cluster of such a
@@ -174,7 +174,7 @@ export class Http2Session {
     for (const stream of this.#watches) stream.destroy(failure);
   }
 
-  /** The session alone would wait until its socket has sent everything. */
+  /** Destroys the socket too, because the session would wait until that has sent everything. */
   #destroy(): void {
     this.#session.destroy();
     this.#socket.destroy();

@@ -2,7 +2,7 @@ import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from 'nod
 import { frameOf, MessageSplitter } from '../../api/message-frame.ts';
 import type { Method } from '../../api/services.ts';
 import { messageOf } from '../../shared/errors.ts';
-import type { CallLimits } from './call-limits.ts';
+import { type CallLimits, timerMsMax } from './call-limits.ts';
 import {
   cancelledCall,
   FailedCall,
@@ -15,8 +15,6 @@ import {
 } from './call-status.ts';
 
 const limits = {
-  /** The longest that a timer of Node waits; a later deadline is none. */
-  timerMsMax: 2 ** 31 - 1,
   /**
    * Messages that wait for their reader, beside the rest of the piece that brought them; then the server has to wait.
    */
@@ -65,7 +63,7 @@ export class OpenCall<RequestShape, Response> {
     this.#signal = signal;
     signal?.addEventListener('abort', this.#onAbort, { once: true });
     const ms = deadline - Date.now();
-    if (ms <= limits.timerMsMax) {
+    if (ms <= timerMsMax) {
       this.#deadlineTimer = setTimeout(() => this.#end(lateCall()), Math.max(ms, 0));
     }
     if (patienceMs !== undefined) {

@@ -4,11 +4,14 @@ import type { ClientSecurity } from './credentials.ts';
 import { type Attempt, Http2Session, type StreamKind } from './http2-session.ts';
 
 const limits = {
-  /** Longer than a call waits before it tries other servers: on a slow line, it finds the session when it returns. */
+  /**
+   * How long an attempt to connect may take. A call tries other servers sooner, and on a slow line finds the session
+   * ready when it returns.
+   */
   connectMs: 10_000,
   /**
-   * The same after the server was silent. A load balancer may lead the next attempt to that server again, and the one
-   * after it to another. It doubles with each attempt that is late.
+   * How long an attempt may take after the server was silent. A load balancer may lead the next attempt to that server
+   * again, and the one after it to another. It doubles with each attempt that is late.
    */
   connectAfterSilenceMs: 2000,
   /** How often, at most, calls look whether the certificates were renewed. */
@@ -75,7 +78,7 @@ export class Subchannel {
     return this.#main?.state === 'ready' ? this.#main.open(headers, 'brief') : undefined;
   }
 
-  /** For a call that may last. It must be one that can be repeated, since its session may fail to connect. */
+  /** Opens a stream for a lasting call. The call must be safe to repeat, because its session may fail to connect. */
   openLasting(headers: OutgoingHttpHeaders, kind: StreamKind): ClientHttp2Stream | undefined {
     const main = this.#main;
     if (main?.state !== 'ready') return undefined;
@@ -92,7 +95,7 @@ export class Subchannel {
     return session.open(headers, kind);
   }
 
-  /** Open streams are not ended: that is for their calls. */
+  /** Leaves open streams alone, because their calls end them. */
   close(): void {
     this.#isClosed = true;
     this.retire();

@@ -5,7 +5,7 @@ import { contextFilePath, readContextText } from './context-file.ts';
 
 /** What `mokv dev` writes down while it runs, so that commands in other terminals find its cluster. */
 export interface DevCluster {
-  /** Of `mokv dev`. The file outlives a process that is killed. */
+  /** The process of `mokv dev`. The file outlives a process that is killed. */
   readonly pid: number;
   /** Separated by commas. */
   readonly endpoints: string;
@@ -14,7 +14,7 @@ export interface DevCluster {
   readonly key: string;
 }
 
-/** Beside the contexts; undefined when there is no home directory. */
+/** The file lies beside the contexts. Returns undefined if there is no home directory. */
 export function devClusterPath(environment: ConnectionEnvironment): string | undefined {
   const contexts = contextFilePath(environment);
   return contexts === undefined ? undefined : join(dirname(contexts), 'dev.json');

@@ -178,7 +178,7 @@ function layerOfDevCluster(
   return { insecure: undefined, given: givenBy((isMeant && cluster) || {}, () => devSource) };
 }
 
-/** NOT_FOUND when there is none of this name; the hint lists the others. */
+/** Throws NOT_FOUND if no context has this name, and lists the others in the hint. */
 export function contextNamed({ contexts }: SavedContexts, name: string): SavedContext {
   const found = Object.hasOwn(contexts, name) ? contexts[name] : undefined;
   if (found !== undefined) return found;

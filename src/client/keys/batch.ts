@@ -82,7 +82,7 @@ class BatchPart implements SentWrite {
     this.#writes = writes;
   }
 
-  /** Nothing can have come of it so far. */
+  /** Whether no attempt so far can have had an effect. */
   get isUntouched(): boolean {
     return this.result === undefined && this.unknown === undefined;
   }

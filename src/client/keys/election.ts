@@ -6,11 +6,13 @@ import { LockKey, type PlaceOptions } from './lock.ts';
 import { stoppable } from './stoppable.ts';
 
 export interface Leadership extends AsyncDisposable {
-  /** Grows from one leader to the next: a fencing token. */
+  /** A number that grows from one leader to the next, so that others can refuse the writes of an earlier leader. */
   readonly fencingToken: number;
-  /** Aborted, with why, when somebody else may lead. */
+  /** Aborts when somebody else may lead. Its reason names the cause. */
   readonly lost: AbortSignal;
-  /** Changes what observers see of the leader. CONDITION_FAILED or NOT_FOUND when it leads no more. */
+  /**
+   * Changes the value that observers see. Rejects with CONDITION_FAILED or NOT_FOUND if this candidate no longer leads.
+   */
   proclaim(value: Bytes): Promise<void>;
   resign(): Promise<void>;
 }
@@ -41,8 +43,8 @@ export async function campaign(
 }
 
 /**
- * The leader at this moment and at each change, undefined while there is none. It ends when the loop is left or the
- * signal comes.
+ * Yields the leader now and at each change, or undefined while there is none. It ends when you leave the loop or the
+ * signal aborts.
  */
 export function observe(
   client: KvClient,

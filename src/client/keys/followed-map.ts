@@ -190,7 +190,7 @@ export class FollowedMap<Value>
     }
   }
 
-  /** @returns what emits the event of the change; undefined when there is none. */
+  /** Returns a function that emits the event of the change, or undefined if there is no event. */
   #applyOne(key: string, item: Item | undefined): (() => void) | undefined {
     const name = key.slice(this.#prefix.length);
     const old = this.#values.get(name);

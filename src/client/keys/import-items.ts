@@ -9,7 +9,7 @@ import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 
 const limits = {
-  /** What a server proposes at once, so that one that does not lead refuses a part as a whole. */
+  /** A server proposes so many items at once, so one that does not lead refuses a part as a whole. */
   partItemsMax: 1024,
   partBytesMax: 512 * 1024,
 } as const;

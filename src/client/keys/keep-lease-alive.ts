@@ -10,7 +10,7 @@ export type KeepLease = (call: {
 }) => Promise<number>;
 
 /**
- * Renews a lease until the signal comes, then resolves. Rejects with NOT_FOUND when the lease has ended, or with the
+ * Renews a lease until the signal aborts, then resolves. Rejects with NOT_FOUND when the lease has ended, or with the
  * last failure when no server could be reached for its time to live.
  */
 export async function keepLeaseAlive(keep: KeepLease, signal: AbortSignal): Promise<void> {

@@ -184,7 +184,6 @@ class Fifo<Item> {
     this.#items.push(item);
   }
 
-  /** Puts it before all others. */
   unshift(item: Item): void {
     if (this.#first === 0) {
       const room = this.#items.length + 1;

@@ -55,10 +55,10 @@ describe('a view', () => {
     }
     await expect(json.set('a', undefined)).rejects.toMatchObject({
       code: 'USAGE',
-      message: 'the value must be what JSON can say, and is undefined',
+      message: 'the value must be something that JSON can hold, and is undefined',
     });
     await client.set('a', '{');
-    const message = 'the value of "a" is no JSON';
+    const message = 'the value of "a" is not JSON';
     await expect(json.get('a')).rejects.toMatchObject({ code: 'CORRUPT', message });
   });
 
@@ -157,7 +157,7 @@ describe('a followed map', () => {
     const invalid: string[] = [];
     followed.on('invalid', ({ message }) => invalid.push(message));
     await client.set('a', 'one');
-    await expect.poll(() => invalid).toEqual(['the value of "a" is no JSON']);
+    await expect.poll(() => invalid).toEqual(['the value of "a" is not JSON']);
     expect(followed.get('a')).toBe(1);
     await client.set('a', '2');
     await expect.poll(() => followed.get('a')).toBe(2);

@@ -31,9 +31,9 @@ export type ViewOptions = Omit<
   RangeOptions,
   'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax'
 > & {
-  /** The first name. */
+  /** The range begins at this name. */
   readonly start?: string | undefined;
-  /** The end of the range; this name itself is not in it. */
+  /** The range ends before this name. */
   readonly end?: string | undefined;
 };
 
@@ -54,7 +54,7 @@ export class KvView<Value> {
     this.#codec = codec;
   }
 
-  /** Undefined when the key is absent. */
+  /** Reads a value. Resolves with undefined if the key is absent. */
   async get(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     const item = await this.#client.find(this.#nameOf(key), options);
     return item && this.#codec.decode(item.value, item.key);
@@ -79,12 +79,18 @@ export class KvView<Value> {
     }
   }
 
-  /** @returns false when the key was absent. */
+  /**
+   * Deletes a key.
+   * @returns false if it was absent.
+   */
   async delete(key: string, options: CallOptions = {}): Promise<boolean> {
     return (await this.#client.delete(this.#nameOf(key), options)).deleted;
   }
 
-  /** Gives a key another time to live; 0 stands for ever. @returns false when it is absent. */
+  /**
+   * Gives a key a new time to live, or none with 0.
+   * @returns false if it is absent.
+   */
   async touch(key: string, ttlMs: number, options: CallOptions = {}): Promise<boolean> {
     try {
       await this.#client.touch(this.#nameOf(key), ttlMs, options);
@@ -125,7 +131,7 @@ export class KvView<Value> {
     }
   }
 
-  /** Names and values in the order of the names, from one revision. `match` is a pattern for the name. */
+  /** Yields names and values in the order of the names, from one revision. `match` is a pattern for the name. */
   entries(options: ViewOptions = {}): AsyncGenerator<[string, Value], void, void> {
     return stoppable(options.signal, (signal) => this.#entries({ ...options, signal }));
   }

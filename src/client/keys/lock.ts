@@ -2,33 +2,31 @@ import { mustBe } from '../../shared/check-fields.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { checkedOptions, checkKey } from '../check-arguments.ts';
-import { deadlineOf } from '../connection/call-limits.ts';
+import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
 import type { Bytes, CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { Contact } from './watch-search.ts';
 
 const limits = {
   defaultTtlMs: 10_000,
-  /** For the call that revokes the lease. */
+  /** How long the call that revokes the lease may take. */
   releaseMs: 2000,
-  /** The longest that a timer of Node waits. */
-  timerMsMax: 2 ** 31 - 1,
 } as const;
 
 export interface HeldLock extends AsyncDisposable {
-  /** The key that stands for it; it lives as long as the lock is held. */
+  /** The key that exists as long as the lock is held. */
   readonly key: string;
   /**
-   * Grows from one holder to the next. Whatever the lock protects should refuse a smaller one than it has
+   * A number that grows from one holder to the next. Whatever the lock protects should refuse a smaller one than it has
    * seen: a holder that was held up may not know yet that it lost the lock.
    */
   readonly fencingToken: number;
-  /** Aborted, with why, when the lock is lost: stop what it protects. */
+  /** Aborts when the lock is lost, with the cause as its reason. Stop the protected work then. */
   readonly lost: AbortSignal;
   release(): Promise<void>;
 }
 
-/** The listeners are for the time of waiting. A holder relies on `lost`. */
+/** The listeners are called only while the caller waits. A holder relies on `lost`. */
 export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactListeners {
   /** How long others wait when the holder crashes; 1 s to 1 year, by default 10 s. */
   readonly ttlMs?: number | undefined;
@@ -59,7 +57,7 @@ export async function lock(
 
 interface KeptLease {
   readonly id: number;
-  /** Aborted, with why, when the lease has ended or could not be kept. */
+  /** Aborts when the lease has ended or could not be renewed. */
   readonly lost: AbortSignal;
   readonly keeping: AbortController;
 }
@@ -129,7 +127,7 @@ export class LockKey {
     return this.#lease.id;
   }
 
-  /** Aborted, with why, when another key may be first. */
+  /** Aborts when another key may be first. */
   get lost(): AbortSignal {
     return this.#lease.lost;
   }
@@ -198,9 +196,9 @@ async function revokeLease(client: KvClient, { id, keeping, lost }: KeptLease): 
   }
 }
 
-/** Never aborts after a time that no timer of Node can wait. @returns what stops the timer. */
+/** Aborts after `ms`, or never if no timer can wait so long. Returns a function that stops the timer. */
 function abortAfter(controller: AbortController, ms: number): () => void {
-  if (ms > limits.timerMsMax) return () => undefined;
+  if (ms > timerMsMax) return () => undefined;
   const timer = setTimeout(() => controller.abort(), ms);
   return () => clearTimeout(timer);
 }

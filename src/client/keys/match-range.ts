@@ -36,8 +36,13 @@ function candidatesRequest(request: Request, pattern: string): Request {
   return {
     ...request,
     range: literal.startsWith(range?.prefix ?? '') ? { ...range, prefix: literal } : { ...range },
-    ...{ match: null, limit: 0, delimiter: '', countOnly: false },
-    ...{ valueContains: '', softDelimiter: '', valueBytesMax: 0 },
+    match: null,
+    limit: 0,
+    delimiter: '',
+    countOnly: false,
+    valueContains: '',
+    softDelimiter: '',
+    valueBytesMax: 0,
     keysOnly: Boolean(keysOnly || countOnly) && !request.valueContains,
   };
 }

@@ -15,7 +15,7 @@ const limits = {
   /** Operations that are sent and not answered. */
   inFlightMax: 1024,
   messageOperationsMax: 512,
-  /** An operation with more goes in a message of its own. */
+  /** A larger operation goes in a message of its own. */
   messageBytesMax: 1024 * 1024,
   /** How long a server may answer nothing while operations are in flight; then the stream is given up. */
   silenceMs: 2500,
@@ -26,7 +26,7 @@ const limits = {
 interface StreamOptions {
   readonly queue: KeyQueue<PipelinedJob>;
   readonly writes: Writes;
-  /** Is called at each answer. `isLed`: it had a result, so there is a leader. */
+  /** Called for each answer. `isLed` says that it had a result, which proves that there is a leader. */
   answered(isLed: boolean): void;
   settled(job: PipelinedJob): void;
 }
@@ -46,9 +46,12 @@ export class PipelineStream {
   readonly #inFlight = new ChurningMap<number, PipelinedJob>();
   readonly #resolve: () => void;
   readonly #reject: (error: unknown) => void;
-  /** Why another server must go on. Nothing more is sent then, and what is in flight is still answered. */
+  /**
+   * The error with which the server refused to go on. Nothing more is sent then, but what is in flight is still
+   * answered.
+   */
   #refusal: MokvError | undefined;
-  /** Jobs for that other server. */
+  /** The jobs that the next server gets. */
   #retries: PipelinedJob[] = [];
   #hasAnswers = false;
   #isOver = false;

@@ -19,11 +19,11 @@ import { JobSet, type KeyOperation, PipelinedJob } from './pipelined-job.ts';
 import type { SentWrite, Writes } from './writes.ts';
 
 const limits = {
-  /** Keys and values of an operation: no server takes a message with more. */
+  /** No server takes an operation whose keys and values are larger. */
   operationBytesMax: 4 * 1024 * 1024,
-  /** Of the calls that go out one by one. */
+  /** How many operations may be under way in calls of their own. */
   aloneMax: 1024,
-  /** How often deadlines are looked at, and more seldom with more operations than `sweptMax`. */
+  /** How often deadlines are checked. With more than `sweptMax` operations it happens less often. */
   sweepMs: 20,
   sweptMax: 10_000,
   /** A sweep that comes later than this shows that the process was busy. */
@@ -163,7 +163,9 @@ export class Pipeline {
     }
   }
 
-  /** Resolves when the stream was idle. Rejects with why another server must go on. */
+  /**
+   * Resolves when the stream has become idle. Rejects with the failure of this server, so that the next one is tried.
+   */
   async #serveAt(connection: Connection): Promise<void> {
     const stream = new PipelineStream(connection, {
       queue: this.#queue,

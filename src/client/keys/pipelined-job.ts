@@ -29,7 +29,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   queued: QueuedJob['queued'];
   turn = 0;
   readonly #writes: Writes;
-  /** The caller's own, in Unix milliseconds. Undefined: `timeoutMs` after the operation was first sent. */
+  /** The caller's deadline, in Unix milliseconds. Without one, it is `timeoutMs` after the operation was first sent. */
   readonly #deadline: number | undefined;
   readonly #timeoutMs: number;
   readonly #begunAt = Date.now();
@@ -55,8 +55,8 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   }
 
   /**
-   * An operation that waits behind thousands of others may wait as long as those are answered. `silentMs` is how
-   * long none was.
+   * An operation that is queued after thousands of others may wait as long as those are being answered. `silentMs` is
+   * the time since the last answer.
    */
   isLate(now: number, silentMs: number): boolean {
     if (this.#deadline !== undefined) return this.#deadline <= now;
@@ -77,7 +77,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     return withRequestId(this.operation, this.#writes.nextId(this));
   }
 
-  /** Calls `aborted` when the signal comes before the result. */
+  /** Calls `aborted` when the signal aborts before the result. */
   endsWith(signal: AbortSignal, aborted: () => void): void {
     this.#stopWaiting = onAbort(signal, aborted);
   }
@@ -93,7 +93,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     if (this.#settle()) this.#reject(this.#writes.outcomeOf(this, failure));
   }
 
-  /** Ends it when a server may have applied it, and no answer can come. */
+  /** Ends the job with OUTCOME_UNKNOWN: a server may have applied it, and no answer can come. */
   failUnknown(reason: string): void {
     this.unknown ??= unknownOutcome(reason);
     this.fail(this.unknown);
@@ -118,7 +118,7 @@ export function unknownOutcome(reason: string): MokvError {
   });
 }
 
-/** Jobs in no order. Adding and deleting one leaves no garbage behind, as it would in a Set. */
+/** A set of jobs. Unlike a Set, it makes no garbage when one is added and deleted. */
 export class JobSet<Job extends { index: number | undefined }> {
   readonly #jobs: Job[] = [];
 
@@ -151,8 +151,9 @@ export class JobSet<Job extends { index: number | undefined }> {
 const waiting = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Calls `aborted` when the signal comes. A signal looks through all its listeners for each that is added, and
- * thousands of calls may share one: it has a single listener of ours. @returns what ends the waiting.
+ * Calls `aborted` when the signal aborts. A signal looks through all its listeners for each that is added, and thousands
+ * of calls may share one: it has a single listener of ours.
+ * @returns a function that removes `aborted` again.
  */
 function onAbort(signal: AbortSignal, aborted: () => void): () => void {
   const known = waiting.get(signal);

@@ -40,7 +40,7 @@ export class RequestIds {
   }
 
   open(): RequestId {
-    // Not in the constructor: the first random bytes take milliseconds, and a program that only reads needs none.
+    // The name is made late: the first random bytes take milliseconds, and a program that only reads needs none.
     this.#client ??= randomUUID();
     this.#current ??= this.#start(this.#client);
     if (this.#current.next - this.#current.firstOpen >= limits.windowMax) {

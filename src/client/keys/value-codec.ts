@@ -7,7 +7,7 @@ import type { Bytes } from '../kv-api.ts';
 /** How values of one kind are stored. */
 export interface Codec<Value> {
   encode(value: Value): Bytes;
-  /** CORRUPT when the bytes are no such value. */
+  /** Throws CORRUPT if the bytes cannot be decoded. */
   decode(bytes: Uint8Array, key: string): Value;
 }
 
@@ -24,7 +24,7 @@ export const jsonCodec: Codec<never> = {
   encode: (value: unknown) => {
     const text = isLost(value) ? undefined : textOf(value);
     if (text !== undefined) return text;
-    throw mustBe('the value', 'what JSON can say', value);
+    throw mustBe('the value', 'something that JSON can hold', value);
   },
   decode: (bytes, key) => {
     try {
@@ -56,5 +56,5 @@ function textOf(value: unknown): string | undefined {
 }
 
 function noJson(key: string, cause: unknown): MokvError {
-  return new MokvError('CORRUPT', `the value of ${quoted(key)} is no JSON`, { cause });
+  return new MokvError('CORRUPT', `the value of ${quoted(key)} is not JSON`, { cause });
 }

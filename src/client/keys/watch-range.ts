@@ -30,8 +30,8 @@ export class Watches {
   }
 
   /**
-   * Every change of a range, without a gap and without a duplicate. When a server fails or is behind, another one goes
-   * on after the last revision that was given; the rest of the initial items is read at their revision.
+   * Yields every change of a range, without a gap and without a duplicate. When a server fails or is behind, another
+   * one goes on after the last revision that was given; the rest of the initial items is read at their revision.
    */
   async *watch(range: KeyRange, options: OwnOptions): Watch {
     const position = new WatchPosition(options);

@@ -44,7 +44,10 @@ export class WatchSearch implements Disposable {
     await this.#turns.next(this.#signal);
   }
 
-  /** Initial items have come, which a server that is behind has too. It is no time to tell, and no proof of a server. */
+  /**
+   * Puts off telling the program, because initial items have come. The search goes on: a server that is behind sends
+   * them too.
+   */
   progressed(): void {
     if (this.#releaseState === undefined) this.#timer?.refresh();
   }
@@ -54,7 +57,7 @@ export class WatchSearch implements Disposable {
     this.#contact.onInTouch();
   }
 
-  /** An answer such as COMPACTED, which has ended this watch, is there for the others too. */
+  /** Wakes the other watches, because an answer that has ended this one, such as COMPACTED, is there for them too. */
   [Symbol.dispose](): void {
     if (this.#failure !== undefined) this.#turns.releaseAll();
     this.#stop();
@@ -122,7 +125,7 @@ export class WatchTurns {
   }
 }
 
-/** Calls the listeners of a program, each only after the other. An error of theirs does not end the watch. */
+/** Calls `onOutOfTouch` and `onInTouch` in turns. An error that they throw does not end the watch. */
 export class Contact {
   readonly #listeners: ContactListeners;
   #isInTouch = true;

@@ -41,7 +41,7 @@ type WithRequestId = { requestId?: api.IRequestId | null };
 export class Writes {
   readonly #ids: RequestIds;
   readonly #calls: RoutedCalls;
-  /** In Unix milliseconds; 0 when the cluster never refused an id. */
+  /** Until when writes go without an id, in Unix milliseconds; 0 if the cluster never refused one. */
   #withoutIdUntil = 0;
   #wereIdsAccepted = false;
   #refusedSince: number | undefined;
@@ -155,7 +155,7 @@ export class Writes {
   }
 }
 
-/** The failure as one after which a call goes on at another server. */
+/** Turns the failure into one after which the call goes on at another server. */
 export function atAnotherServer(failure: MokvError): MokvError {
   const { message, hint } = failure;
   return new MokvError('UNAVAILABLE', message, { hint, cause: failure });

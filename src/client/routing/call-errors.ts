@@ -83,7 +83,9 @@ export function afterPatience(failure: MokvError, { patienceMs }: CallOptions): 
   if (patienceMs === undefined) return failure;
   const { code, message, hint, metadata } = failure;
   return new MokvError(code, `gave up after ${patienceMs / 1000} s: ${message}`, {
-    ...{ hint, metadata, cause: failure },
+    hint,
+    metadata,
+    cause: failure,
   });
 }
 

@@ -68,7 +68,7 @@ export class Route {
       return { type: 'try', address: next };
     }
     if (failure !== undefined && !this.#hasOwnServer) throw failure;
-    // The refusal of a server that is behind must not hide it.
+    // The refusal of a server that is behind must not hide that the revision is compacted.
     const compacted = [...this.#failures.values()].findLast(({ code }) => code === 'COMPACTED');
     if (compacted !== undefined) throw compacted;
     if (this.#isHopeless()) throw this.summary();

@@ -39,20 +39,20 @@ const limits = {
 } as const;
 
 export interface RoutingOptions {
-  /** The node that this process is: what it can answer by itself is asked there first. */
+  /** The address of the node that runs in this process. Calls that it can answer by itself go there first. */
   readonly home?: HostPort | undefined;
   /** The id of the cluster that is meant; by default it is the one that answers first. */
   readonly clusterId?: string | undefined;
-  /** For calls that have no deadline of their own. */
+  /** The time limit of calls that have none of their own, in milliseconds. */
   readonly timeoutMs?: number | undefined;
   /**
    * Ends a call at once when no server was ever reached, as a command line should; else it goes on until its
    * deadline, because the servers may start together with this program.
    */
   readonly failFast?: boolean | undefined;
-  /** Is called when the cluster begins or ceases to answer: see `state`. */
+  /** Called when the cluster begins or ceases to answer, with the new `state`. */
   readonly onState?: ((state: ClientState) => void) | undefined;
-  /** Is called after each attempt of a call. */
+  /** Called after each attempt of a call. */
   readonly trace?: ((attempt: AttemptTrace) => void) | undefined;
 }
 
@@ -63,9 +63,9 @@ export interface AttemptTrace {
   readonly server: string;
   /** The id of the node there, once the cluster has listed that address. */
   readonly nodeId?: string | undefined;
-  /** From the decision to go there to the answer, with the connection when that had to be made. */
+  /** How long the attempt took, including the time to connect. */
   readonly ms: number;
-  /** What it failed with. */
+  /** The error of the attempt; undefined if it succeeded. */
   readonly failure: MokvError | undefined;
 }
 
@@ -121,7 +121,7 @@ export class RoutedCalls {
     setMaxListeners(0, this.#closing.signal);
   }
 
-  /** Has one server after another try it, as long as the last one failed without effect. */
+  /** Tries the call at one server after another, as long as it fails without effect. */
   async run<Result>(
     { path }: NamedMethod,
     kind: CallKind,
@@ -184,7 +184,7 @@ export class RoutedCalls {
     }
   }
 
-  /** The connection to this server, for calls that are for no other one. */
+  /** Connects to one server, for calls that no other one can answer. */
   open(endpoint: HostPort, call: CallLimits): Promise<Connection> {
     return this.#connections.open(endpoint, call);
   }
@@ -218,7 +218,7 @@ export class RoutedCalls {
     return { deadline, signal };
   }
 
-  /** For calls without limits of their own. */
+  /** The time limit of calls that have none of their own. */
   get timeoutMs(): number {
     return this.#options.timeoutMs ?? limits.timeoutMs;
   }
@@ -350,7 +350,7 @@ export class RoutedCalls {
     return { ...call, deadline: Math.min(now + part, call.deadline) };
   }
 
-  /** The failure of a read whose server used up its part of the time, as one that other servers may follow. */
+  /** If a read has used up this server's share of its time, returns a failure after which other servers are tried. */
   #cutShort(address: string, kind: CallKind, failure: MokvError): MokvError | undefined {
     if (kind.repeat !== 'always' || failure.code !== 'DEADLINE_EXCEEDED') return undefined;
     this.#table.failed(address);

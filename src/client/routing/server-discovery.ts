@@ -6,12 +6,15 @@ import type { StateReport } from './client-state.ts';
 import type { ListedServer, ServerTable } from './server-table.ts';
 
 const limits = {
-  /** After the first answer: a program that makes one call and ends needs no list. */
+  /** The delay of the first query after the first answer. A program that makes one call and ends needs no list. */
   firstMs: 250,
   everyMs: 30_000,
-  /** While no server names a leader. While one is named and cannot be reached, it doubles each time. */
+  /**
+   * The time between queries while no server names a leader. It doubles each time while the named one cannot be
+   * reached.
+   */
   leaderlessMs: 2000,
-  /** At least so much lies between two queries, however many calls fail. */
+  /** The shortest time between two queries, however many calls fail. */
   pauseMs: 200,
   answerMs: 1000,
 } as const;
@@ -38,14 +41,14 @@ export class ServerDiscovery {
     this.#state = state;
   }
 
-  /** Is called when the cluster has answered for the first time. */
+  /** Called when the cluster has answered for the first time. */
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
     this.#queries.after(limits.firstMs);
   }
 
-  /** Is called when a call met a failure that the list may explain. */
+  /** Called when a call met a failure that the list may explain. */
   soon(): void {
     if (this.#isStarted) this.#queries.soon();
   }

@@ -6,7 +6,10 @@ const limits = {
   /** For how long a server that failed is tried last: doubled at each failure in a row. */
   backoffMs: 100,
   backoffMaxMs: 5000,
-  /** The same for one that has failed a watch. It may well answer the query for the list of servers meanwhile. */
+  /**
+   * For how long a server that has failed a watch is tried last. It may well answer the query for the list of servers
+   * meanwhile.
+   */
   avoidMs: 5000,
   /** Servers of one cluster that a client keeps. */
   serversMax: 64,

@@ -20,7 +20,7 @@ const limits = {
   flushMs: 100,
 } as const;
 
-/** What stands behind the console: it runs lines in the shell, one at a time, and helps to type them. */
+/** Runs the lines of the console in the shell, one at a time, and helps to type them. */
 export class CommandLine {
   readonly #options: ScreenOptions;
   readonly #control: TerminalControl;
@@ -28,7 +28,7 @@ export class CommandLine {
   /** Settles when the last line that was entered has run. */
   #queue: Promise<unknown> = Promise.resolve();
   #running: AbortController | undefined;
-  /** Of the last question for the cost of a change. */
+  /** Cancels the command that finds out what a change would cost. */
   #costing: AbortController | undefined;
   /** Takes the next line while the running command asks. */
   #answer: ((line: string) => void) | undefined;
@@ -159,7 +159,7 @@ export class CommandLine {
   }
 
   #inTurn(run: () => Promise<number>): Promise<number> {
-    // Its dialog is closed, and without a leader it would hold up this line.
+    // The dialog that asked for the cost is closed. Without a leader, its command would hold up this line.
     this.#costing?.abort('SIGINT');
     const ran = this.#queue.then(run);
     this.#queue = Promise.allSettled([ran]);

@@ -22,8 +22,8 @@ export async function saveFrame({ store, saveDirectory }: ScreenOptions): Promis
 }
 
 /**
- * Copies by the escape code OSC 52, which also works through ssh. A text that is too long for it is
- * saved as a file. Returns a message for the user.
+ * Copies by the escape code OSC 52, which also works through ssh. Text that is too long for it is saved as a file.
+ * Returns a message for the user.
  */
 export async function copyToClipboard(
   { stdout, saveDirectory }: ScreenOptions,
@@ -38,11 +38,11 @@ export async function copyToClipboard(
   return `copied ${what}`;
 }
 
-/** Copies a value as it is now. One that is no text would not survive a clipboard, so it is saved as a file. */
+/** Copies a value as it is now. One that is not text would not survive a clipboard, so it is saved as a file. */
 export async function copyValue(options: ScreenOptions, key: string): Promise<string> {
   const { value } = await options.source.readValue(key);
   if (isUtf8(value)) return copyToClipboard(options, Buffer.from(value).toString(), 'the value');
-  return `no text: the value is in ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
+  return `not text: the value is in ${await saveFile(options.saveDirectory, 'copy.bin', value)}`;
 }
 
 /** Writes a file that only its owner can read, with the time in its name. Returns its path. */

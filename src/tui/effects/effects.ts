@@ -90,7 +90,7 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
     throw new MokvError('USAGE', 'values are hidden: v shows them');
   const { value, revision } = await source.readValue(key);
   if (!isUtf8(value) || value.length > limits.lineBytesMax)
-    throw new MokvError('USAGE', 'the value is no short text: e opens it in the editor');
+    throw new MokvError('USAGE', 'the value does not fit this line: e opens it in the editor');
   // After a slow answer the user may be typing something else.
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();

@@ -2,7 +2,6 @@ import type { CommandShell } from '../../terminal/command-shell.ts';
 import type { LiveSource } from '../source/live-source.ts';
 import type { DashboardStore } from '../state/store.ts';
 
-/** What `runScreen` needs. */
 export interface ScreenOptions {
   readonly store: DashboardStore;
   /** Streams and polls follow from the state, so the screen asks for little itself. */

@@ -28,7 +28,7 @@ export function selectedKey(state: DashboardState): string | undefined {
   return entry?.type === 'key' ? entry.key : undefined;
 }
 
-/** Of a key or a group of keys. */
+/** The name of the selected key or group of keys. */
 export function selectedName(state: DashboardState): string | undefined {
   const entry = state.ui.view === 'keys' ? selectedEntry(state) : undefined;
   return selectedKey(state) ?? (entry && nameOf(entry));

@@ -6,7 +6,7 @@ import { screenCommandNames } from './screen-commands.ts';
 
 const limits = { pauseMs: 1000, textLetters: 3 } as const;
 
-/** These commands are known by two letters. Others are known at the blank or Enter behind them. */
+/** These commands are known by two letters. Others are known at the blank or Enter after them. */
 const common =
   'get set delete list edit events exists ls put rm watch status help history lease member version';
 const beginnings = new Set(`${common} ${common.toUpperCase()}`.match(/\b\w\w/g));

@@ -63,7 +63,7 @@ export type KeyEntry =
       readonly key: string;
       readonly revision: number;
 
-      /** By the clock of this machine. */
+      /** When the key expires, by the clock of this machine. */
       readonly expiresAtMs: number | undefined;
       readonly leaseId: number;
       /** Undefined while values are hidden. */

@@ -18,7 +18,7 @@ export interface LeaseRow {
   readonly id: number;
   readonly owner: string;
   readonly ttlMs: number;
-  /** By the clock of this machine. */
+  /** When the lease expires, by the clock of this machine. */
   readonly expiresAtMs: number;
   readonly keysCount: number;
   /** Empty when they were not looked at. */

@@ -159,7 +159,11 @@ function eventsOf(lines: readonly string[]): EventRow[] {
   return lines.toReversed().map((id) => {
     const [ms, nodes = '', type = '', text = '', cause, fields] = id.split('|');
     return {
-      ...{ id, timeMs: startMs + Number(ms), seenBy: nodes.split(','), type, text },
+      id,
+      timeMs: startMs + Number(ms),
+      seenBy: nodes.split(','),
+      type,
+      text,
       cause: cause || undefined,
       fields: Object.fromEntries(new URLSearchParams(fields)),
     };

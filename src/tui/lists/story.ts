@@ -17,7 +17,7 @@ const limits = {
 
 /** One line of the story: something that happened, of which the nodes may have reported many events. */
 export interface Happening {
-  /** That of its first event, so it stays the same while more events come. */
+  /** The id of the first event, which stays the same while more events come. */
   readonly id: string;
   readonly timeMs: number;
   readonly text: string;
@@ -34,7 +34,7 @@ export const storyColumns: readonly Column<Happening>[] = [
   textColumn('EVENT', 0, ({ text }) => text, { flexible: { min: 30 }, tone: ({ tone }) => tone }),
 ];
 
-/** Both lists have the newest first. Each event is behind exactly one line. */
+/** Both lists have the newest first. Each event belongs to exactly one line. */
 export function storyOf(events: readonly EventRow[]): readonly Happening[] {
   const story: Story = {
     lines: new Set(),
@@ -64,7 +64,7 @@ interface Story {
   readonly latest: Map<string, Line>;
   /** For each node that is gone, the line that says so. */
   readonly absent: Map<string, Line>;
-  /** Of the newest configuration. The one at 1 founds the cluster, and is part of its start. */
+  /** The index of the newest configuration. The one at 1 founds the cluster, and is part of its start. */
   index: number;
   leader?: { readonly id: string; readonly term: number; readonly line: Line };
   /** Some node has lost that leader, and has not found one since. */

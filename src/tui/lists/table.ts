@@ -22,7 +22,7 @@ export interface Column<Row> {
    * its widest cell.
    */
   readonly flexible?: { readonly min: number };
-  /** Where a text that is too long loses characters; by default at its end. */
+  /** Where text that is too long loses characters; by default at its end. */
   readonly shorten?: 'middle';
   /** Shown only after Ctrl-W. */
   readonly wideOnly?: boolean;

@@ -8,14 +8,14 @@ export interface WatchQuery {
   readonly prefix: string;
   /** Undefined: from the next change on. */
   readonly fromRevision: number | undefined;
-  /** The same in words, such as "since 12:03:39". */
+  /** The start in words, such as "since 12:03:39". */
   readonly since: string;
 }
 
 export interface WatchedChanges {
   /** The last changes, newest first. */
   readonly rows: readonly ChangeRow[];
-  /** With those that are no longer among the rows. */
+  /** The number of changes, including those that are no longer among the rows. */
   readonly total: number;
   /** The cluster has forgotten changes up to this revision; undefined when none is missing. */
   readonly forgottenUntil: number | undefined;

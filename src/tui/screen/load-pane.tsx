@@ -136,7 +136,7 @@ interface Chart {
 
 const chartTones: readonly Tone[] = ['name', 'string', 'literal'];
 
-/** Those of set, get and the p99 of all. */
+/** The charts of sets, of gets, and of the p99 of all operations. */
 function chartsOf({ kinds, p99sUs, all }: LoadSummary): readonly Chart[] {
   return [
     ...kinds.slice(0, 2).map(({ kind, counts, perSecond }) => ({

@@ -15,7 +15,7 @@ export interface PaneProps {
 interface FrameProps {
   readonly area: Area;
   readonly title: string;
-  /** Stand behind the title; those that are `false` or empty are left out. */
+  /** These follow the title. Those that are `false` or empty are left out. */
   readonly remarks?: readonly (string | false)[];
   /** Stands in the lower border. */
   readonly foot?: ReactNode;
@@ -58,7 +58,7 @@ export function Pane({
   );
 }
 
-/** A pane with a text, of which `scroll` lines are above it. */
+/** A pane of text, scrolled down by `scroll` lines. */
 export function TextPane({
   lines,
   scroll = 0,

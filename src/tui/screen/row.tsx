@@ -29,7 +29,7 @@ export const Row = memo(
         </Text>
       );
     });
-    // An empty text would have no height.
+    // An empty `Text` would have no height.
     return (
       <Text wrap="truncate" inverse={inverse}>
         {left === width ? ' ' : spans}

@@ -17,8 +17,14 @@ const glyphs = {
     cursor: '>',
     border: 'classic',
     focusBorder: {
-      ...{ topLeft: '#', top: '=', topRight: '#', left: '#' },
-      ...{ bottomLeft: '#', bottom: '=', bottomRight: '#', right: '#' },
+      topLeft: '#',
+      top: '=',
+      topRight: '#',
+      left: '#',
+      bottomLeft: '#',
+      bottom: '=',
+      bottomRight: '#',
+      right: '#',
     },
   },
 } as const;

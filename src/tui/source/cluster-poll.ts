@@ -167,7 +167,9 @@ export class ClusterPoll {
     const cluster = clusterStateOf(results, Date.now());
     const { leaderId, term, alarms, nodes } = cluster;
     const urgent = JSON.stringify([
-      ...[leaderId, term, alarms],
+      leaderId,
+      term,
+      alarms,
       nodes.map(({ id, raft, gossip, problem, condition }) => [
         id,
         raft,

@@ -17,7 +17,11 @@ const leader: mokv.v1.IStatusResponse = {
   role: 'leader',
   leaderId: 'n1',
   version: '1.2.0',
-  ...{ term: 7, commitIndex: 100, appliedIndex: 100, lastIndex: 100, operationsPerSecond: 5 },
+  term: 7,
+  commitIndex: 100,
+  appliedIndex: 100,
+  lastIndex: 100,
+  operationsPerSecond: 5,
   certificateExpiryMs: nowMs + 90 * 86_400_000,
   servers,
   peers: [
@@ -26,8 +30,14 @@ const leader: mokv.v1.IStatusResponse = {
   ],
 };
 const follower = {
-  ...{ nodeId: 'n2', role: 'follower', leaderId: 'n1', version: '1.2.0', term: 7 },
-  ...{ appliedIndex: 98, commitIndex: 98, servers },
+  nodeId: 'n2',
+  role: 'follower',
+  leaderId: 'n1',
+  version: '1.2.0',
+  term: 7,
+  appliedIndex: 98,
+  commitIndex: 98,
+  servers,
 } satisfies mokv.v1.IStatusResponse;
 
 function answered(status: mokv.v1.IStatusResponse, rttMs = 3): NodeAnswers {
@@ -98,8 +108,13 @@ describe('clusterStateOf', () => {
     const silent = failed(answered({ ...follower, nodeId: 'n10', certificateExpiryMs: 77 }));
     const { nodes, alarms } = clusterStateOf(heardOf({ nodes: { n10: silent } }), nowMs);
     expect(nodes[2]).toMatchObject({
-      ...{ appliedIndex: 25, lag: 75, rtt: { type: 'timeout' }, contactMs: 2400 },
-      ...{ keys: undefined, certificateExpiryMs: 77, problem: 'unreachable' },
+      appliedIndex: 25,
+      lag: 75,
+      rtt: { type: 'timeout' },
+      contactMs: 2400,
+      keys: undefined,
+      certificateExpiryMs: 77,
+      problem: 'unreachable',
     });
     expect(alarms).toEqual(['one more failure stops the cluster', 'n10, a voter, is unreachable']);
   });
@@ -133,7 +148,9 @@ describe('clusterStateOf', () => {
     const lost = { ...follower, leaderId: '', role: 'candidate', term: 9 };
     const without = { n1: failed(answered(leader)), n2: answered(lost) };
     expect(clusterStateOf(heardOf({ first: lost, nodes: without }), nowMs)).toMatchObject({
-      ...{ leaderId: undefined, term: 9, peers: [] },
+      leaderId: undefined,
+      term: 9,
+      peers: [],
       quorum: { voters: 3, healthy: 1, needed: 2, canLose: -1 },
       heard: { leaderAtMs: undefined },
     });

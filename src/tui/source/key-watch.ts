@@ -73,7 +73,7 @@ export class KeyWatch {
         this.#publish('now');
         return;
       case 'created':
-        // The key may have gone while no watch ran. If it is there, it follows.
+        // The key may have gone while no watch ran. If it exists, the initial items bring it.
         this.#item = undefined;
         return;
       case 'progress':
@@ -126,7 +126,9 @@ export class KeyWatch {
       value: previewOf(item.value, limits.valueBytes),
       revision: modRevision,
       expiresAtMs: expiryOf(item),
-      ...{ createRevision, version, leaseId },
+      createRevision,
+      version,
+      leaseId,
     };
   }
 

@@ -18,7 +18,7 @@ import type { Urgency } from './update-buffer.ts';
 const limits = {
   /** A lease is kept alive without a change of its keys, so their time to live is read anew. */
   leasedMs: 2000,
-  /** Shows what new access rules allow. */
+  /** How often a page without changes is read again, to show what new access rules allow. */
   idleMs: 60_000,
   /** The maximum of keys and folders whose last change is remembered. */
   changedMax: 2000,
@@ -57,7 +57,7 @@ export class KeysPane {
   /** Aborted when the user wants another page, or this one at once. */
   #turn = new AbortController();
   #failures = 0;
-  /** Of the watch. Without it, the page is read again and again. */
+  /** Whether the watch is in touch. While it is not, the page is read again and again. */
   #isInTouch = true;
   /** The last change before the watch was closed for a flood. */
   #closedAt: Seen | undefined;

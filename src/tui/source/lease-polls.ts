@@ -6,11 +6,11 @@ import { poll, type SourceClient, type SourceContext } from './source-context.ts
 
 const limits = {
   leasesMax: 2000,
-  /** The keys of each lease are a call of their own. */
+  /** How many leases are searched for locks. Each takes a call. */
   lookedAtMax: 200,
-  /** A lease with more keys is none of a lock. */
+  /** A lease with more keys is not taken for that of a lock. */
   keysMax: 100,
-  /** Of the keys below the name of one lock. */
+  /** How many keys are read below the name of one lock. */
   queueMax: 1000,
   previewBytes: 256,
 } as const;
@@ -91,7 +91,10 @@ async function queueOf(
   return items
     .toSorted((left, right) => left.createRevision - right.createRevision)
     .map(({ key, createRevision, leaseId, value }, place) => ({
-      ...{ name, key, place, leaseId },
+      name,
+      key,
+      place,
+      leaseId,
       fencingToken: createRevision,
       value: previewOf(value, limits.previewBytes),
     }));

@@ -66,7 +66,7 @@ export class LiveSource {
     this.#poll = new ClusterPoll(this.#context, (addresses) => this.#followNodes(addresses));
   }
 
-  /** Runs until the signal comes. Rejects only for unexpected errors. */
+  /** Runs until the signal aborts. Rejects only for unexpected errors. */
   async run(signal: AbortSignal): Promise<void> {
     const { updates } = this.#context;
     const ended = new Promise<void>((resolve, reject) => {

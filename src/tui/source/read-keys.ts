@@ -38,8 +38,12 @@ export async function readKeys(
     const { entries, more } = await client.range(
       { prefix: query.prefix, ...bounds },
       {
-        ...{ ...options, ...searchOptions(query), ...(query.layout === 'tree' && delimiters) },
-        ...{ keysOnly, valueBytesMax: limits.previewBytes, signal },
+        ...options,
+        ...searchOptions(query),
+        ...(query.layout === 'tree' && delimiters),
+        keysOnly,
+        valueBytesMax: limits.previewBytes,
+        signal,
       },
     );
     return { entries: entries.map((entry) => entryOf(entry, { keysOnly })), more };

@@ -40,7 +40,7 @@ export const retryLimits = {
   sameRulesMs: 15 * 60_000,
 } as const;
 
-/** Throws an unexpected error. */
+/** Describes an expected error, and throws any other. */
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof MokvError)) throw error;
   return { type: error.code === 'PERMISSION_DENIED' ? 'denied' : 'failed', message: error.message };

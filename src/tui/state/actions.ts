@@ -103,7 +103,7 @@ export type UiAction =
       readonly isQuestion: boolean;
     }
   | { readonly type: 'commandEnded'; readonly route: Line; readonly staysAtEnd: boolean }
-  /** A text of the dashboard's own that is too long for a notice. */
+  /** A message of the dashboard that is too long for a notice. */
   | { readonly type: 'consoleNoted'; readonly title: Line; readonly lines: readonly Line[] }
   | { readonly type: 'consoleCleared' | 'consoleToggled' }
   | { readonly type: 'noticed'; readonly notice: Omit<Notice, 'untilMs'> }

@@ -59,7 +59,7 @@ export function revokeLease(id: number): Change {
   return { title, command: `lease revoke ${id}`, cost: `lease show ${id}` };
 }
 
-/** To a voter. From the leader itself it goes to the voter with most of the log. */
+/** Hands leadership to this voter or, if it leads, to the voter with most of the log. */
 export function transferLeadership({ id, raft }: NodeRow): Change {
   return raft === 'leader'
     ? { title: `Transfer leadership away from ${id}`, command: 'leader transfer' }
@@ -95,7 +95,7 @@ function withDryRun(title: string, start: string, ...operands: readonly string[]
   };
 }
 
-/** Behind `--`, no operand is taken for a flag or a file. */
+/** After `--`, no operand is taken for a flag or a file. */
 function line(start: string, ...operands: readonly string[]): string {
   const dashes = operands.some((word) => /^[-@]/.test(word)) ? ['--'] : [];
   return operands.length === 0 ? start : `${start} ${joinCommands([[...dashes, ...operands]])}`;

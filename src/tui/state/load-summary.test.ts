@@ -12,7 +12,11 @@ function bucket(second: number, ...operations: readonly OperationLoad[]): LoadBu
     revision: 0,
     operations,
     loopDelayUs: second % 10,
-    ...{ rssBytes: 0, heapBytes: 0, keys: 0, watchEvents: 0, cpuPermille: 0 },
+    rssBytes: 0,
+    heapBytes: 0,
+    keys: 0,
+    watchEvents: 0,
+    cpuPermille: 0,
   };
 }
 
@@ -55,7 +59,11 @@ describe('loadSummary', () => {
         {
           kind: 'get',
           counts: [undefined, 0, undefined, 0],
-          ...{ perSecond: 0, p50Us: 0, p99Us: 0, maxUs: 0, errorShare: 0 },
+          perSecond: 0,
+          p50Us: 0,
+          p99Us: 0,
+          maxUs: 0,
+          errorShare: 0,
         },
       ],
       all: expect.objectContaining({ perSecond: 35 }),

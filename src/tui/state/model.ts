@@ -45,7 +45,7 @@ export interface Resource<Value> {
 }
 
 export interface Failure {
-  /** `denied` is by the access rules. */
+  /** `denied` means that the access rules refuse the call. */
   readonly type: 'denied' | 'failed';
   readonly message: string;
 }
@@ -93,7 +93,7 @@ export interface Quorum {
 export interface LoadBucket {
   /** Unix seconds. */
   readonly second: number;
-  /** Of the store at the end of the second; 0 from a node that does not say. */
+  /** The revision of the store at the end of the second; 0 from a node that does not say. */
   readonly revision: number;
   /** Only the kinds that occurred. */
   readonly operations: readonly OperationLoad[];

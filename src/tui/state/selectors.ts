@@ -71,7 +71,7 @@ export function refusalOfChanges({ ui }: DashboardState): string | undefined {
   return undefined;
 }
 
-/** The same for a typed command, which needs `W` only in production. */
+/** Why a typed command may change nothing now. It needs `W` only in production. */
 export function refusalOfCommands({ ui, setup }: DashboardState): string | undefined {
   if (ui.writes === 'forbidden') return forbidden;
   return ui.writes === 'off' && setup.isProduction

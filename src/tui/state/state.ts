@@ -53,7 +53,7 @@ export const views = [
 ] as const;
 export type View = (typeof views)[number];
 
-/** With the key that chooses it, as in "[4] Keys". */
+/** The name of a view with the key that chooses it, as in "[4] Keys". */
 export function viewTitle(view: View): string {
   return `[${views.indexOf(view) + 1}] ${view.charAt(0).toUpperCase()}${view.slice(1)}`;
 }
@@ -140,7 +140,7 @@ export interface Prompt {
   readonly text: string;
   /** Position in characters (code points) from the start. */
   readonly cursor: number;
-  /** Shown behind the text: what may follow, or why the text is refused. */
+  /** Shown after the text: what may follow, or why the text is refused. */
   readonly hint: string;
   /** What Tab has found, when that is more than one word. */
   readonly candidates: readonly string[];

@@ -172,8 +172,13 @@ describe('keys', () => {
     if (query === undefined) throw new Error('the keys are not wanted');
     const entries = names.map((key) => ({
       type: 'key' as const,
-      ...{ key, revision: 1, version: 1, expiresAtMs: undefined, leaseId: 0 },
-      ...{ value: undefined, changedAtMs: undefined },
+      key,
+      revision: 1,
+      version: 1,
+      expiresAtMs: undefined,
+      leaseId: 0,
+      value: undefined,
+      changedAtMs: undefined,
     }));
     const page = { query, entries, more: true, earlier: false, revision: 1, total: 9, ...change };
     return arrive(from, exampleNowMs, [{ type: 'keys', value: page }]);

@@ -57,7 +57,7 @@ export async function printOnce(options: TextOptions, columns: number): Promise<
   await options.print(`${text}\n`);
 }
 
-/** Prints a line in each interval until `count` lines are printed or the signal comes. */
+/** Prints a line in each interval until `count` lines are printed or the signal aborts. */
 export async function printBatch(
   options: TextOptions,
   { count, header }: { readonly count: number; readonly header: 'shown' | 'hidden' },
@@ -77,7 +77,7 @@ export async function printBatch(
   }
 }
 
-/** Prints the state and then only its changes until the signal comes, for a screen reader. */
+/** Prints the state and then only its changes until the signal aborts, for a screen reader. */
 export async function printChanges(options: TextOptions): Promise<void> {
   const { store, signal, print } = options;
   let reported: DashboardState = {

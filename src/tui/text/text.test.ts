@@ -135,7 +135,10 @@ describe('changeLines', () => {
     if (!first || !second || !third) throw new Error('the example has nodes');
     const cluster = {
       ...exampleCluster,
-      ...{ leaderId: 'n2', term: 8, commitIndex: 50_000, alarms: [] },
+      leaderId: 'n2',
+      term: 8,
+      commitIndex: 50_000,
+      alarms: [],
       quorum: { voters: 3, healthy: 3, needed: 2, canLose: 1 },
       nodes: [
         { ...first, raft: 'voter' } as const,
