@@ -87,4 +87,4 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Circles among the folders directly inside these are still to be ended. */
-export const toleratedCircles: readonly string[] = ['cli', 'client', 'node/server'];
+export const toleratedCircles: readonly string[] = ['cli', 'node/server'];

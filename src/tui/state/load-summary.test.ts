@@ -12,11 +12,6 @@ function bucket(second: number, ...operations: readonly OperationLoad[]): LoadBu
     revision: 0,
     operations,
     loopDelayUs: second % 10,
-    rssBytes: 0,
-    heapBytes: 0,
-    keys: 0,
-    watchEvents: 0,
-    cpuPermille: 0,
   };
 }
 
