@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CommandRun, commandContext } from '../../../test/support/cli/command-run.ts';
-import { confirm, requireAnswer } from './confirm.ts';
+import type { AddressOptions } from '../../client/contexts/resolve-connection.ts';
+import { type OutputOptions, withOptions } from '../command-context.ts';
+import { type ConfirmOptions, confirm, requireAnswer } from './confirm.ts';
 
 let home: string;
 
@@ -57,15 +59,18 @@ it.each([
   [{ stdin: '' }, { input: true }, 'deleting needs a yes, and stdin is no terminal'],
   [{ typed: 'y\n' }, { input: false }, 'deleting needs a yes, and --no-input is given'],
 ] as const)('a question that nobody answers is refused before: %j %j', (run, options, message) => {
-  expect(() => requireAnswer(commandContext([], run), options, 'deleting')).toThrow(message);
+  expect(() => requireAnswer(withOptions(commandContext([], run), options), 'deleting')).toThrow(
+    message,
+  );
 });
 
 async function ask(
   run: CommandRun,
-  options: Partial<Parameters<typeof confirm>[1]>,
+  options: Partial<ConfirmOptions> & AddressOptions & OutputOptions,
 ): Promise<readonly [answer: unknown, shown: string]> {
   const context = commandContext([], { ...run, environment: { home } });
-  const answer = await confirm(context, { input: true, ...options }, 'Delete 2 keys?').then(
+  const asking = withOptions(context, { input: true, ...options });
+  const answer = await confirm(asking, 'Delete 2 keys?').then(
     () => 'yes',
     ({ code }) => code,
   );
