@@ -78,7 +78,8 @@ describe('lock', () => {
     context.cluster.successor = context.server(1);
     context.server(0).stop();
     await first.release();
-    expect((await second).fencingToken).toBeGreaterThan(first.fencingToken);
+    await using next = await second;
+    expect(next.fencingToken).toBeGreaterThan(first.fencingToken);
   });
 });
 
