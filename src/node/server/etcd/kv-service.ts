@@ -159,7 +159,7 @@ async function execute(
   request: pb.IRequestOp,
   operation: Operation,
 ): Promise<Result> {
-  if (!member.isReady) await member.ready(call);
+  if (!member.isReady) await store.prepare(call, operation, () => member.ready(call));
   const query = queryOf(operation);
   if (query === undefined) {
     invariant(operation.type !== 'range', 'a range is a query');
@@ -170,7 +170,9 @@ async function execute(
   );
   // A transaction that only compares has not asked for less than a linearizable answer.
   const mayBeStale = revisions.length > 0 && readsOnly(request, isSerializable);
-  const consistency = mayBeStale ? await member.serializable(Math.max(...revisions)) : {};
+  const consistency = mayBeStale
+    ? await store.prepare(call, query, () => member.serializable(Math.max(...revisions)))
+    : {};
   const outcome = accepted(await store.query(call, query, consistency), 'txn');
   const [first] = outcome.results;
   return operation.type === 'range' && first?.type === 'range' ? first : outcome;

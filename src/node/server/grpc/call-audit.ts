@@ -18,7 +18,10 @@ export type AuditRule<Request> =
    * The store service records what the method does to keys. A call that the gate refuses does not get that far, and is
    * recorded with these uses. `request` is undefined for a stream, and if it could not be read.
    */
-  | { readonly type: 'keys'; readonly usesOf: (request: Request | undefined) => readonly KeyUse[] };
+  | {
+      readonly type: 'keys';
+      readonly usesOf: (request: Request | undefined, user: string) => readonly KeyUse[];
+    };
 
 /** The result of a call, which failed if `error` is not undefined. */
 interface CallResult {
@@ -52,7 +55,9 @@ export function callAudit<Request>(
   if (!auditsKeys(audit)) return undefined;
   return (context, request, { error }) => {
     if (context.isAdmitted) return;
-    recordUses(audit, context, rule.usesOf(isKnown(request) ? request : undefined), { error });
+    recordUses(audit, context, rule.usesOf(isKnown(request) ? request : undefined, context.user), {
+      error,
+    });
   };
 }
 

@@ -23,7 +23,7 @@ const electionMs = 4000;
 export type Requirement<Request> =
   /** The rights depend on the keys of the request, and the store service checks them. */
   | {
-      readonly type: 'keys';
+      readonly type: 'checkedByStore';
       /** The key of a request that has only one. */
       readonly keyOf?: (request: Request) => string | undefined;
     }
@@ -183,8 +183,8 @@ export class CallContext {
   }
 
   /**
-   * Checks the caller, the expected cluster, the request, the rights and the deadline, in this order. None of the
-   * errors reveals anything about the store. A read at a node that is held up is refused with NOT_LEADER, if its caller
+   * Checks the caller, the expected cluster, the request, the requirement and the deadline, in this order. None of
+   * the errors reveals anything about the store. A read at a node that is held up is refused with NOT_LEADER, if its caller
    * finds the leader itself.
    */
   admit<Request>(
@@ -194,11 +194,14 @@ export class CallContext {
   ): Request {
     const user = this.#authenticate(requirement.type);
     if (request instanceof MokvError) throw request;
-    if (requirement.type === 'keys') this.#key = requirement.keyOf?.(request);
+    if (requirement.type === 'checkedByStore') this.#key = requirement.keyOf?.(request);
     else checkUser(this.#gate, user, requirement);
     this.#checkDeadline();
     this.checkLeader();
-    if (isHeldUp && this.#findsLeader) throw notLeader(this.#gate.node.leader);
+    // A user without any right does not learn who leads.
+    const { node, authorization } = this.#gate;
+    if (isHeldUp && this.#findsLeader && authorization.policy.hasGrant(user))
+      throw notLeader(node.leader);
     this.#isAdmitted = true;
     return request;
   }
@@ -286,7 +289,7 @@ function checkCluster(
         metadata: { reason: clusterReasons.other, cluster_id: clusterId },
       },
     );
-  } else if (subject === 'keys' || subject === 'someKey') {
+  } else if (subject === 'checkedByStore' || subject === 'someKey') {
     // Only a node that is joining or was just bootstrapped does not know the id of its cluster.
     throw new MokvError('UNAVAILABLE', `${id} does not know yet which cluster it belongs to`, {
       metadata: { reason: clusterReasons.none },

@@ -74,9 +74,13 @@ function writeOf(operation: mokv.v1.IOperation): Write | undefined {
   return operation.deleteRange ? deleteRangeWriteOf(operation.deleteRange) : undefined;
 }
 
-/** The command for an operation of a batch or a pipeline that is no get. */
-export function commandOf(user: string, operation: mokv.v1.IOperation): KeyCommand {
-  const { set, delete: deletion, touch, deleteRange, txn } = operation;
+/** An operation of a batch or a pipeline, with the request that it answers. */
+export function batchedOperationOf(
+  user: string,
+  operation: mokv.v1.IOperation,
+): KeyCommand | Extract<TransactionOperation, { type: 'get' }> {
+  const { get, set, delete: deletion, touch, deleteRange, txn } = operation;
+  if (get) return { type: 'get', key: keyOf(get.key) };
   if (deleteRange?.dryRun) throw invalid('dry_run goes with DeleteRange alone');
   const change = writeOf(operation) ?? (txn && transactionOf(txn));
   if (!change) throw invalid('an operation of no known kind');

@@ -42,7 +42,7 @@ export function operationRules<Request extends object>(
 ): KeyRules<Request> {
   return {
     requires: {
-      type: 'keys',
+      type: 'checkedByStore',
       keyOf: (request) => ('key' in request ? `${request.key}` : undefined),
     },
     audit: {
@@ -56,7 +56,7 @@ export function rangeRules(
   operation: 'list' | 'watch',
 ): KeyRules<{ readonly range?: RangeName | null }> {
   return {
-    requires: { type: 'keys' },
+    requires: { type: 'checkedByStore' },
     audit: {
       type: 'keys',
       usesOf: (request) => (request ? [readOf(operation, namedRange(request.range))] : []),

@@ -5,7 +5,7 @@ import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import { invalid } from '../refusals.ts';
-import { type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
+import { namedRange, usesOf } from '../store/key-uses.ts';
 import { commandFor } from '../store/sessions.ts';
 import { fittingTxn, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
@@ -13,11 +13,10 @@ import { importKeys } from './batches/import-keys.ts';
 import type { BatchContext } from './batches/operation-executor.ts';
 import { runPipeline } from './batches/pipeline.ts';
 import {
-  commandOf,
+  batchedOperationOf,
   consistencyOf,
   deleteRangeWriteOf,
   isPlainRead,
-  keyOf,
   touchWriteOf,
   transactionOf,
 } from './command-of-request.ts';
@@ -49,7 +48,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
     unary({
       method: keysService.deleteRange,
       onLeader: true,
-      requires: { type: 'keys' },
+      requires: { type: 'checkedByStore' },
       audit: {
         type: 'keys',
         usesOf: (request) =>
@@ -94,23 +93,26 @@ export function keysRpcs(context: BatchContext): Rpc[] {
 }
 
 function batchRpcs(context: BatchContext): Rpc[] {
+  const { pacer } = context.store.node;
   return [
     unary({
       method: withBoundedRequest(keysService.batch, ofType(mokv.v1.BatchRequest)),
       requires: { type: 'someKey', actions: ['produce', 'consume'] },
       audit: {
         type: 'keys',
-        usesOf: (request) => request?.operations.flatMap(usesOfMessage) ?? [],
+        usesOf: (request, user) =>
+          request?.operations.flatMap((one) => usesIfValid(() => batchedOperationOf(user, one))) ??
+          [],
       },
       handle: async ({ operations }, call) => ({
-        results: await runBatch(executorFor(context, call), operations),
+        results: await runBatch(executorFor(context, call), pacer, operations),
       }),
     }),
     bidiStream({
       method: withBoundedRequest(keysService.pipeline, decodePipelineRequest),
       ...usesKeys('pipeline'),
       handle: (requests, stream, call) =>
-        runPipeline(executorFor(context, call), context.store.node.pacer, requests, stream),
+        runPipeline(executorFor(context, call), pacer, requests, stream),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, ofType(mokv.v1.ImportRequest)),
@@ -119,10 +121,4 @@ function batchRpcs(context: BatchContext): Rpc[] {
       handle: (requests, call) => importKeys(context, call, requests),
     }),
   ];
-}
-
-function usesOfMessage(operation: mokv.v1.IOperation): KeyUse[] {
-  return operation.get
-    ? [readOf('get', keyOf(operation.get.key))]
-    : usesIfValid(() => commandOf('', operation));
 }

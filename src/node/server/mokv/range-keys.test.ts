@@ -350,7 +350,7 @@ class Sink implements ListStream<api.IGetResponse> {
 }
 
 function listingOf(view: StoreView, allows: (key: string) => boolean): Listing {
-  const right = { range: namedRange({}), check: () => false, allows };
+  const right = { range: namedRange({}), allowsAll: false, allows };
   return { view, age: {}, right, pacer: new Pacer() };
 }
 
@@ -414,7 +414,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
           const write = (message: Buffer) => messages.push(message) > 0;
           const right = {
             range: namedRange(request.range),
-            check: () => allowsAll,
+            allowsAll,
             allows: () => true,
           };
           await rangeKeys({ view, age: {}, right, pacer: new Pacer() }, request, new FakeNode(), {

@@ -122,7 +122,10 @@ export class WatchCall implements WatchEncoder {
   }
 
   send(batch: EventBatch): void {
-    const allowed = this.#right.check() ? batch : batch.only(({ key }) => this.#right.allows(key));
+    this.#right.check();
+    const allowed = this.#right.allowsAll
+      ? batch
+      : batch.only(({ key }) => this.#right.allows(key));
     if (allowed.events.length > 0) {
       this.#release(this.#held?.lastRevision === allowed.revision);
       this.#held = allowed;
@@ -171,7 +174,8 @@ export class WatchCall implements WatchEncoder {
     let bytes = 0;
     const { start, end } = this.#right.range;
     for (const [key, item] of view.entries(start, end)) {
-      if (this.#right.check() || this.#right.allows(key)) {
+      this.#right.check();
+      if (this.#right.allows(key)) {
         const message = this.#messages.item(key, item);
         items.push(message);
         bytes += itemBytesOf(message);

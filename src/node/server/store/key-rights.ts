@@ -63,10 +63,10 @@ export class ReadRight {
     this.#forbidden = forbidden;
   }
 
-  /** Returns whether the user may read every key of the range. @throws PERMISSION_DENIED if the read may not go on */
-  check(): boolean {
+  /** @throws PERMISSION_DENIED if the read may not go on */
+  check(): void {
     const { policy } = this.#authorization;
-    if (policy === this.#checked) return this.#allowsAll;
+    if (policy === this.#checked) return;
     const allowsAll = mayAll(policy, this.#user, 'consume', this.range);
     const goesOn =
       this.#forbidden === 'refuse'
@@ -75,13 +75,15 @@ export class ReadRight {
     if (!goesOn) throw rangeDenied(this.#user, 'consume', this.range);
     this.#checked = policy;
     this.#allowsAll = allowsAll;
-    return allowsAll;
+  }
+
+  /** After a change of the policy it is false until the next `check`. */
+  get allowsAll(): boolean {
+    return this.#allowsAll && this.#authorization.policy === this.#checked;
   }
 
   allows(key: ByteString): boolean {
-    const { policy } = this.#authorization;
-    if (this.#allowsAll && policy === this.#checked) return true;
-    return policy.mayKey(this.#user, 'consume', textOf(key));
+    return this.allowsAll || this.#authorization.policy.mayKey(this.#user, 'consume', textOf(key));
   }
 }
 

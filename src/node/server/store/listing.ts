@@ -22,7 +22,7 @@ const limits = {
 export interface Listing {
   readonly view: StoreView;
   readonly age: Age;
-  readonly right: Pick<ReadRight, 'range' | 'check' | 'allows'>;
+  readonly right: Pick<ReadRight, 'range' | 'allowsAll' | 'allows'>;
   readonly pacer: Pacer;
 }
 
@@ -95,7 +95,7 @@ function searchOf({ view, right }: Listing, options: ListOptions, groups: Groups
   const reverse = options.reverse ?? false;
   if (typeof match !== 'string') {
     const entries =
-      right.check() && !valueContains
+      right.allowsAll && !valueContains
         ? countedEntries(view, right.range, reverse, groups)
         : entriesOf(view, right.range, reverse);
     return { entries, matches: () => true };

@@ -1,4 +1,5 @@
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
+import type { MokvError } from '../../../shared/errors.ts';
 import type { ClientSession } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/command.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -17,7 +18,7 @@ export interface RequestId {
   readonly firstOpen?: number | null;
 }
 
-/** The command with the request that it answers, if the user has named one. @throws INVALID_ARGUMENT */
+/** The command with the request that it answers, if the user has named one. */
 export function commandFor<Change extends Command>(
   user: string,
   requestId: RequestId | null | undefined,
@@ -26,18 +27,24 @@ export function commandFor<Change extends Command>(
   return requestId ? { ...change, request: requestKeyOf(user, requestId) } : change;
 }
 
-/** The key under which the state machine remembers a request. @throws INVALID_ARGUMENT */
+/** The key under which the state machine remembers a request. */
 export function requestKeyOf(user: string, { client, sequence, firstOpen }: RequestId): RequestKey {
-  const name = byteStringOfText(client ?? '');
-  if (name.length === 0 || name.length > limits.clientNameBytesMax) {
-    throw invalid(
-      `the client of a request id has ${name.length} bytes, 1 to ${limits.clientNameBytesMax} are allowed`,
+  const name = prefixOf(user) + byteStringOfText(client ?? '');
+  return { client: name as ByteString, sequence: sequence ?? 0, firstOpen: firstOpen ?? 0 };
+}
+
+/** Why the state machine could not remember this request; undefined if it can. */
+export function faultOfRequest({ client, sequence, firstOpen }: RequestKey): MokvError | undefined {
+  const bytes = client.length - client.indexOf('\0') - 1;
+  if (bytes === 0 || bytes > limits.clientNameBytesMax) {
+    return invalid(
+      `the client of a request id has ${bytes} bytes, 1 to ${limits.clientNameBytesMax} are allowed`,
     );
   }
-  if (!sequence) throw invalid('the sequence of a request id starts at 1');
-  if (firstOpen && firstOpen > sequence)
-    throw invalid('first_open of a request id is above its sequence');
-  return { client: (prefixOf(user) + name) as ByteString, sequence, firstOpen: firstOpen ?? 0 };
+  if (sequence === 0) return invalid('the sequence of a request id starts at 1');
+  return firstOpen > sequence
+    ? invalid('first_open of a request id is above its sequence')
+    : undefined;
 }
 
 /** No name of a user holds a NUL, so the ids of two users always differ. */

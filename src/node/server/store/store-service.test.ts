@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { FakeAudit } from '../../../../test/support/server/fake-ports.ts';
+import { messagesOf, openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { keysService, kvService } from '../../../api/services.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
@@ -123,4 +124,31 @@ it('counts a range as it was at its place in a transaction, or at its revision',
     0,
     2,
   ]);
+});
+
+it('records a forbidden write as that, whatever its request id', async () => {
+  await call(await server.connectAs('reader'), kvService.set, {
+    key: 'app/a',
+    requestId: { client: 'c' },
+  });
+  expect(records()).toEqual(['write set {"key":"app/a"} PERMISSION_DENIED']);
+});
+
+it('refuses what is forbidden without waiting for the cluster or for earlier operations', async () => {
+  await using fresh = await TestServer.start({ policy });
+  await fresh.untilCaughtUp();
+  fresh.node.readBarrier = () => new Promise(() => {});
+  const client = await fresh.connectAs('reader');
+  const operations = [
+    { get: { key: 'app/a' } },
+    { deleteRange: {} },
+    { get: { key: 'app/b' } },
+  ].map((operation, id) => ({ id, operation }));
+  const [answer] = await messagesOf(openStream(client, keysService.pipeline, { operations }), 1);
+  const result = { failure: { code: 'PERMISSION_DENIED' } };
+  expect(answer?.results).toMatchObject([
+    { id: 1, result },
+    { id: 2, result },
+  ]);
+  expect((await call(client, kvMethods.put, { key })).code).toBe('PERMISSION_DENIED');
 });

@@ -19,7 +19,13 @@ import { type Caller, type NamedRange, readOf, usesOf } from './key-uses.ts';
 import { LeaseRights } from './lease-rights.ts';
 import type { Listing } from './listing.ts';
 import { refusalOf } from './outcomes.ts';
-import { latestSessions, type RequestId, requestKeyOf, type SessionList } from './sessions.ts';
+import {
+  faultOfRequest,
+  latestSessions,
+  type RequestId,
+  requestKeyOf,
+  type SessionList,
+} from './sessions.ts';
 import { StoreLeases } from './store-leases.ts';
 import { checkOperation, type ServiceLimits, UserSemaphore } from './store-limits.ts';
 import { type Consistency, type Found, StoreReads } from './store-reads.ts';
@@ -111,6 +117,19 @@ export class StoreService {
       recordUses(this.#audit, caller, uses, { error });
       throw error;
     }
+  }
+
+  /** Waits for what an API needs before an operation, if that is admitted. A failure is recorded as the operation's. */
+  async prepare<Result>(
+    caller: Caller,
+    operation: TransactionOperation,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    this.admit(caller, operation);
+    return work().catch((error: unknown) => {
+      recordUses(this.#audit, caller, usesOf(operation), { error });
+      throw error;
+    });
   }
 
   /** Throws like `admit`. Rejects with NOT_FOUND, and when this node cannot answer with that consistency. */
@@ -211,6 +230,8 @@ export class StoreService {
   /** What a request of this caller was answered, if the store remembers it. */
   async outcomeOf({ user }: Caller, requestId: RequestId): Promise<CommandOutcome | undefined> {
     const request = requestKeyOf(user, requestId);
+    const fault = faultOfRequest(request);
+    if (fault !== undefined) throw fault;
     await this.#reads.barrier();
     return this.node.outcomeOf(request);
   }

@@ -7,6 +7,7 @@ import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import { withoutStack } from '../refusals.ts';
 import type { LeaseRights } from './lease-rights.ts';
+import { faultOfRequest } from './sessions.ts';
 import type { ServiceLimits } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
 
@@ -63,7 +64,8 @@ export class StoreWrites {
    * is refused. The writes of one `sequence` keep their order.
    */
   begin(user: string, command: Command, listener: WriteListener, sequence?: object): void {
-    const refusal = this.#refusal(user, command);
+    const refusal =
+      (command.request && faultOfRequest(command.request)) ?? this.#refusal(user, command);
     if (refusal !== undefined) {
       listener.failed(refusal);
       return;

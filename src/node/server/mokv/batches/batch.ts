@@ -1,6 +1,8 @@
-import type { mokv } from '../../../../api/gen/messages.js';
+import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
-import { failureOf, resultBytesOf, txnTooLarge } from '../response-of-outcome.ts';
+import type { Pacer } from '../../../pacer/pacer.ts';
+import { invalid } from '../../refusals.ts';
+import { failureOf, itemBytesOf, resultBytesOf, txnTooLarge } from '../response-of-outcome.ts';
 import { type ExecutorOf, executeAll } from './operation-executor.ts';
 
 const limits = {
@@ -13,21 +15,28 @@ const limits = {
 /** Executes the operations of a Batch request. Rejects only before the first of them, or because of a bug. */
 export async function runBatch(
   executorOf: ExecutorOf,
+  pacer: Pacer,
   operations: readonly mokv.v1.IOperation[],
 ): Promise<mokv.v1.IOperationResult[]> {
-  checkOperationCount(operations.length);
+  receive(operations, pacer);
   return fitting(await executeAll(executorOf, operations), limits.answerBytesMax);
 }
 
-/** @throws INVALID_ARGUMENT */
-export function checkOperationCount(count: number): void {
-  if (count === 0) throw new MokvError('INVALID_ARGUMENT', 'a batch without operations');
-  if (count > limits.operationsMax) {
-    throw new MokvError(
-      'INVALID_ARGUMENT',
-      `${count} operations in a batch, at most ${limits.operationsMax} are allowed`,
-    );
-  }
+/** Takes note of the operations of one message, and returns about how many bytes they have. @throws INVALID_ARGUMENT */
+export function receive(operations: readonly mokv.v1.IOperation[], pacer: Pacer): number {
+  const count = operations.length;
+  if (count === 0) throw invalid('a batch without operations');
+  if (count > limits.operationsMax)
+    throw invalid(`${count} operations in a batch, at most ${limits.operationsMax} are allowed`);
+  const bytes = operations.reduce((sum, one) => sum + requestBytesOf(one), 0);
+  pacer.noteCall(bytes / count);
+  return bytes;
+}
+
+/** Plain gets and sets are most of all operations, and are counted without the encoder. */
+function requestBytesOf(operation: mokv.v1.IOperation): number {
+  const plain = operation.set?.condition ? undefined : (operation.set ?? operation.get);
+  return plain ? itemBytesOf(plain) : mokv.v1.Operation.encode(operation).len;
 }
 
 /** @throws OUTCOME_UNKNOWN when the transaction was applied but its answer is too large to send. */

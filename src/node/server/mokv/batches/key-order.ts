@@ -43,31 +43,25 @@ export class KeyOrder {
   beforeRead(key: ByteString, shared: Completion | undefined): Promise<void> | undefined {
     const state = this.#keys.get(key);
     const reads = state?.reads === shared ? undefined : state?.reads;
-    let before = both(state?.writes?.whenComplete, reads?.whenComplete);
-    for (const { range, answered } of this.#ranges) {
-      if (contains(range, key)) before = both(before, answered.whenComplete);
-    }
-    return before;
+    if (state === undefined && this.#ranges.size === 0) return undefined;
+    const ranges = [...this.#ranges].filter(({ range }) => contains(range, key));
+    return allOf([state?.writes, reads, ...ranges.map(({ answered }) => answered)]);
   }
 
   /** Resolves when a write overtakes no earlier read; undefined when it need not wait. */
   beforeWrite({ keys, ranges }: WriteScope): Promise<void> | undefined {
-    let before = this.#waiting;
-    for (const key of keys) before = both(before, this.#keys.get(key)?.reads?.whenComplete);
-    for (const range of ranges) {
-      for (const [key, { reads }] of this.#keys) {
-        if (contains(range, key)) before = both(before, reads?.whenComplete);
-      }
+    const reads = keys.map((key) => this.#keys.get(key)?.reads);
+    for (const [key, state] of ranges.length > 0 ? this.#keys : []) {
+      if (state.reads && ranges.some((range) => contains(range, key))) reads.push(state.reads);
     }
+    const before = both(this.#waiting, allOf(reads));
     if (before !== undefined && before !== this.#waiting) this.#waitFor(before);
     return before;
   }
 
   /** Resolves when the earlier writes of these keys are answered. */
   writesOf({ keys }: WriteScope): Promise<void> | undefined {
-    let writes: Promise<void> | undefined;
-    for (const key of keys) writes = both(writes, this.#keys.get(key)?.writes?.whenComplete);
-    return writes;
+    return allOf(keys.map((key) => this.#keys.get(key)?.writes));
   }
 
   /**
@@ -127,6 +121,12 @@ export class KeyOrder {
     void joined.whenComplete.then(() => this.ended(key, joined));
     return joined;
   }
+}
+
+/** Many keys and ranges can share a completion, which is waited for once. */
+function allOf(completions: readonly (Completion | undefined)[]): Promise<void> | undefined {
+  const open = [...new Set(completions)].flatMap((one) => one?.whenComplete ?? []);
+  return open.length > 1 ? Promise.all(open).then(() => {}) : open[0];
 }
 
 function both(

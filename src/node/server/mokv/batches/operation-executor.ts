@@ -5,7 +5,7 @@ import type { OperationKind, Statistics } from '../../../observability/operation
 import { withClientAddress } from '../../grpc/call-context.ts';
 import type { Caller } from '../../store/key-uses.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
-import { commandOf, consistencyOf, isPlainRead, keyOf } from '../command-of-request.ts';
+import { batchedOperationOf, consistencyOf, isPlainRead } from '../command-of-request.ts';
 import { failureOf, getResponseOf } from '../response-of-outcome.ts';
 import { Completion, KeyOrder } from './key-order.ts';
 import { PendingWrite, type Submission, WriteOrder } from './pending-write.ts';
@@ -49,11 +49,10 @@ export interface BatchContext {
   readonly statistics: Pick<Statistics, 'operationEnded'>;
 }
 
-/** Gets that share a reader. The linearizable ones of a message do, and so pass one barrier. */
-interface SharedGets {
+/** Gets that wait only for their reader. The linearizable ones of a message share one, and so a barrier. */
+interface Gets {
   readonly reader: Promise<KeyReader>;
-  /** The gets that wait for nothing else. They are answered together. */
-  readonly free: Get[];
+  readonly gets: Get[];
   readonly answered: Completion;
 }
 
@@ -99,43 +98,44 @@ export class OperationExecutor {
       clock: store.node,
       order: this.#writeOrder,
     };
-    let shared: SharedGets | undefined;
-    for (const [position, operation] of operations.entries()) {
-      const request = operation.get;
-      if (!request) {
-        this.#write(operation, position, submission);
-        continue;
+    let shared: Gets | undefined;
+    const sharedGets = (): Gets => {
+      shared ??= { reader: store.reader(this.#caller), gets: [], answered: new Completion() };
+      return shared;
+    };
+    for (const [position, message] of operations.entries()) {
+      try {
+        const operation = batchedOperationOf(this.#caller.user, message);
+        // What is refused takes no place in the order, and makes nothing wait.
+        store.admit(this.#caller, operation);
+        const request = message.get ?? {};
+        if (operation.type !== 'get')
+          this.#write(new PendingWrite(operation, position, submission));
+        else
+          this.#get(
+            { position, key: operation.key, request },
+            isPlainRead(request) ? sharedGets() : undefined,
+            answer,
+          );
+      } catch (error) {
+        answer(position, this.#failed(error));
       }
-      const isPlain = isPlainRead(request);
-      if (isPlain)
-        shared ??= { reader: store.reader(this.#caller), free: [], answered: new Completion() };
-      this.#get(
-        { position, key: keyOf(request.key), request },
-        isPlain ? shared : undefined,
-        answer,
-      );
     }
-    if (shared !== undefined) void this.#answerTogether(shared, answer);
+    if (shared !== undefined) void this.#answerGets(shared, answer);
   }
 
-  #write(operation: mokv.v1.IOperation, position: number, submission: Submission): void {
-    const { store } = this.#context;
-    try {
-      const command = commandOf(this.#caller.user, operation);
-      const write = new PendingWrite(command, position, submission);
-      const before = this.#writeOrder.add(write);
-      if (before === undefined) store.begin(this.#caller, command, write, this);
-      else void before.then(() => store.begin(this.#caller, command, write, this));
-    } catch (error) {
-      submission.answer(position, this.#failed(error));
-    }
+  #write(write: PendingWrite): void {
+    const begin = (): void => this.#context.store.begin(this.#caller, write.command, write, this);
+    const before = this.#writeOrder.add(write);
+    if (before === undefined) begin();
+    else void before.then(begin);
   }
 
-  #get(get: Get, shared: SharedGets | undefined, answer: Answer): void {
+  #get(get: Get, shared: Gets | undefined, answer: Answer): void {
     this.#writeOrder.indexAll();
     const before = this.#order.beforeRead(get.key, shared?.answered);
     if (shared !== undefined && before === undefined) {
-      shared.free.push(get);
+      shared.gets.push(get);
       this.#order.addRead(get.key, shared.answered);
       return;
     }
@@ -144,14 +144,14 @@ export class OperationExecutor {
       this.#context.store.get(this.#caller, key, consistencyOf(get.request));
     const reader = Promise.resolve(before).then(() => shared?.reader ?? alone);
     this.#order.addRead(get.key, answered);
-    void this.#answerTogether({ reader, free: [get], answered }, answer);
+    void this.#answerGets({ reader, gets: [get], answered }, answer);
   }
 
-  async #answerTogether({ reader, free, answered }: SharedGets, answer: Answer): Promise<void> {
+  async #answerGets({ reader, gets, answered }: Gets, answer: Answer): Promise<void> {
     const { node } = this.#context.store;
     const read = await reader;
-    if (free.length >= limits.heavyGetsMin) await node.pacer.heavyStep(this.#caller.peer);
-    for (const { position, key, request } of free) {
+    if (gets.length >= limits.heavyGetsMin) await node.pacer.heavyStep(this.#caller.peer);
+    for (const { position, key, request } of gets) {
       let result: Result;
       try {
         const found = read(key);
@@ -164,7 +164,7 @@ export class OperationExecutor {
       answer(position, result);
     }
     // Not before the last one: a key may come again after a pause.
-    for (const { key } of free) this.#order.ended(key, answered);
+    for (const { key } of gets) this.#order.ended(key, answered);
     answered.complete();
   }
 }

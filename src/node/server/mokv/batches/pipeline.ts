@@ -1,8 +1,8 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import type { Pacer } from '../../../pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
-import { itemBytesOf, resultBytesOf } from '../response-of-outcome.ts';
-import { checkOperationCount } from './batch.ts';
+import { resultBytesOf } from '../response-of-outcome.ts';
+import { receive } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
 
 const limits = {
@@ -64,13 +64,11 @@ class Pipeline {
 
   /** @throws INVALID_ARGUMENT */
   submit(operations: readonly mokv.v1.IPipelinedOperation[]): void {
-    checkOperationCount(operations.length);
-    const bytes = operations.reduce((sum, { operation }) => sum + requestBytesOf(operation), 0);
-    this.#pacer.noteCall(bytes / operations.length);
+    const plain = operations.map(({ operation }) => operation ?? {});
+    const bytes = receive(plain, this.#pacer);
     let left = operations.length;
     this.#open += left;
     this.#openBytes += bytes;
-    const plain = operations.map(({ operation }) => operation ?? {});
     this.#executor.submit(plain, (position, result) => {
       this.#answers.push({ id: operations[position]?.id ?? 0, result });
       left -= 1;
@@ -131,14 +129,4 @@ class Pipeline {
       });
     }
   }
-}
-
-function requestBytesOf(operation: mokv.v1.IOperation | null | undefined): number {
-  const { get, set, delete: deletion, touch, txn } = operation ?? {};
-  if (!txn) return itemBytesOf(set ?? get ?? deletion ?? touch ?? {});
-  const operations = [...(txn.success ?? []), ...(txn.failure ?? [])];
-  return [...operations.map(({ set: write }) => write ?? {}), ...(txn.compares ?? [])].reduce(
-    (sum, one) => sum + itemBytesOf(one),
-    0,
-  );
 }
