@@ -82,7 +82,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/config/node-config.ts',
     'node/gossip/core/output.ts',
     'node:*',
-    'npm:{prom-client,zod}',
+    'npm:zod',
   ],
 };
 

@@ -186,48 +186,42 @@ export function issueIdentity(
   identity: Identity,
   { profile, now }: { readonly profile: CertificateProfile; readonly now: Date },
 ): Promise<KeyedCertificate> {
-  const hosts = [...new Set(hostsOf(identity, profile))];
+  const { subject, purposes, hosts } = leafOf(identity, profile);
   return issueCertificate(authority, {
-    subject: subjectOf(identity, profile),
-    role: { type: 'leaf', purposes: purposesOf(identity), names: hosts.map(subjectAltNameOf) },
+    subject,
+    role: { type: 'leaf', purposes, names: [...new Set(hosts)].map(subjectAltNameOf) },
     validityMs: profile.validityMs,
     now,
   });
 }
 
-function purposesOf(identity: Identity): readonly KeyPurpose[] {
-  switch (identity.type) {
-    case 'server':
-      return ['serverAuth'];
-    case 'peer':
-      return ['serverAuth', 'clientAuth'];
-    case 'client':
-      return ['clientAuth'];
-  }
+interface Leaf {
+  readonly subject: readonly NamePart[];
+  readonly purposes: readonly KeyPurpose[];
+  readonly hosts: readonly string[];
 }
 
-/** The peer URI in a profile is only an example. It is replaced by that of the node. */
-function hostsOf(identity: Identity, profile: CertificateProfile): readonly string[] {
+function leafOf(identity: Identity, { subject, hosts }: CertificateProfile): Leaf {
   switch (identity.type) {
     case 'server':
-      return [...profile.hosts, anyServerName, ...identity.hosts];
+      return {
+        subject,
+        purposes: ['serverAuth'],
+        hosts: [...hosts, anyServerName, ...identity.hosts],
+      };
     case 'peer': {
-      const names = profile.hosts.filter((host) => nodeIdOfPeerUri(host) === undefined);
-      return [peerUri(identity.nodeId), ...names, ...identity.hosts];
+      // The peer URI in a profile is only an example. It is replaced by that of the node.
+      const names = hosts.filter((host) => nodeIdOfPeerUri(host) === undefined);
+      return {
+        subject: withCommonName(subject, identity.nodeId),
+        purposes: ['serverAuth', 'clientAuth'],
+        hosts: [peerUri(identity.nodeId), ...names, ...identity.hosts],
+      };
     }
-    case 'client':
-      return [];
-  }
-}
-
-function subjectOf(identity: Identity, profile: CertificateProfile): readonly NamePart[] {
-  switch (identity.type) {
-    case 'server':
-      return profile.subject;
-    case 'peer':
-      return withCommonName(profile.subject, identity.nodeId);
-    case 'client':
-      return withCommonName(profile.subject, checkedUserName(identity.user));
+    case 'client': {
+      const user = checkedUserName(identity.user);
+      return { subject: withCommonName(subject, user), purposes: ['clientAuth'], hosts: [] };
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP, isIPv6 } from 'node:net';
 import { MokvError } from '../shared/errors.ts';
-import { isNodeName, isUserName, nodeNameRule, userNameRule } from '../shared/names.ts';
+import { canonicalIpv6 } from '../shared/host-port.ts';
+import { checkNodeName, isNodeName, isUserName, userNameRule } from '../shared/names.ts';
 import { quoted } from '../shared/quoted.ts';
 
 const peerUriPrefix = 'mokv://peer/';
@@ -16,10 +17,8 @@ export function checkedUserName(name: string): string {
 
 /** The URI that identifies a node in its certificate. */
 export function peerUri(nodeId: string): string {
-  if (isNodeName(nodeId)) return `${peerUriPrefix}${nodeId}`;
-  throw new MokvError('INVALID_ARGUMENT', `node name ${quoted(nodeId)} is not allowed`, {
-    hint: `use ${nodeNameRule}`,
-  });
+  checkNodeName(nodeId);
+  return `${peerUriPrefix}${nodeId}`;
 }
 
 /** The node that a peer URI names, or undefined for any other URI. */
@@ -87,7 +86,6 @@ export function parseSubjectAltNames(text: string): SubjectAltName[] {
   });
 }
 
-/** Writes IPv6 addresses in the form of RFC 5952, as the WHATWG URL parser does. */
 function canonicalAddress(address: string): string {
-  return isIPv6(address) ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
+  return isIPv6(address) ? canonicalIpv6(address) : address;
 }

@@ -13,7 +13,6 @@ export const derTags = {
   bitString: 0x03,
   octetString: 0x04,
   objectIdentifier: 0x06,
-  enumerated: 0x0a,
   utcTime: 0x17,
   generalizedTime: 0x18,
   sequence: 0x30,

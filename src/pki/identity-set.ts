@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { type Authority, createAuthority, type Identity, issueIdentity } from './authority.ts';
 import {
@@ -184,7 +184,6 @@ function setFileNames(): string[] {
   return [...pairs.flatMap(({ certificate, key }) => [certificate, key]), ...plainFileNames];
 }
 
-function pairNames(base: string): { readonly certificate: string; readonly key: string } {
-  const { certificate, key } = certificatePaths({ directory: '', base });
-  return { certificate: basename(certificate), key: basename(key) };
+function pairNames(base: string) {
+  return certificatePaths({ directory: '', base });
 }

@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf, fileErrorOf } from '../shared/file-error.ts';
+import { checkNodeName } from '../shared/names.ts';
 import { type Identity, issueIdentity } from './authority.ts';
 import {
   authorityBase,
@@ -11,7 +12,7 @@ import {
   readBytes,
   writeKeyedCertificate,
 } from './certificate-files.ts';
-import { isHostName, peerUri, subjectAltNameOf } from './certificate-names.ts';
+import { isHostName, subjectAltNameOf } from './certificate-names.ts';
 import { type MadeFiles, makeIdentitySet, plainFileNames } from './identity-set.ts';
 import { makePrivateDirectory, writeNewFile } from './private-file.ts';
 import type { Profiles } from './profiles.ts';
@@ -78,7 +79,7 @@ export async function makeNodeFolders(set: NodeSet): Promise<MadeFiles> {
 }
 
 function checkFolderName(nodeId: string): void {
-  peerUri(nodeId);
+  checkNodeName(nodeId);
   if (nodeId !== '.' && nodeId !== '..') return;
   throw new MokvError('INVALID_ARGUMENT', `node name "${nodeId}" cannot be the name of a folder`);
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isPlainObject } from '../shared/check-fields.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { parseJson } from '../shared/json.ts';
 import { anyServerName } from '../shared/names.ts';
@@ -89,7 +90,7 @@ const subjectFields = ['C', 'ST', 'L', 'O', 'OU'] as const;
 async function readObject(path: string): Promise<JsonObject> {
   const { bytes } = await readSmallFile(path, { bytesMax: profileBytesMax, isRegular: true });
   const value = jsonIn(decodeText(bytes, path), path);
-  if (isObject(value)) return value;
+  if (isPlainObject(value)) return value;
   throw wrong(path, 'it is not a JSON object');
 }
 
@@ -102,15 +103,15 @@ function jsonIn(text: string, path: string): unknown {
 }
 
 function caExpiryOf({ ca }: JsonObject): unknown {
-  return isObject(ca) && ca.expiry !== undefined ? ca.expiry : caExpiryDefault;
+  return isPlainObject(ca) && ca.expiry !== undefined ? ca.expiry : caExpiryDefault;
 }
 
 /** A profile without an expiry has that of `signing.default`, as in cfssl. */
 function expiryOf({ signing }: JsonObject, name: ProfileName): unknown {
-  if (!isObject(signing)) return undefined;
-  const profile = isObject(signing.profiles) ? signing.profiles[name] : undefined;
-  if (isObject(profile) && profile.expiry !== undefined) return profile.expiry;
-  return isObject(signing.default) ? signing.default.expiry : undefined;
+  if (!isPlainObject(signing)) return undefined;
+  const profile = isPlainObject(signing.profiles) ? signing.profiles[name] : undefined;
+  if (isPlainObject(profile) && profile.expiry !== undefined) return profile.expiry;
+  return isPlainObject(signing.default) ? signing.default.expiry : undefined;
 }
 
 /** A Go duration in hours, minutes and whole seconds, such as `8760h`. */
@@ -127,7 +128,7 @@ function durationMs(value: unknown, path: string): number {
 function subjectOf(request: JsonObject, path: string): NamePart[] {
   const names: unknown = Array.isArray(request.names) ? request.names[0] : undefined;
   const parts = subjectFields.flatMap((field): NamePart[] => {
-    const value = isObject(names) ? names[field] : undefined;
+    const value = isPlainObject(names) ? names[field] : undefined;
     return typeof value === 'string' && value !== '' ? [{ field, value }] : [];
   });
   const country = parts.find(({ field }) => field === 'C');
@@ -149,10 +150,6 @@ function hostsOf({ hosts = [] }: JsonObject, path: string): readonly string[] {
       if (typeof host === 'string') return host;
       throw wrong(path, `hosts: expected a name or an address, got ${JSON.stringify(host)}`);
     });
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function wrong(path: string, what: string, cause?: unknown): MokvError {

@@ -65,3 +65,8 @@ export function parsePort(text: string): number | undefined {
 function isHostName(text: string): boolean {
   return hostNamePattern.test(text) && (!/^[\d.]+$/.test(text) || isIPv4(text));
 }
+
+/** Writes an IPv6 address in the form of RFC 5952, as the WHATWG URL parser does. */
+export function canonicalIpv6(address: string): string {
+  return new URL(`http://[${address}]`).hostname.slice(1, -1);
+}

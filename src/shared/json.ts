@@ -1,3 +1,4 @@
+import { isPlainObject } from './check-fields.ts';
 import { quoted } from './quoted.ts';
 import { halfCharacterIn } from './text.ts';
 
@@ -19,14 +20,10 @@ function refuseHalfCharacter(name: string, value: unknown): unknown {
 /** Parses an object about one key. It also refuses a field that is given twice, of which JSON.parse drops the first. */
 export function parseJsonRecord(text: string): Readonly<Record<string, unknown>> {
   const record = parseJson(text);
-  if (!isRecord(record)) throw new SyntaxError('this is no JSON object');
+  if (!isPlainObject(record)) throw new SyntaxError('this is no JSON object');
   // Each name ends with a quote and a colon, so most records need no closer look.
   if ((text.match(/"\s*:/g)?.length ?? 0) > Object.keys(record).length) refuseRepeatedField(text);
   return record;
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function refuseRepeatedField(text: string): void {
@@ -86,4 +83,13 @@ export function endOfString(text: string, start: number): number {
     if (backslashes % 2 === 0) return at + 1;
   }
   return 0;
+}
+
+/** Returns undefined for what is no JSON, such as a line that a crash has cut off. */
+export function jsonOrNothing(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

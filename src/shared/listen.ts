@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { MokvError, messageOf } from './errors.ts';
 import { errnoCodeOf } from './file-error.ts';
@@ -41,8 +42,8 @@ export function listenError({ host, port }: ListenOptions, cause: Error): MokvEr
   const errno = errnoCodeOf(cause) ?? '';
   const code = errno === 'EACCES' ? 'FILE_PERMISSION' : 'CONFIG';
   const reason = reasons[errno] ?? messageOf(cause);
-  const hint = errno === 'EADDRINUSE' ? { hint: takenHint } : {};
-  return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, ...hint });
+  const hint = errno === 'EADDRINUSE' ? takenHint : undefined;
+  return new MokvError(code, `cannot listen on ${host}:${port}: ${reason}`, { cause, hint });
 }
 
 /** Ports of 127.0.0.1 on which nobody listens now, all different. */
@@ -51,12 +52,6 @@ export async function freePorts(count: number): Promise<number[]> {
   const ports = await Promise.all(
     servers.map((server) => listenOn(server, { host: '127.0.0.1', port: 0 })),
   );
-  await Promise.all(servers.map(closed));
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
   return ports;
-}
-
-function closed(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-  });
 }

@@ -1,3 +1,6 @@
+import { MokvError } from './errors.ts';
+import { quoted } from './quoted.ts';
+
 const namePattern = /^[A-Za-z0-9._-]{1,64}$/;
 
 export const nodeNameRule = '1 to 64 letters, digits and the characters . _ -';
@@ -5,6 +8,13 @@ export const nodeNameRule = '1 to 64 letters, digits and the characters . _ -';
 /** Whether a text may name a node: in gossip, in the Raft configuration and in its certificate. */
 export function isNodeName(text: string): boolean {
   return namePattern.test(text);
+}
+
+export function checkNodeName(name: string): void {
+  if (isNodeName(name)) return;
+  throw new MokvError('INVALID_ARGUMENT', `node name ${quoted(name)} is not allowed`, {
+    hint: `use ${nodeNameRule}`,
+  });
 }
 
 /** The default name of a node: the machine's host name, with characters that are not allowed replaced. */

@@ -1,6 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { jsonOrNothing } from '../../shared/json.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { JournalEvent } from '../observability/journal.ts';
 import { writeDataFile } from '../storage/directory.ts';
@@ -34,7 +35,9 @@ export class AdminEvents {
   private constructor(path: string, text: string) {
     const lines = text.split('\n');
     const isCutOff = lines.pop() !== '';
-    const events = lines.flatMap((line) => parsed(line) ?? []).slice(-limits.eventsMax);
+    const events = lines
+      .flatMap((line) => keptEvent.safeParse(jsonOrNothing(line)).data ?? [])
+      .slice(-limits.eventsMax);
     this.past = events;
     this.#path = path;
     this.#lines = events.map((event) => JSON.stringify(event));
@@ -76,14 +79,5 @@ export class AdminEvents {
       await written.catch(() => undefined);
     }
     this.#work = undefined;
-  }
-}
-
-/** Undefined for a line that a crash has left incomplete. */
-function parsed(line: string): AdminEvent | undefined {
-  try {
-    return keptEvent.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
   }
 }

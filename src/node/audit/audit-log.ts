@@ -1,8 +1,5 @@
-import { X509Certificate } from 'node:crypto';
-import { sha256Of } from '../../shared/sha256.ts';
 import type { Journal, JournalEntry } from '../observability/journal.ts';
 import type { LineWriter } from '../observability/line-writer.ts';
-import type { TlsCredentials } from '../server/access/tls-credentials.ts';
 import type { AuditedAct, AuditedCaller, AuditObject, AuditRecorder } from '../server/audit.ts';
 import { KeyScope } from '../server/audit.ts';
 import { type Actor, type AuditRecord, lineOf } from './audit-record.ts';
@@ -133,16 +130,4 @@ function causeOf(actor: Actor): string {
   if ('node' in actor) return `${actor.node} did it by itself`;
   if ('system_user' in actor) return `${actor.system_user} at ${actor.host}, without the node`;
   return `${actor.user} at ${actor.address} asked for it`;
-}
-
-/** Records a new certificate of this node, or a new CA that it trusts. */
-export function auditCertificate(
-  audit: Pick<AuditLog, 'did'>,
-  use: 'server' | 'peer',
-  before: TlsCredentials,
-  { cert, ca }: TlsCredentials,
-): void {
-  if (cert.equals(before.cert) && ca.equals(before.ca)) return;
-  const { serialNumber: serial, fingerprint256: sha256 } = new X509Certificate(cert);
-  audit.did('ReloadCertificate', { use, serial, sha256, ca_sha256: sha256Of(ca) });
 }

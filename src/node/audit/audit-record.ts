@@ -1,5 +1,6 @@
 import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { jsonOrNothing } from '../../shared/json.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import type { AuditedAct } from '../server/audit.ts';
 
@@ -57,19 +58,11 @@ export class OfflineRecords {
 
   async read(): Promise<readonly AuditRecord[]> {
     const text = await readSmallText(this.#path).catch(() => '');
-    return text.split('\n').flatMap(recordIn);
+    // A power failure may have left the last line incomplete.
+    return text.split('\n').flatMap((line) => jsonOrNothing(line) ?? []) as AuditRecord[];
   }
 
   async remove(): Promise<void> {
     await rm(this.#path, { force: true });
-  }
-}
-
-/** A power failure may have left the last line incomplete. */
-function recordIn(line: string): AuditRecord[] {
-  try {
-    return [JSON.parse(line)];
-  } catch {
-    return [];
   }
 }

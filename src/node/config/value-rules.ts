@@ -12,12 +12,23 @@ import {
 import { isNodeName, nodeNameRule } from '../../shared/names.ts';
 import { millisecondsOf } from '../../shared/quantity.ts';
 
+const limits = {
+  /** Gossip needs less time to declare a member as failed, and a node to restart. */
+  patienceMsMin: 10_000,
+  /** Gossip forgets a failed member after a day (serf-wire §6), so a longer time would never remove anybody. */
+  patienceMsMax: 23 * 3_600_000,
+  backupIntervalMsMin: 1000,
+  /** A timer of Node waits for at most 24.8 days. */
+  backupIntervalMsMax: 24 * 86_400_000,
+} as const;
+
 /**
  * Checks the text of a key and converts it to its value. The same rule applies to flags, environment variables and the
  * file.
  */
 export interface ValueRule<T> {
-  readonly form: 'text' | 'path' | 'list';
+  /** A path is expanded, and a list is split at its commas. */
+  readonly form?: 'path' | 'list';
   readonly schema: z.ZodType<T>;
   /** Completes "expected ..." in the message about a wrong value. */
   readonly expected: string;
@@ -44,29 +55,20 @@ export const optionalPathRule: ValueRule<string> = {
 /** An empty text means the default file. A dash means stdout. */
 export const fileOrStreamRule: ValueRule<string> = {
   form: 'path',
-  schema: z
-    .string()
-    .regex(/^\P{Cc}*$/u)
-    .transform((text) => (text === '-' ? 'stdout' : text)),
+  schema: optionalPathRule.schema.transform((text) => (text === '-' ? 'stdout' : text)),
   expected: 'a path, stdout or stderr',
   placeholder: 'PATH',
   words: ['', 'stdout', 'stderr'],
 };
 
-const keyPrefix = z
-  .string()
-  .min(1)
-  .regex(/^\P{Cc}+$/u);
-
 export const keyPrefixesRule: ValueRule<readonly string[]> = {
   form: 'list',
-  schema: z.array(keyPrefix),
+  schema: z.array(z.string().regex(/^\P{Cc}+$/u)),
   expected: 'a list of prefixes of keys, or * for all keys',
   placeholder: 'PREFIX,...',
 };
 
 export const nodeNameValueRule: ValueRule<string> = {
-  form: 'text',
   schema: z.string().refine(isNodeName),
   expected: nodeNameRule,
   placeholder: 'NAME',
@@ -89,14 +91,12 @@ export const nodeNamesRule: ValueRule<readonly string[]> = {
 
 /** The id of a cluster, or an empty text for none. */
 export const clusterIdRule: ValueRule<string> = {
-  form: 'text',
   schema: z.string().refine((text) => text === '' || isClusterId(text)),
   expected: 'the id of a cluster, 16 hexadecimal digits',
   placeholder: 'CLUSTER',
 };
 
 export const hostRule: ValueRule<string> = {
-  form: 'text',
   schema: z.string().refine(isHost),
   expected: 'a host name or an address, without a port',
   placeholder: 'HOST',
@@ -105,7 +105,6 @@ export const hostRule: ValueRule<string> = {
 const hostPort = parsedBy<HostPort>(parseHostPort);
 
 export const hostPortRule: ValueRule<HostPort> = {
-  form: 'text',
   schema: hostPort,
   expected: 'host:port or [IPv6]:port with a port from 1 to 65535',
   placeholder: 'HOST:PORT',
@@ -126,7 +125,6 @@ export interface Place {
 
 /** Undefined for an empty text. */
 export const advertisedAddressRule: ValueRule<Place | undefined> = {
-  form: 'text',
   schema: parsedBy(parsePlace).transform(({ place }) => place),
   expected:
     'host or host:port as others reach it, IPv6 with a port as [::1]:8400, neither 0.0.0.0 nor :: nor port 0',
@@ -134,14 +132,12 @@ export const advertisedAddressRule: ValueRule<Place | undefined> = {
 };
 
 export const portRule: ValueRule<number> = {
-  form: 'text',
   schema: parsedBy(parsePort).pipe(z.int().min(1)),
   expected: 'a whole number from 1 to 65535',
   placeholder: 'PORT',
 };
 
 export const optionalPortRule: ValueRule<number> = {
-  form: 'text',
   schema: parsedBy(parsePort),
   expected: 'a whole number from 0 to 65535',
   placeholder: 'PORT',
@@ -149,55 +145,45 @@ export const optionalPortRule: ValueRule<number> = {
 
 /** The time in milliseconds; undefined for `never`. */
 export const deadServerTimeoutRule: ValueRule<number | undefined> = {
-  form: 'text',
-  schema: parsedBy(parsePatience).transform(({ patienceMs }) => patienceMs),
+  schema: z
+    .literal('never')
+    .or(timeBetween(limits.patienceMsMin, limits.patienceMsMax))
+    .transform((text) => durationMsOf(text) || undefined),
   expected: 'never, or a time such as 10m, from 10s to 23h',
   placeholder: 'TIME',
 };
 
-/** The time stays a text, so that it is shown as it was written. `durationMsOf` converts it. */
+/** The time stays a string, so that it is shown as it was written. `durationMsOf` converts it. */
 export const backupIntervalRule: ValueRule<string> = {
-  form: 'text',
-  schema: z.string().refine((text) => {
-    const intervalMs = durationMsOf(text);
-    return intervalMs >= limits.backupIntervalMsMin && intervalMs <= limits.backupIntervalMsMax;
-  }),
+  schema: timeBetween(limits.backupIntervalMsMin, limits.backupIntervalMsMax),
   expected: 'a time such as 30m, 6h or 1d, from 1s to 24d',
   placeholder: 'TIME',
 };
 
 export const verifyIntervalRule: ValueRule<string> = {
   ...backupIntervalRule,
-  schema: z
-    .string()
-    .refine((text) => text === 'never' || backupIntervalRule.schema.safeParse(text).success),
+  schema: z.literal('never').or(backupIntervalRule.schema),
   expected: 'never, or a time such as 10m, from 1s to 24d',
 };
 
 export const electionTimeoutRule: ValueRule<string> = {
-  form: 'text',
-  schema: z.string().refine((text) => {
-    const timeoutMs = durationMsOf(text);
-    return timeoutMs >= electionTimeouts.defaultMs && timeoutMs <= electionTimeouts.msMax;
-  }),
+  schema: timeBetween(electionTimeouts.defaultMs, electionTimeouts.msMax),
   expected: 'a time such as 3s or 1500ms, from 1s to 10s',
   placeholder: 'TIME',
 };
 
 /** A command for the shell, or an empty text for none. It may have several lines. */
 export const commandRule: ValueRule<string> = {
-  form: 'text',
   schema: z
     .string()
     .trim()
     .refine((text) => !text.includes('\0')),
-  expected: 'a command for the shell, as one text',
+  expected: 'a command for the shell, as one string',
   placeholder: 'COMMAND',
 };
 
 export function countRule(min: number, max: number): ValueRule<number> {
   return {
-    form: 'text',
     schema: parsedBy(parseCount).pipe(z.int().min(min).max(max)),
     expected: `a whole number from ${min} to ${max}`,
     placeholder: 'NUMBER',
@@ -205,7 +191,6 @@ export function countRule(min: number, max: number): ValueRule<number> {
 }
 
 export const switchRule: ValueRule<boolean> = {
-  form: 'text',
   schema: z.stringbool({ truthy: ['true'], falsy: ['false'] }),
   expected: 'true or false',
   placeholder: undefined,
@@ -213,7 +198,6 @@ export const switchRule: ValueRule<boolean> = {
 
 export function choiceRule<const T extends string>(...choices: readonly [T, ...T[]]): ValueRule<T> {
   return {
-    form: 'text',
     schema: z.enum(choices),
     expected: `one of ${choices.join(', ')}`,
     placeholder: choices.join('|'),
@@ -233,7 +217,6 @@ export const logLevelRule: typeof logLevels = {
 
 /** A version of TLS. Names such as `TLSv1.2` are accepted, too. */
 export const tlsVersionRule: ValueRule<'1.2' | '1.3'> = {
-  form: 'text',
   schema: z
     .string()
     .transform((text) => text.replace(/^TLSv?/i, ''))
@@ -282,24 +265,11 @@ function parsePlace(text: string): { readonly place: Place | undefined } | undef
   return place === undefined || isEveryAddress(place.host) ? undefined : { place };
 }
 
-const limits = {
-  /** Gossip needs less time to declare a member as failed, and a node to restart. */
-  patienceMsMin: 10_000,
-  /** Gossip forgets a failed member after a day (serf-wire §6), so a longer time would never remove anybody. */
-  patienceMsMax: 23 * 3_600_000,
-  backupIntervalMsMin: 1000,
-  /** A timer of Node waits for at most 24.8 days. */
-  backupIntervalMsMax: 24 * 86_400_000,
-} as const;
-
 /** The milliseconds of a time such as `10m`; 0 for any other text. */
 export function durationMsOf(text: string): number {
   return /^\d{1,7}[a-z]/.test(text) ? millisecondsOf(text) || 0 : 0;
 }
 
-function parsePatience(text: string): { readonly patienceMs: number | undefined } | undefined {
-  if (text === 'never') return { patienceMs: undefined };
-  const patienceMs = durationMsOf(text);
-  const isSane = patienceMs >= limits.patienceMsMin && patienceMs <= limits.patienceMsMax;
-  return isSane ? { patienceMs } : undefined;
+function timeBetween(msMin: number, msMax: number): z.ZodString {
+  return z.string().refine((text) => durationMsOf(text) >= msMin && durationMsOf(text) <= msMax);
 }

@@ -2,6 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { serialQueue } from '../../shared/serial-queue.ts';
+import { within } from '../../shared/within.ts';
 import { advertisedEndpoint, endpointOf, endpointsOf } from './addresses.ts';
 import { limits as clockLimits } from './core/clock.ts';
 import { encodeMessage } from './core/codec/memberlist-codec.ts';
@@ -22,9 +24,9 @@ import { GossipLog } from './gossip-log.ts';
 import { readKeyFile } from './key-file.ts';
 import {
   type KeyResponses,
-  KeyService,
   SentKeyQueries,
   type StoredKeyring,
+  serveKeyQuery,
 } from './key-queries.ts';
 import { followSeed } from './seeds.ts';
 import { type OpenedSnapshot, openSerfSnapshot } from './serf-snapshot.ts';
@@ -40,8 +42,6 @@ const limits = {
   /** All steps of a leave take less (serf-wire §5). */
   leaveMs: 15_000,
 } as const;
-
-const profile = lanProfile;
 
 export interface GossipNodeOptions {
   /** For UDP and TCP. Port 0 means any port that is free for both. */
@@ -113,32 +113,31 @@ export class GossipNode {
   readonly #gossip: Gossip;
   readonly #transport: GossipTransport;
   readonly #opened: OpenedSnapshot | undefined;
-  readonly #keyService: KeyService;
+  readonly #stored: StoredKeyring | undefined;
+  readonly #inTurn = serialQueue();
   readonly #sentKeyQueries = new SentKeyQueries();
   readonly #ticking: NodeJS.Timeout;
   readonly #endsOfSeeds: readonly (() => void)[];
   readonly #left = Promise.withResolvers<void>();
-  readonly #isEncrypted: boolean;
   readonly #singleTags = new Map<string, string>();
   #tags: ReadonlyMap<string, string>;
   #isStopped = false;
 
   constructor(options: GossipNodeOptions, { stored, opened, sockets, endpoint }: GossipNodeParts) {
     const keyring = stored?.keyring;
-    const { probeIntervalMs = profile.probeIntervalMs } = options;
+    const { probeIntervalMs = lanProfile.probeIntervalMs } = options;
     this.#options = options;
     this.#log = new GossipLog(options.log);
     this.#opened = opened;
     this.#tags = options.tags;
-    this.#keyService = new KeyService(stored);
-    this.#isEncrypted = stored !== undefined;
+    this.#stored = stored;
     this.address = sockets.address;
     this.#gossip = new Gossip({
       name: options.name,
       endpoint,
       tags: options.tags,
       settings: {
-        ...profile,
+        ...lanProfile,
         probeIntervalMs,
         probeTimeoutMs: probeIntervalMs / 2,
         packetOverheadBytes: packetOverheadBytes(keyring),
@@ -151,7 +150,7 @@ export class GossipNode {
     this.#transport = new GossipTransport(
       {
         keyring,
-        tcpTimeoutMs: profile.tcpTimeoutMs,
+        tcpTimeoutMs: lanProfile.tcpTimeoutMs,
         receiver: {
           messagesReceived: (from, messages) => this.#messagesReceived(from, messages),
           pushPullReceived: (request) =>
@@ -186,7 +185,7 @@ export class GossipNode {
   }
 
   get isEncrypted(): boolean {
-    return this.#isEncrypted;
+    return this.#stored !== undefined;
   }
 
   /** Round-trip time between two members in milliseconds; undefined when it cannot be known. */
@@ -254,9 +253,7 @@ export class GossipNode {
   /** Leaves the pool for good. A node that only stops stays a member, and fails. */
   async leave(): Promise<void> {
     this.#input((now) => this.#gossip.leave(now));
-    const deadline = setTimeout(() => this.#left.resolve(), limits.leaveMs);
-    await this.#left.promise;
-    clearTimeout(deadline);
+    await within(limits.leaveMs, this.#left.promise);
   }
 
   /** Closes the sockets and the snapshot. The others see this node fail unless it has left. */
@@ -337,7 +334,7 @@ export class GossipNode {
 
   async #serveKeys(query: KeyQuery): Promise<void> {
     const { operation, sourceNode } = query;
-    const response = await this.#keyService.serve(query);
+    const response = await this.#inTurn(() => serveKeyQuery(query, this.#stored));
     const { result, message } = response;
     const facts = { operation, by: sourceNode, result, message };
     this.#options.log.info(facts, 'gossip keys asked for or changed');

@@ -1,5 +1,6 @@
 import { readSecretFile } from '../../pki/secret-file.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { jsonOrNothing } from '../../shared/json.ts';
 import { replaceFiles } from '../../shared/replace-files.ts';
 import { withConfigurationFile } from '../../shared/spare-threads.ts';
 import { decodeText } from '../../shared/text.ts';
@@ -43,19 +44,11 @@ function keyOf(text: string): Buffer | undefined {
 function keyTexts(text: string, path: string): readonly string[] {
   const trimmed = text.trim();
   if (!trimmed.startsWith('[')) return trimmed === '' ? [] : [trimmed];
-  const value = parsed(trimmed);
+  // The error of JSON.parse would quote the keys.
+  const value = jsonOrNothing(trimmed);
   const isKeys = Array.isArray(value) && value.every((one) => typeof one === 'string');
   if (!isKeys) throw malformedFile(path, 'it is no JSON array of keys');
   return value;
-}
-
-/** The error of JSON.parse is dropped, because it quotes the text with the keys. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function malformedFile(path: string, what: string, cause?: unknown): MokvError {

@@ -10,47 +10,40 @@ export interface StoredKeyring {
   readonly keyring: Keyring;
 }
 
-/** Answers the key queries that this node receives, one after the other (serf-wire §6.6). */
-export class KeyService {
-  readonly #stored: StoredKeyring | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
-
-  constructor(stored: StoredKeyring | undefined) {
-    this.#stored = stored;
+/** Carries out a key query of the pool (serf-wire §6.6). Resolves when the key file is written, or that has failed. */
+export async function serveKeyQuery(
+  query: KeyQuery,
+  stored: StoredKeyring | undefined,
+): Promise<KeyResponse> {
+  if (stored === undefined) return refusal('encryption is not enabled');
+  const { keyring, path } = stored;
+  if (query.operation === 'list') {
+    return { ...success, keys: keyring.keys.map(base64), primaryKey: base64(keyring.primary) };
   }
-
-  /**
-   * Carries out a query of the pool. Resolves with the answer when the key file is written, or when that has failed.
-   */
-  serve(query: KeyQuery): Promise<KeyResponse> {
-    const served = this.#turn.then(() => this.#serve(query));
-    this.#turn = served;
-    return served;
-  }
-
-  async #serve(query: KeyQuery): Promise<KeyResponse> {
-    if (this.#stored === undefined) return refusal('encryption is not enabled');
-    const { keyring, path } = this.#stored;
-    try {
-      if (query.operation === 'list') return listOf(keyring);
-      // The file comes first: a key that is only in memory would be lost at the next start.
-      const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
-      changes[query.operation](next, query.key);
-      if (textOf(next) !== textOf(keyring)) await writeKeyFile(path, next);
-      changes[query.operation](keyring, query.key);
-      return { type: 'keyResponse', result: true, message: '', keys: [], primaryKey: '' };
-    } catch (error) {
-      if (!(error instanceof MokvError)) throw error;
-      return refusal(error.code === 'FILE_PERMISSION' ? readOnly(path) : error.message);
-    }
+  try {
+    // The file comes first: a key that is only in memory would be lost at the next start.
+    const next = new Keyring([keyring.primary, ...keyring.keys.slice(1)]);
+    next[query.operation](query.key);
+    if (textOf(next) !== textOf(keyring)) await writeKeyFile(path, next);
+    keyring[query.operation](query.key);
+    return success;
+  } catch (error) {
+    if (!(error instanceof MokvError)) throw error;
+    return refusal(error.code === 'FILE_PERMISSION' ? readOnly(path) : error.message);
   }
 }
 
-const changes = {
-  install: (keyring: Keyring, key: Uint8Array) => keyring.install(key),
-  use: (keyring: Keyring, key: Uint8Array) => keyring.use(key),
-  remove: (keyring: Keyring, key: Uint8Array) => keyring.remove(key),
-} as const;
+const success: KeyResponse = {
+  type: 'keyResponse',
+  result: true,
+  message: '',
+  keys: [],
+  primaryKey: '',
+};
+
+function refusal(message: string): KeyResponse {
+  return { ...success, result: false, message };
+}
 
 function readOnly(path: string): string {
   return `${path} is read-only for the node: change it where it comes from, such as a Secret, and restart the nodes one by one; it takes a list, ["PRIMARY", "OTHER"]`;
@@ -58,20 +51,6 @@ function readOnly(path: string): string {
 
 function textOf({ keys }: Keyring): string {
   return keys.map(base64).join();
-}
-
-function listOf({ keys, primary }: Keyring): KeyResponse {
-  return {
-    type: 'keyResponse',
-    result: true,
-    message: '',
-    keys: keys.map(base64),
-    primaryKey: base64(primary),
-  };
-}
-
-function refusal(message: string): KeyResponse {
-  return { type: 'keyResponse', result: false, message, keys: [], primaryKey: '' };
 }
 
 function base64(key: Uint8Array): string {

@@ -123,7 +123,9 @@ export class SerfSnapshot {
 }
 
 /** Serf agents take such a line for a comment. */
-const incarnationPrefix = '# incarnation: ';
+const incarnationKey = '# incarnation';
+const clockTypes = ['clock', 'eventClock', 'queryClock'] as const;
+const clockKeys = { clock: 'clock', eventClock: 'event-clock', queryClock: 'query-clock' } as const;
 
 /** The line of a record. It is empty for a name with a line break, which could forge other lines. */
 function lineOf(record: SnapshotRecord): string {
@@ -134,13 +136,11 @@ function lineOf(record: SnapshotRecord): string {
     case 'notAlive':
       return isLineText(record.name) ? `not-alive: ${record.name}\n` : '';
     case 'clock':
-      return `clock: ${record.ltime}\n`;
     case 'eventClock':
-      return `event-clock: ${record.ltime}\n`;
     case 'queryClock':
-      return `query-clock: ${record.ltime}\n`;
+      return `${clockKeys[record.type]}: ${record.ltime}\n`;
     case 'incarnation':
-      return `${incarnationPrefix}${record.incarnation}\n`;
+      return `${incarnationKey}: ${record.incarnation}\n`;
     case 'leave':
       return 'leave\n';
   }
@@ -150,9 +150,7 @@ function lineOf(record: SnapshotRecord): string {
 class SnapshotState {
   readonly #alive = new Map<string, Endpoint>();
   #incarnation = 0;
-  #clock = 0;
-  #eventClock = 0;
-  #queryClock = 0;
+  #clocks = { clock: 0, eventClock: 0, queryClock: 0 };
 
   get memberCount(): number {
     return this.#alive.size;
@@ -167,13 +165,9 @@ class SnapshotState {
         this.#alive.delete(record.name);
         return;
       case 'clock':
-        this.#clock = record.ltime;
-        return;
       case 'eventClock':
-        this.#eventClock = record.ltime;
-        return;
       case 'queryClock':
-        this.#queryClock = record.ltime;
+        this.#clocks[record.type] = record.ltime;
         return;
       case 'incarnation':
         this.#incarnation = record.incarnation;
@@ -181,9 +175,7 @@ class SnapshotState {
       case 'leave':
         // The incarnation stays, because the others remember it and this node must come back with a higher one.
         this.#alive.clear();
-        this.#clock = 0;
-        this.#eventClock = 0;
-        this.#queryClock = 0;
+        this.#clocks = { clock: 0, eventClock: 0, queryClock: 0 };
     }
   }
 
@@ -200,9 +192,7 @@ class SnapshotState {
     );
     return [
       ...members,
-      { type: 'clock', ltime: this.#clock },
-      { type: 'eventClock', ltime: this.#eventClock },
-      { type: 'queryClock', ltime: this.#queryClock },
+      ...clockTypes.map((type) => ({ type, ltime: this.#clocks[type] })),
       { type: 'incarnation', incarnation: this.#incarnation },
     ];
   }
@@ -211,9 +201,7 @@ class SnapshotState {
     const members = [...this.#alive].map(([name, endpoint]) => ({ name, endpoint }));
     return {
       incarnation: this.#incarnation,
-      clock: this.#clock,
-      eventClock: this.#eventClock,
-      queryClock: this.#queryClock,
+      ...this.#clocks,
       previous: members.filter(({ name }) => name !== ownName),
     };
   }
@@ -226,18 +214,11 @@ function recordOf(line: string): SnapshotRecord | undefined {
   if (key === 'not-alive') return { type: 'notAlive', name: value };
   if (!/^\d{1,16}$/.test(value)) return undefined;
   const number = Math.min(Number(value), Number.MAX_SAFE_INTEGER);
-  switch (key) {
-    case 'clock':
-      return { type: 'clock', ltime: number };
-    case 'event-clock':
-      return { type: 'eventClock', ltime: number };
-    case 'query-clock':
-      return { type: 'queryClock', ltime: number };
-    case '# incarnation':
-      return { type: 'incarnation', incarnation: Math.min(number, 0xffff_ffff) };
-    default:
-      return undefined;
+  if (key === incarnationKey) {
+    return { type: 'incarnation', incarnation: Math.min(number, 0xffff_ffff) };
   }
+  const type = clockTypes.find((one) => clockKeys[one] === key);
+  return type && { type, ltime: number };
 }
 
 /** The last space ends the name, which may have spaces itself. */

@@ -1,5 +1,6 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { type HostPort, parseHostPort } from '../../shared/host-port.ts';
+import { poll } from '../../shared/poll.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { GossipEvent, Member } from '../gossip/core/output.ts';
 import type { GossipNode } from '../gossip/gossip-node.ts';
@@ -157,7 +158,14 @@ export class GossipAccess implements GossipOperations {
     try {
       const id = this.#pool.query({ name, payload, wantsAck: true });
       handle = (event) => {
-        if (reportAnswer(event, id, listener) === 'over') stop();
+        if (!('id' in event) || event.id !== id) return;
+        if (event.type === 'queryAck') listener.answered({ type: 'ack', from: event.from });
+        else if (event.type === 'queryResponse') {
+          listener.answered({ type: 'response', from: event.from, payload: event.payload });
+        } else if (event.type === 'queryFinished') {
+          listener.ended();
+          stop();
+        }
       };
       for (const event of early) handle(event);
     } catch (error) {
@@ -203,25 +211,13 @@ export class GossipAccess implements GossipOperations {
   async #join(target: HostPort): Promise<string | undefined> {
     const own = endpointText(this.#member(this.id));
     const events: GossipEvent[] = [];
-    const changed = { notify: (): void => undefined };
-    const onEvent = (event: GossipEvent): void => {
-      events.push(event);
-      changed.notify();
-    };
+    const onEvent = (event: GossipEvent): void => void events.push(event);
     this.#eventListeners.add(onEvent);
     try {
       const endpoints = (await this.#pool.join(target)).map(endpointText);
       if (endpoints.includes(own)) return 'it is the address of this node';
-      return await new Promise((resolve) => {
-        const timer = setTimeout(() => resolve('no answer in time'), limits.joinMs);
-        changed.notify = () => {
-          const outcome = outcomeOf(events, endpoints);
-          if (outcome === undefined) return;
-          clearTimeout(timer);
-          resolve(outcome.failure);
-        };
-        changed.notify();
-      });
+      const outcome = await poll(limits.joinMs, () => outcomeOf(events, endpoints));
+      return outcome === undefined ? 'no answer in time' : outcome.failure;
     } catch (error) {
       return messageOf(error);
     } finally {
@@ -275,27 +271,4 @@ function outcomeOf(
   }
   const isOver = failures.size === new Set(endpoints).size;
   return isOver ? { failure: [...failures.values()].join('; ') } : undefined;
-}
-
-function reportAnswer(
-  event: GossipEvent,
-  id: number,
-  listener: PoolQueryListener,
-): 'goOn' | 'over' {
-  switch (event.type) {
-    case 'queryAck':
-      if (event.id === id) listener.answered({ type: 'ack', from: event.from });
-      return 'goOn';
-    case 'queryResponse': {
-      const { from, payload } = event;
-      if (event.id === id) listener.answered({ type: 'response', from, payload });
-      return 'goOn';
-    }
-    case 'queryFinished':
-      if (event.id !== id) return 'goOn';
-      listener.ended();
-      return 'over';
-    default:
-      return 'goOn';
-  }
 }

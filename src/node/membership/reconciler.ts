@@ -9,7 +9,7 @@ import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { isBootstrapPending } from './bootstrap.ts';
 import { findDeadServer } from './dead-server.ts';
-import type { Membership } from './membership.ts';
+import type { MemberChanges } from './member-changes.ts';
 import {
   gossipTags,
   isOfOtherCluster,
@@ -61,7 +61,7 @@ export interface ReconcilerOptions {
   readonly tags: NodeTags;
   readonly pool: GossipPool;
   readonly raft: () => RaftStatus;
-  readonly membership: Pick<Membership, 'prove' | 'addProved' | 'move' | 'remove'>;
+  readonly membership: Pick<MemberChanges, 'prove' | 'addProved' | 'move' | 'remove'>;
   /** A failed server is removed after this time; undefined for never. */
   readonly removeDeadAfterMs: number | undefined;
   readonly log: Logger;
@@ -85,20 +85,17 @@ export class MembershipReconciler {
   /** The new addresses of servers that have proved that they moved. */
   readonly #moves = new Map<string, string>();
   #leadingSince: number | undefined;
-  #joinToken: string | undefined;
+  #tags: NodeTags;
   /** Removed nodes whose request to join again has been logged. */
   readonly #warnedOf = new Set<string>();
   #joined: readonly string[] = [];
-  #founding: string | undefined;
-  #clusterId: string | undefined;
+
   /** Runs one change after the other. */
   readonly #inTurn = serialQueue();
 
   constructor(options: ReconcilerOptions) {
     this.#options = options;
-    this.#joinToken = options.tags.joinToken;
-    this.#founding = options.tags.founding;
-    this.#clusterId = options.tags.clusterId;
+    this.#tags = options.tags;
     this.#timer = setInterval(() => this.#poll(), limits.pollMs);
   }
 
@@ -176,26 +173,23 @@ export class MembershipReconciler {
     const suffrage = isBlank ? undefined : serverOf(configuration, this.#options.id)?.suffrage;
     // A non-voter whose request nobody can have heard was added by an operator, who decides about its vote.
     const isIn = suffrage === 'voter' || (suffrage !== undefined && members.length === 1);
-    const isDone =
-      this.#joinToken !== undefined && (isIn || joinedTokens(members).has(this.#joinToken));
-    const founding = isBootstrapPending(status) ? this.#founding : undefined;
-    const isSame = founding === this.#founding && cluster?.id === this.#clusterId;
-    if (!isDone && joined.length === this.#joined.length && isSame) return;
-    if (isDone) this.#joinToken = undefined;
-    this.#founding = founding;
-    this.#clusterId = cluster?.id;
+    const { joinToken, founding, clusterId } = this.#tags;
+    const isDone = joinToken !== undefined && (isIn || joinedTokens(members).has(joinToken));
+    const isFounded = founding !== undefined && !isBootstrapPending(status);
+    const isSame = joined.length === this.#joined.length && cluster?.id === clusterId;
+    if (!isDone && !isFounded && isSame) return;
+    this.#tags = {
+      ...this.#tags,
+      joinToken: isDone ? undefined : joinToken,
+      founding: isFounded ? undefined : founding,
+      clusterId: cluster?.id,
+    };
     this.#setTags(joined);
   }
 
   #setTags(joined: readonly string[]): void {
     this.#joined = joined.slice(-limits.joinedTokensMax);
-    const tags = {
-      ...this.#options.tags,
-      joinToken: this.#joinToken,
-      founding: this.#founding,
-      clusterId: this.#clusterId,
-    };
-    this.#options.pool.setTags(tagsOf(tags, this.#joined));
+    this.#options.pool.setTags(tagsOf(this.#tags, this.#joined));
   }
 
   #noteFailures(members: readonly Member[], now: number): void {

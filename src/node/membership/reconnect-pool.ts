@@ -16,7 +16,7 @@ const limits = {
   retryMsMax: 30_000,
 } as const;
 
-export interface MendPoolOptions {
+export interface ReconnectOptions {
   readonly id: string;
   readonly raft: () => RaftStatus;
   readonly transport: Pick<RaftTransport, 'probe'>;
@@ -37,7 +37,7 @@ interface Contact extends Peer {
  * member only every 30 s, and never for an unknown one. But a node that lost its disk has forgotten the pool, and does
  * not vote until the pool has carried its request to the leader. @returns a function that ends this.
  */
-export function reconnectPool(options: MendPoolOptions): () => void {
+export function reconnectPool(options: ReconnectOptions): () => void {
   const absent = new Map<string, { readonly tryAt: number; readonly retryMs: number }>();
   const timer = setInterval(() => {
     const now = performance.now();
@@ -68,7 +68,7 @@ export function reconnectPool(options: MendPoolOptions): () => void {
  * A blank node asks in its tags to become a voter. If an operator has added it as a non-voter, it must not enter the
  * pool before it has taken that back (reconciler.ts). Only the node itself knows when that is.
  */
-function contactsToReconnect({ id: self, raft, pool }: MendPoolOptions): Contact[] {
+function contactsToReconnect({ id: self, raft, pool }: ReconnectOptions): Contact[] {
   const { role, leader, leaderContactMs, peers, configuration, isBlank } = raft();
   const statuses = new Map(pool.members().map(({ name, status }) => [name, status]));
   if (role === 'leader') {
@@ -90,7 +90,7 @@ function contactsToReconnect({ id: self, raft, pool }: MendPoolOptions): Contact
 }
 
 /** Releases up to 0.2.0 do not tell where they gossip, and are tried where the pool last saw them. */
-async function reconnect(peer: Peer, options: MendPoolOptions): Promise<void> {
+async function reconnect(peer: Peer, options: ReconnectOptions): Promise<void> {
   const { raft, transport, pool } = options;
   const { gossipAddress = '' } = await transport.probe(peer, raft().term);
   const known = pool.members().find(({ name }) => name === peer.id);

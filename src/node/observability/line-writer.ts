@@ -17,9 +17,6 @@ const limits = {
   slowMs: 5000,
   /** How long the node waits for unwritten lines when it stops. */
   closeMs: 3000,
-  chunkBytes: 256 * 1024,
-  /** One UTF-16 unit takes at most three bytes in UTF-8. */
-  unitBytesMax: 3,
 } as const;
 
 export interface LineWriterOptions {
@@ -39,7 +36,9 @@ export interface LineWriterOptions {
 export class LineWriter {
   readonly #options: LineWriterOptions;
   readonly #closing = new AbortController();
-  readonly #waiting = new LineBuffer();
+  /** As strings, the lines would keep the garbage collector busy until they are written. */
+  readonly #waiting: Buffer[] = [];
+  #waitingBytes = 0;
   #waitingLines = 0;
   #lost = 0;
   #failure: string | undefined;
@@ -59,7 +58,7 @@ export class LineWriter {
   /** The line must end with a line feed. */
   write(line: string): void {
     if (this.#isOver) return;
-    if (this.#waiting.bytes + line.length > limits.waitingBytesMax) {
+    if (this.#waitingBytes + line.length > limits.waitingBytesMax) {
       this.#lost += 1;
       this.#options.onLost();
       if (this.#failure === undefined) this.#fail('more comes than can be written');
@@ -100,7 +99,9 @@ export class LineWriter {
   }
 
   #add(line: string): void {
-    this.#waiting.add(line);
+    const bytes = Buffer.from(line);
+    this.#waiting.push(bytes);
+    this.#waitingBytes += bytes.length;
     this.#waitingLines += 1;
     this.#work ??= this.#writeAll();
   }
@@ -114,10 +115,11 @@ export class LineWriter {
   }
 
   async #writeAll(): Promise<void> {
-    while (this.#waiting.bytes > 0) {
+    while (this.#waitingBytes > 0) {
       await this.#pause(limits.collectMs);
       const lines = this.#waitingLines;
-      if (!(await this.#deliver(this.#waiting.take()))) break;
+      this.#waitingBytes = 0;
+      if (!(await this.#deliver(Buffer.concat(this.#waiting.splice(0))))) break;
       this.#waitingLines -= lines;
       this.#reportLost();
     }
@@ -134,7 +136,7 @@ export class LineWriter {
     if (
       isWritten &&
       this.#failure !== undefined &&
-      this.#waiting.bytes < limits.waitingBytesMax / 2
+      this.#waitingBytes < limits.waitingBytesMax / 2
     ) {
       this.#failure = undefined;
       this.#options.onWorksAgain?.();
@@ -194,39 +196,5 @@ export class LineWriter {
   async #pause(ms: number): Promise<void> {
     const { signal } = this.#closing;
     await delay(ms, undefined, { signal, ref: false }).catch(() => undefined);
-  }
-}
-
-/** Collects lines as bytes. Strings would keep the garbage collector busy until they are written. */
-class LineBuffer {
-  #full: Buffer[] = [];
-  #fullBytes = 0;
-  #chunk = Buffer.allocUnsafeSlow(limits.chunkBytes);
-  #used = 0;
-
-  get bytes(): number {
-    return this.#fullBytes + this.#used;
-  }
-
-  add(line: string): void {
-    const room = line.length * limits.unitBytesMax;
-    if (room > this.#chunk.length - this.#used) this.#nextChunk(room);
-    this.#used += this.#chunk.write(line, this.#used);
-  }
-
-  /** Returns all bytes and empties the buffer. */
-  take(): Buffer {
-    const taken = Buffer.concat([...this.#full, this.#chunk.subarray(0, this.#used)]);
-    this.#full = [];
-    this.#fullBytes = 0;
-    this.#used = 0;
-    return taken;
-  }
-
-  #nextChunk(room: number): void {
-    this.#full.push(this.#chunk.subarray(0, this.#used));
-    this.#fullBytes += this.#used;
-    this.#chunk = Buffer.allocUnsafeSlow(Math.max(room, limits.chunkBytes));
-    this.#used = 0;
   }
 }

@@ -99,9 +99,8 @@ async function respond(
     'content-type': type,
     'content-length': Buffer.byteLength(body),
     'cache-control': 'no-store',
-    ...(code === 405 ? { allow: 'GET, HEAD' } : {}),
     // The server does not read the body of such a request, and would take it for the next request.
-    ...(code === 405 ? { connection: 'close' } : {}),
+    ...(code === 405 ? { allow: 'GET, HEAD', connection: 'close' } : {}),
   });
   response.end(request.method === 'HEAD' ? undefined : body);
 }

@@ -111,7 +111,7 @@ function commitAlarms({ uncommittedMs, peers, disk, leader }: RaftStatus): Alarm
         `it leads, and has committed nothing for ${seconds(uncommittedMs)}`,
         ...causes,
       ].join('; '),
-      remedy: "no other node could do better: mend what the other findings of 'mokv doctor' name",
+      remedy: "no other node could do better: fix what the other findings of 'mokv doctor' name",
     },
   ];
 }

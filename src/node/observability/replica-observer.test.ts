@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import { CapturedLog } from '../../../test/support/captured-log.ts';
 import type { Configuration } from '../raft/membership/configuration.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import { Journal } from './journal.ts';
-import { raftJournal } from './replica-observer.ts';
+import { raftReporter } from './replica-observer.ts';
 
 const n1 = { id: 'n1', address: 'host:1', suffrage: 'voter' } as const;
 const n2 = { id: 'n2', address: 'host:2', suffrage: 'nonvoter' } as const;
 
 function toldOf(events: readonly RaftEvent[]): unknown {
   const journal = new Journal(() => 1);
-  const tell = raftJournal('n1', journal);
+  const tell = raftReporter('n1', new CapturedLog(), journal);
   for (const event of events) tell(event);
   return journal.after(0).map(({ type, text, cause }) => [type, text, cause]);
 }
@@ -42,8 +43,9 @@ describe('the journal of the consensus', () => {
 
   it('says how long a lost leader had been silent', () => {
     const journal = new Journal(() => 1);
-    raftJournal(
+    raftReporter(
       'n1',
+      new CapturedLog(),
       journal,
     )({ type: 'leaderChanged', leader: undefined, term: 2, silentMs: 1169.4 });
     expect(journal.after(0)[0]?.fields).toEqual({ term: '2', leader: '', silent_ms: '1169' });

@@ -24,18 +24,19 @@ export interface ReplicaObserverOptions {
   onClaimed(event: ForeignCluster): void;
 }
 
-export type ForeignCluster = Extract<RaftEvent, { readonly type: 'foreignCluster' }>;
+type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
+
+export type ForeignCluster = EventOf<'foreignCluster'>;
 
 /** Writes what the replica reports to the log, the metrics, the journal and the change feed. */
 export function replicaObserver(options: ReplicaObserverOptions): ReplicaObserver {
   const { nodeId, log, metrics, journal, changes } = options;
-  const recordEvent = raftJournal(nodeId, journal);
+  const report = raftReporter(nodeId, log, journal);
   const countElection = electionCounter(metrics);
   let slowRecordedMs = Number.NEGATIVE_INFINITY;
   return {
     raftEvent: (event) => {
-      logRaftEvent(log, event);
-      recordEvent(event);
+      report(event);
       countElection(event);
       if (event.type === 'leaderChanged' && event.leader !== undefined) options.onLeaderKnown();
       if (event.type === 'foreignCluster' && event.isClaimed) options.onClaimed(event);
@@ -73,124 +74,82 @@ function electionCounter(metrics: Metrics): (event: RaftEvent) => void {
   };
 }
 
-function logRaftEvent(log: Logger, event: RaftEvent): void {
-  switch (event.type) {
-    case 'roleChanged':
-      log.info({ role: event.role, term: event.term, cause: event.cause }, 'role changed');
-      break;
-    case 'leaderChanged':
-      log.info({ leader: event.leader?.id, term: event.term }, 'leader changed');
-      break;
-    case 'configurationChanged':
-      log.info(
-        { servers: event.configuration.servers, index: event.index },
-        'configuration changed',
-      );
-      break;
-    case 'peerStateChanged':
-      log.debug({ peer: event.peer, state: event.state }, 'replication changed');
-      break;
-    case 'peerLostEntries':
-      log.error(
-        { peer: event.peer, acknowledged: event.acknowledgedIndex, last: event.lastIndex },
-        'a peer lost entries that it had acknowledged',
-      );
-      break;
-    case 'blanknessEnded':
-      log.info({ cause: event.cause }, 'this node votes from now on');
-      break;
-    case 'electionTimeoutChanged':
-      log.info(
-        { ms: event.electionTimeoutMs },
-        'runs by the longest election-timeout of all members',
-      );
-      break;
-    case 'foreignCluster':
-      log.error({ peer: event.peer, cluster: event.clusterId }, foreignClusterText(event));
-      break;
-    case 'peerOutdated':
-      log.warn({ peer: event.peer }, peerOutdatedText(event));
-      break;
-    case 'removed':
-      log.warn({ peer: event.peer }, removedText(event));
-      break;
-    case 'messageRefused':
-      log.warn({ peer: event.peer, reason: event.reason }, 'raft message refused');
-      break;
-  }
-}
-
-/** Records Raft's events in the journal, with their causes as far as this node knows them. */
-export function raftJournal(nodeId: string, journal: Journal): (event: RaftEvent) => void {
+/** Writes Raft's events to the log and the journal, with their causes as far as this node knows them. */
+export function raftReporter(
+  nodeId: string,
+  log: Logger,
+  journal: Journal,
+): (event: RaftEvent) => void {
   let role: RoleName = 'follower';
   let cause = '';
   let configuration: Configuration | undefined;
+  const alarm = (level: 'warn' | 'error', facts: object, text: string): void => {
+    log[level](facts, text);
+    journal.record({ type: 'alarm', text });
+  };
   return (event) => {
     switch (event.type) {
       case 'roleChanged':
-        cause = event.cause;
+        log.info({ role: event.role, term: event.term, cause: event.cause }, 'role changed');
         recordRole(journal, nodeId, role, event);
-        role = event.role;
+        ({ role, cause } = event);
         return;
       case 'leaderChanged':
-        recordLeader(journal, event, event.leader?.id === nodeId ? cause : undefined);
-        return;
-      case 'configurationChanged':
+        log.info({ leader: event.leader?.id, term: event.term }, 'leader changed');
+        return recordLeader(journal, event, event.leader?.id === nodeId ? cause : undefined);
+      case 'configurationChanged': {
+        const { index } = event;
+        log.info({ servers: event.configuration.servers, index }, 'configuration changed');
         for (const text of differences(configuration, event.configuration)) {
-          journal.record({ type: 'configuration', text, fields: { index: `${event.index}` } });
+          journal.record({ type: 'configuration', text, fields: { index: `${index}` } });
         }
         configuration = event.configuration;
         return;
+      }
+      case 'peerStateChanged':
+        return log.debug({ peer: event.peer, state: event.state }, 'replication changed');
       case 'peerLostEntries': {
-        const { peer, acknowledgedIndex, lastIndex } = event;
-        const text = `${peer} lost entries: it had acknowledged ${acknowledgedIndex} and ends at ${lastIndex}`;
-        journal.record({ type: 'alarm', text });
-        return;
+        const { peer, acknowledgedIndex: acknowledged, lastIndex: last } = event;
+        log.error({ peer, acknowledged, last }, 'a peer lost entries that it had acknowledged');
+        const text = `${peer} lost entries: it had acknowledged ${acknowledged} and ends at ${last}`;
+        return journal.record({ type: 'alarm', text });
       }
       case 'blanknessEnded':
+        log.info({ cause: event.cause }, 'this node votes from now on');
         journal.record({ type: 'start', text: `${nodeId} votes from now on`, cause: event.cause });
         return;
+      case 'electionTimeoutChanged':
+        return log.info(
+          { ms: event.electionTimeoutMs },
+          'runs by the longest election-timeout of all members',
+        );
       case 'foreignCluster':
-        journal.record({ type: 'alarm', text: foreignClusterText(event) });
+        alarm('error', { peer: event.peer, cluster: event.clusterId }, foreignClusterText(event));
         return;
-      case 'peerOutdated':
-        journal.record({ type: 'alarm', text: peerOutdatedText(event) });
-        return;
-      case 'removed':
-        journal.record({ type: 'alarm', text: removedText(event) });
-        return;
-      case 'peerStateChanged':
+      case 'peerOutdated': {
+        const text = `${event.peer} runs an older mokv, which cannot follow cluster version ${event.needed}: start the newer one there`;
+        return alarm('warn', { peer: event.peer }, text);
+      }
+      case 'removed': {
+        const text = `this node was removed from the cluster, says ${event.peer}: stop it, or have 'mokv member add' take it in again`;
+        return alarm('warn', { peer: event.peer }, text);
+      }
       case 'messageRefused':
-        return;
+        return log.warn({ peer: event.peer, reason: event.reason }, 'raft message refused');
     }
   };
 }
 
-function foreignClusterText({
-  peer,
-  clusterId,
-  ownClusterId,
-}: Extract<RaftEvent, { readonly type: 'foreignCluster' }>): string {
+function foreignClusterText({ peer, clusterId, ownClusterId }: EventOf<'foreignCluster'>): string {
   const other = clusterId === undefined ? 'an older cluster without an id' : `cluster ${clusterId}`;
   return `${peer.id} at ${peer.address} belongs to ${other}, this node to cluster ${ownClusterId}: they exchange nothing`;
-}
-
-function peerOutdatedText({
-  peer,
-  needed,
-}: Extract<RaftEvent, { readonly type: 'peerOutdated' }>): string {
-  return `${peer} runs an older mokv, which cannot follow cluster version ${needed}: start the newer one there`;
-}
-
-function removedText({ peer }: Extract<RaftEvent, { readonly type: 'removed' }>): string {
-  return `this node was removed from the cluster, says ${peer}: stop it, or have 'mokv member add' take it in again`;
 }
 
 function recordRole(
   journal: Journal,
   nodeId: string,
   before: RoleName,
-  { role, term, cause }: Extract<RaftEvent, { readonly type: 'roleChanged' }>,
+  { role, term, cause }: EventOf<'roleChanged'>,
 ): void {
   const fields = { term: `${term}` };
   if (role === 'candidate') {
@@ -203,7 +162,7 @@ function recordRole(
 
 function recordLeader(
   journal: Journal,
-  { leader, term, silentMs }: Extract<RaftEvent, { readonly type: 'leaderChanged' }>,
+  { leader, term, silentMs }: EventOf<'leaderChanged'>,
   cause: string | undefined,
 ): void {
   const text =

@@ -1,43 +1,25 @@
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import type { NodeConfig } from '../config/node-config.ts';
-import type { Membership } from '../membership/membership.ts';
-import type { Journal } from '../observability/journal.ts';
-import { logLevels, type NodeLogger } from '../observability/logger.ts';
-import type { Readiness } from '../observability/readiness.ts';
+import { logLevels } from '../observability/logger.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
-import type { Replica } from '../replica/replica.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { certificateInfos } from '../tls/certificate-reports.ts';
-import type { Certificates } from '../tls/certificates.ts';
+import { promised } from './local-node.ts';
+import type { NodeParts } from './node-parts.ts';
 
 const limits = {
   drainPollMs: 250,
 } as const;
 
-export interface AdministrationOptions {
-  readonly config: NodeConfig;
-  /** The value of each configuration key, without secrets. */
-  readonly configuration: Readonly<Record<string, string>>;
-  readonly logger: NodeLogger;
-  readonly journal: Journal;
-  readonly replica: Replica;
-  readonly membership: Membership;
-  readonly readiness: Readiness;
-  readonly certificates: Certificates | undefined;
-  /** Functions that read files again. One that rejects keeps the old content in force. */
-  readonly reloads: readonly (() => Promise<void>)[];
-}
-
 /** Carries out what an operator asks of this node. */
 export class Administration implements NodeAdministration {
-  readonly #options: AdministrationOptions;
+  readonly #parts: NodeParts;
   readonly #timer: NodeJS.Timeout;
   #handsOver = false;
 
-  constructor(options: AdministrationOptions) {
-    this.#options = options;
-    this.#timer = setInterval(() => void this.#staysDrained(), limits.drainPollMs).unref();
+  constructor(parts: NodeParts) {
+    this.#parts = parts;
+    this.#timer = setInterval(() => void this.#stayDrained(), limits.drainPollMs).unref();
   }
 
   close(): void {
@@ -45,15 +27,15 @@ export class Administration implements NodeAdministration {
   }
 
   get isDrained(): boolean {
-    return this.#options.readiness.isDrained;
+    return this.#parts.readiness.isDrained;
   }
 
   get logLevel(): string {
-    return this.#options.logger.level;
+    return this.#parts.logger.level;
   }
 
   async drain(drained: boolean): Promise<void> {
-    const { config, journal, readiness } = this.#options;
+    const { config, journal, readiness } = this.#parts;
     if (drained && this.#leadsOthers()) await this.#handOver();
     readiness.drain(drained);
     const text = `${config.nodeName} is ${drained ? 'drained' : 'no longer drained'}`;
@@ -61,12 +43,7 @@ export class Administration implements NodeAdministration {
   }
 
   compact(): Promise<number> {
-    return new Promise((resolve, reject) => {
-      this.#options.replica.takeSnapshot((error, index) => {
-        if (index === undefined) reject(error);
-        else resolve(index);
-      });
-    });
+    return promised((done) => this.#parts.replica.takeSnapshot(done));
   }
 
   /**
@@ -74,7 +51,7 @@ export class Administration implements NodeAdministration {
    * failure.
    */
   async reload(): Promise<void> {
-    const { reloads, logger, journal } = this.#options;
+    const { reloads, logger, journal } = this.#parts;
     const outcomes = await Promise.allSettled(reloads.map((reload) => reload()));
     const failed = outcomes.filter((outcome) => outcome.status === 'rejected');
     for (const { reason } of failed) {
@@ -94,22 +71,22 @@ export class Administration implements NodeAdministration {
         hint: `one of ${logLevels.join(', ')}`,
       });
     }
-    this.#options.logger.level = known;
+    this.#parts.logger.level = known;
   }
 
   async facts(): Promise<NodeFacts> {
-    const { configuration, certificates } = this.#options;
+    const { configuration, certificates } = this.#parts;
     if (certificates === undefined) return { configuration, certificates: [] };
     const { connected } = certificates.server;
     return { configuration, certificates: certificateInfos(certificates), connected };
   }
 
   logLines(count: number): readonly string[] {
-    return this.#options.logger.lines(count);
+    return this.#parts.logger.lines(count);
   }
 
   /** A drained node can still be elected. It then hands leadership over again. */
-  async #staysDrained(): Promise<void> {
+  async #stayDrained(): Promise<void> {
     if (this.#handsOver || !this.isDrained || !this.#leadsOthers()) return;
     this.#handsOver = true;
     // Refused while a transfer is under way or nobody could take over; the next poll tries again.
@@ -118,11 +95,11 @@ export class Administration implements NodeAdministration {
   }
 
   async #handOver(): Promise<void> {
-    await this.#options.membership.transferLeadership(undefined);
+    await this.#parts.membership.transferLeadership(undefined);
   }
 
   #leadsOthers(): boolean {
-    const { role, configuration } = this.#options.replica.status();
+    const { role, configuration } = this.#parts.replica.status();
     return role === 'leader' && votersOf(configuration).length > 1;
   }
 }

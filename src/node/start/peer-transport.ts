@@ -1,43 +1,28 @@
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
-import type { Logger } from '../../shared/logger.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
-import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot-reader.ts';
 import type { Store } from '../kv/store.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { Authorization } from '../server/access/authorization.ts';
 import type { Storage } from '../storage/storage.ts';
-import type { Certificates } from '../tls/certificates.ts';
 import { peerSecurity } from '../tls/peer-tls.ts';
-import type { Revocations } from '../tls/revocations.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { RaftTransport } from '../transport/raft-transport.ts';
 import type { TransportEvent } from '../transport/transport-event.ts';
 import { checkGoEntries, snapshotWithoutKeys } from './go-cluster.ts';
+import type { BaseParts } from './node-parts.ts';
 import type { ReceivedStores } from './replica-disk.ts';
 
-export interface PeerTransportOptions {
-  readonly config: NodeConfig;
-  readonly log: Logger;
-  readonly authorization: Authorization;
-  readonly storage: Storage;
+export interface PeerTransportOptions extends BaseParts {
   readonly received: ReceivedStores;
-  readonly revocations: Revocations | undefined;
-  /** Undefined for a node without TLS, where everybody who reaches the port may speak Raft. */
-  readonly certificates: Certificates | undefined;
-  /** The address at which the gossip pool has this peer. */
-  lastSeen(id: string): string | undefined;
   /** Only called when messages arrive, because the replica is created after the transport. */
   replica(): Replica;
   /** A snapshot of this node may have its wrong contents. */
   isOutvoted(): boolean;
   /** The same as in RaftTransportOptions. */
   acceptCalls(connection: AdmittedConnection): void;
-  /** The cluster is one of mökv whose data this node cannot take. May be called again. */
-  onCannotJoin(reason: MokvError): void;
 }
 
 /** Raft's connections to the other nodes, with the peer identity of this one. */
@@ -45,8 +30,11 @@ export function startPeerTransport(
   shutdown: Shutdown,
   options: PeerTransportOptions,
 ): RaftTransport {
-  const { config, log, storage, replica, lastSeen, onCannotJoin } = options;
+  const { config, log, storage, replica, gossip, onFailure } = options;
   const { certificates, authorization, revocations } = options;
+  // The cluster is one of mökv whose data this node cannot take.
+  const onCannotJoin = (reason: MokvError) =>
+    void gossip.withdraw().finally(() => onFailure(reason));
   // A cluster with an id has no nodes of mökv, and the core refuses their requests.
   const isGoMember = (id: string) =>
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
@@ -61,7 +49,7 @@ export function startPeerTransport(
     },
     security: certificates && peerSecurity(certificates, authorization, revocations),
     random: Math.random,
-    lastSeen,
+    lastSeen: (id) => gossip.rpcAddressOf(id),
     openSnapshot: async (meta) => {
       if (options.isOutvoted()) throw outvotedNode(config.nodeName);
       return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
@@ -83,7 +71,8 @@ export function startPeerTransport(
     onDisconnected: (id) => replica().peerDisconnected(id),
     onFailed: (to, rpcId) => replica().rpcFailed(to, rpcId),
     acceptCalls: options.acceptCalls,
-    log: (event) => logTransportEvent(log, event),
+    log: ({ type, ...facts }) =>
+      log[type === 'peerConnected' ? 'debug' : 'warn'](facts, sentences[type]),
   });
   shutdown.add(() => transport.close());
   return transport;
@@ -118,22 +107,10 @@ async function receiveSnapshot(
   }
 }
 
-function logTransportEvent(log: Logger, { type, ...facts }: TransportEvent): void {
-  switch (type) {
-    case 'peerConnected':
-      log.debug(facts, 'peer connected');
-      break;
-    case 'peerFailed':
-      log.warn(facts, 'peer failed');
-      break;
-    case 'connectionRefused':
-      log.warn(facts, 'raft connection refused');
-      break;
-    case 'connectionBroken':
-      log.warn(facts, 'raft connection broken');
-      break;
-    case 'snapshotLost':
-      log.warn(facts, 'snapshot not received');
-      break;
-  }
-}
+const sentences: Readonly<Record<TransportEvent['type'], string>> = {
+  peerConnected: 'peer connected',
+  peerFailed: 'peer failed',
+  connectionRefused: 'raft connection refused',
+  connectionBroken: 'raft connection broken',
+  snapshotLost: 'snapshot not received',
+};

@@ -7,7 +7,7 @@ import { refuseWrongFile } from '../audit/open-audit.ts';
 import { blame } from '../config/blame.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
-import type { ConfigKeyName } from '../config/config-keys.ts';
+import { type ConfigKeyName, securityKeys } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
@@ -66,14 +66,7 @@ async function checkPlaces(loaded: LoadedConfig, log: Logger): Promise<readonly 
   return missing;
 }
 
-const pairKeys = [
-  'server-tls-cert-file',
-  'server-tls-key-file',
-  'server-tls-ca-file',
-  'peer-tls-cert-file',
-  'peer-tls-key-file',
-  'peer-tls-ca-file',
-] as const;
+const pairKeys = securityKeys.filter((key) => key.includes('-tls-'));
 
 /** Reads every file as the parts of the node will. Those in `missing` need not be there. */
 async function checkFiles(

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '../../shared/errors.ts';
 import { withConfigurationFile } from '../../shared/spare-threads.ts';
-import { type ConfigKeyName, configKeyNames } from '../config/config-keys.ts';
+import { configKeyNames } from '../config/config-keys.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { RunningNode } from './start-node.ts';
@@ -24,7 +24,9 @@ export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptio
   try {
     const next = await withConfigurationFile('the configuration file', load);
     logger.level = next.config.logLevel;
-    const keys = changedKeys(loaded, next).filter((key) => key !== 'log-level');
+    const keys = configKeyNames.filter(
+      (key) => key !== 'log-level' && !isDeepStrictEqual(loaded.values[key], next.values[key]),
+    );
     if (keys.length > 0) log.warn({ keys }, 'changed, and in force after a restart only');
   } catch (error) {
     log.error({ reason: messageOf(error) }, 'configuration not reloaded, the old one stays');
@@ -35,12 +37,4 @@ export async function reloadNode({ node, logger, loaded, load }: ReloadNodeOptio
   } catch {
     // The node has logged the error.
   }
-}
-
-/** The keys whose values differ. */
-function changedKeys(
-  { values: before }: LoadedConfig,
-  { values: after }: LoadedConfig,
-): readonly ConfigKeyName[] {
-  return configKeyNames.filter((key) => !isDeepStrictEqual(before[key], after[key]));
 }

@@ -1,12 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { scaled } from '../../shared/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, isEveryAddress, isLoopback } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { poll } from '../../shared/poll.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
-import type { AuditLog } from '../audit/audit-log.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
@@ -18,50 +17,28 @@ import {
   startBootstrap,
 } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
-import type { GossipAccess } from '../membership/gossip-access.ts';
-import type { Membership } from '../membership/membership.ts';
 import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
-import type { Journal, JournalType } from '../observability/journal.ts';
+import type { Journal } from '../observability/journal.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
-import type { Replica } from '../replica/replica.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
-import type { RaftTransport } from '../transport/raft-transport.ts';
+import type { NodeParts } from './node-parts.ts';
 
 const limits = {
   /** How long a leaving node waits until the leader has removed it from the configuration. */
   removalMs: 5000,
-  pollMs: 50,
   joinTokenBytes: 6,
 } as const;
-
-export interface StartGossipOptions {
-  readonly config: NodeConfig;
-  readonly log: Logger;
-  readonly journal: Journal;
-  readonly audit: AuditLog;
-  /** The certificates of this node are new, so that no cluster can have it as a member. */
-  readonly isUnknown: boolean;
-  readonly replica: Replica;
-  readonly transport: RaftTransport;
-  readonly membership: Membership;
-  /** The pool for the gRPC services. */
-  readonly access: GossipAccess;
-  onFailure(error: unknown): void;
-}
 
 /**
  * Joins the gossip pool and starts what depends on it: the membership that the leader derives from the pool, the search
  * for a duplicate of this node, and the bootstrap of a new cluster. Resolves with the pod if the node is one of a
  * StatefulSet.
  */
-export async function startGossip(
-  shutdown: Shutdown,
-  options: StartGossipOptions,
-): Promise<Pod | undefined> {
-  const { config, log, journal, audit, replica, membership, access, onFailure } = options;
+export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise<Pod | undefined> {
+  const { config, log, journal, replica, gossip, onFailure } = parts;
   const id = config.nodeName;
   logAdvertised(config, log);
   const rpcAddress = formatHostPort(config.advertised.rpc);
@@ -88,7 +65,7 @@ export async function startGossip(
     snapshotFile: join(config.dataDir, 'gossip.snapshot'),
     log,
     onEvent: (event) => {
-      access.onEvent(event);
+      gossip.onEvent(event);
       pod?.onEvent(event);
       stopOnLostName(event, id, onFailure);
     },
@@ -96,40 +73,47 @@ export async function startGossip(
   });
   shutdown.addWriter(() => pool.stop());
   const following = new MembershipReconciler({
-    ...{ id, tags, pool, raft, membership, log, audit },
+    ...parts,
+    id,
+    tags,
+    pool,
+    raft,
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
   shutdown.add(() => following.close());
-  shutdown.add(reconnectPool({ ...options, id, raft, pool }));
-  access.open({ pool, leave: () => leave(pool, options) });
-  shutdown.add(() => access.close());
-  access.subscribe({
+  shutdown.add(reconnectPool({ ...parts, id, raft, pool }));
+  gossip.open({ pool, leave: () => leave(pool, parts) });
+  shutdown.add(() => gossip.close());
+  gossip.subscribe({
     changed: (change) => recordPoolChange(journal, change),
     ended: () => undefined,
   });
-  if (config.leaveOnTerminate) shutdown.add(() => access.leave());
-  shutdown.add(watchForDuplicate({ ...options, id, address: rpcAddress }));
-  shutdown.add(startBootstrap({ ...options, members: () => pool.members() }));
-  pod = await startPod(shutdown, pool, options);
+  if (config.leaveOnTerminate) shutdown.add(() => gossip.leave());
+  shutdown.add(watchForDuplicate({ ...parts, id, address: rpcAddress }));
+  shutdown.add(startBootstrap({ ...parts, members: () => pool.members() }));
+  pod = await startPod(shutdown, pool, parts);
   return pod;
 }
 
 async function startPod(
   shutdown: Shutdown,
   pool: GossipNode,
-  options: StartGossipOptions,
+  parts: NodeParts,
 ): Promise<Pod | undefined> {
-  const { config, log, audit, replica, membership, access, onFailure } = options;
+  const { config, log, replica, gossip, onFailure } = parts;
   const { nodeName: id, statefulSet } = config;
   if (statefulSet === undefined) return undefined;
   // Other nodes need no HTTPS client.
   const { inClusterApi } = await import('../../shared/kubernetes-api.ts');
   const pod = new Pod({
-    ...{ id, statefulSet, pool, membership, log, audit },
+    ...parts,
+    id,
+    statefulSet,
+    pool,
     readScale: scaleReader(inClusterApi(), statefulSet, log),
     raft: () => replica.status(),
-    found: () => bootstrapWith([id], { ...options, members: () => pool.members() }),
-    leave: () => access.withdraw(),
+    found: () => bootstrapWith([id], { ...parts, members: () => pool.members() }),
+    leave: () => gossip.withdraw(),
   });
   pod.run().catch(onFailure);
   shutdown.add(() => pod.close());
@@ -160,7 +144,7 @@ function withKeyHint(error: unknown): unknown {
  */
 async function leave(
   pool: GossipNode,
-  { config, log, replica, membership }: StartGossipOptions,
+  { config, log, replica, membership }: NodeParts,
 ): Promise<void> {
   const { role, configuration } = replica.status();
   const isAlone = configuration.servers.length < 2;
@@ -168,8 +152,7 @@ async function leave(
   await pool.leave();
   if (isAlone) return;
   const isMember = () => serverOf(replica.status().configuration, config.nodeName) !== undefined;
-  const deadline = performance.now() + scaled(limits.removalMs, replica.settings);
-  while (isMember() && performance.now() < deadline) await delay(limits.pollMs);
+  await poll(scaled(limits.removalMs, replica.settings), () => !isMember() || undefined);
   if (isMember()) log.warn({}, 'left the pool, but the cluster still counts on this node');
 }
 
@@ -184,10 +167,7 @@ function stopOnLostName(event: GossipEvent, id: string, onFailure: (error: unkno
 }
 
 /** A node that listens at every address has to choose one that the others can reach. */
-function logAdvertised(
-  { bindAddress, advertised }: Pick<NodeConfig, 'bindAddress' | 'advertised'>,
-  log: Logger,
-): void {
+function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): void {
   if (!isEveryAddress(bindAddress.host)) return;
   const { gossip, rpc, clients } = advertised;
   const facts = {
@@ -202,31 +182,15 @@ function logAdvertised(
 
 /** Writes to the journal which members join the pool, fail or leave. */
 function recordPoolChange(journal: Journal, change: PoolChange): void {
-  const type = typeOf(change);
-  if (type === undefined || change.type === 'user') return;
+  if (change.type === 'user' || change.type === 'update') return;
+  const { type, verb } = journalWords[change.type];
   const { name, address } = change.member;
-  journal.record({ type, text: `${name} ${verbOf[type]}`, fields: { node: name, address } });
+  journal.record({ type, text: `${name} ${verb}`, fields: { node: name, address } });
 }
 
-type MemberType = Extract<JournalType, 'member-join' | 'member-failed' | 'member-left'>;
-
-const verbOf: Readonly<Record<MemberType, string>> = {
-  'member-join': 'joined the pool',
-  'member-failed': 'failed: no member could reach it',
-  'member-left': 'left the pool',
-};
-
-function typeOf({ type }: PoolChange): MemberType | undefined {
-  switch (type) {
-    case 'join':
-      return 'member-join';
-    case 'failed':
-      return 'member-failed';
-    case 'leave':
-    case 'reap':
-      return 'member-left';
-    case 'update':
-    case 'user':
-      return undefined;
-  }
-}
+const journalWords = {
+  join: { type: 'member-join', verb: 'joined the pool' },
+  failed: { type: 'member-failed', verb: 'failed: no member could reach it' },
+  leave: { type: 'member-left', verb: 'left the pool' },
+  reap: { type: 'member-left', verb: 'left the pool' },
+} as const;

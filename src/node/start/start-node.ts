@@ -12,12 +12,10 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { heapShortage } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
-import { Membership } from '../membership/membership.ts';
+import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
-import type { Alarms } from '../observability/alarms.ts';
 import { watchFilesBeside } from '../observability/file-alarms.ts';
-import type { NodeLogger } from '../observability/logger.ts';
-import { createMetrics, type Metrics } from '../observability/metrics.ts';
+import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
 import { watchProgress } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
@@ -34,16 +32,14 @@ import { type Authorization, openAuthorization } from '../server/access/authoriz
 import { allowAll } from '../server/access/insecure-access.ts';
 import { policyChange } from '../server/access/policy-file.ts';
 import { policyCopyIn } from '../server/access/rule-files.ts';
-import type { LocalNode } from '../server/local-node.ts';
-import type { Reserve } from '../storage/reserve.ts';
-import type { Storage } from '../storage/storage.ts';
-import { type CertificatesOptions, followCertificates } from '../tls/certificates.ts';
-import { followRevocations, type RevocationsOptions } from '../tls/revocations.ts';
+import { followCertificates } from '../tls/certificates.ts';
+import { followRevocations } from '../tls/revocations.ts';
 import type { RaftTransport } from '../transport/raft-transport.ts';
 import { Administration } from './administration.ts';
 import { NodeFailure } from './failure.ts';
 import { inspectionOf } from './inspection.ts';
 import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
+import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
 import {
   loadingLog,
@@ -54,7 +50,7 @@ import {
 } from './replica-disk.ts';
 import { openBackups, startBackups } from './start-backups.ts';
 import { checkGossipKey, startGossip } from './start-gossip.ts';
-import { type StartServicesOptions, startServices } from './start-services.ts';
+import { startServices } from './start-services.ts';
 import { openComparison, startVerification } from './start-verification.ts';
 
 const limits = {
@@ -64,24 +60,6 @@ const limits = {
    */
   stopMs: 25_000,
 } as const;
-
-export interface StartNodeOptions {
-  readonly config: NodeConfig;
-  /** The value of each configuration key, without secrets, for operators. */
-  readonly configuration: Readonly<Record<string, string>>;
-  readonly logger: NodeLogger;
-  /** The same that a log file heeds. */
-  readonly reserve: Reserve;
-  /** No cluster can have this node as a member, because its certificates were made by this start. */
-  readonly isUnknown: boolean;
-  /**
-   * Called when the node cannot continue because its disk failed or an invariant is broken. It serves nothing any
-   * more.
-   */
-  onFailure(error: unknown): void;
-  /** Called when the node has left the cluster at somebody's request, so that the caller stops it. */
-  onLeft(): void;
-}
 
 export interface RunningNode {
   /** Whether the node knows a leader and has caught up, so that it answers reads and writes. */
@@ -132,81 +110,100 @@ async function startParts(
   failure: NodeFailure,
   options: StartNodeOptions,
 ): Promise<StartedParts> {
-  const { config, onFailure: fail } = options;
-  const { log } = options.logger;
-  const metrics = createMetrics();
-  const reloads: (() => Promise<void>)[] = [];
-  warnOfShortHeap(config, log);
+  const { base, durable } = await openBase(shutdown, options);
+  const { config, log, metrics, journal, onFailure } = base;
+  const id = config.nodeName;
+  const received: ReceivedStores = new WeakMap();
+  const isOutvoted = (): boolean => comparison?.isOutvoted ?? false;
+  const transport = startPeerTransport(shutdown, {
+    ...base,
+    received,
+    isOutvoted,
+    replica: () => replica,
+    acceptCalls: (connection) => forwarding.accept(connection),
+  });
+  const changes = new ChangeFeed();
+  const observer = replicaObserver({
+    ...base,
+    nodeId: id,
+    changes,
+    onApplied: (store) => comparison?.applied(store),
+    onLeaderKnown: () => setImmediate(() => readiness.look()),
+    onClaimed: (event) =>
+      hasBootstrapConfiguration(replica) && onFailure(bootstrappedTwice(options, event)),
+  });
+  const replica = await openReplica(shutdown, {
+    ...base,
+    durable,
+    received,
+    transport,
+    observer,
+    failure,
+  });
+  const comparison = await openComparison(base, replica);
+  shutdown.add(startTicking(monotonicMs, () => replica.tick()));
+  const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
+  const clientAddressOf = clientAddresses(config, base.gossip);
+  const node = localNodeOf(id, replica, changes, { clientAddressOf, isOutvoted });
+  base.audit.clusterId = () => node.clusterId;
+  const readiness = new Readiness(node);
+  const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
+  const forwarding = startForwarding(shutdown, parts);
+  const statistics = startObserving(shutdown, parts);
+  const administration = new Administration(parts);
+  shutdown.add(() => administration.close());
+  journal.record({ type: 'start', text: `${id} started, mokv ${buildText()}` });
+  const backups = await openBackups(parts);
+  await startServices(shutdown, {
+    ...parts,
+    forwarding,
+    administration,
+    statistics,
+    backups,
+    inspection: inspectionOf(replica),
+    failure: failure.reason,
+    acceptPeer: (socket) => transport.accept(socket),
+  });
+  const pod = await startGossip(shutdown, parts);
+  await startBackups(shutdown, backups, parts);
+  startVerification(shutdown, parts);
+  // This is added last, so that it runs first, while everything else still works.
+  shutdown.add(() => retire({ id, log, journal, readiness, replica, transport }));
+  return {
+    isReady: () => readiness.state().type === 'ready',
+    readiness: () => readiness.state(),
+    reload: () => administration.reload(),
+    metrics: () => metrics.registry.metrics(),
+    awaitTurnToStop: () => pod?.awaitTurnToStop(() => failure.reason() !== undefined),
+  };
+}
+
+/** `durable` stays apart, so that no part keeps the entries of the start in memory. */
+async function openBase(
+  shutdown: Shutdown,
+  options: StartNodeOptions,
+): Promise<{ readonly base: BaseParts; readonly durable: DurableState }> {
+  const { config, logger } = options;
+  const first = { ...options, log: logger.log, metrics: createMetrics(), reloads: [] };
+  warnOfShortHeap(config, logger.log);
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
   shutdown.addWriter(() => storage.close());
   await storage.watchFiles();
   await options.reserve.keepFor(config.dataDir);
-  const { audit, journal, alarms } = await openAudit(shutdown, { ...options, log, metrics });
-  shutdown.add(watchFilesBeside(alarms, options.logger));
-  const authorization = await accessControlOf(config, { log, metrics, audit });
+  const audited = { ...first, ...(await openAudit(shutdown, first)) };
+  shutdown.add(watchFilesBeside(audited.alarms, logger));
+  const authorization = await accessControlOf(config, audited);
   shutdown.add(() => authorization.close());
-
-  const access = new GossipAccess(config.nodeName, options.onLeft);
-  const tls = await followTlsFiles(shutdown, { config, log, journal, audit, reloads });
-  const received: ReceivedStores = new WeakMap();
-  const isOutvoted = (): boolean => comparison?.isOutvoted ?? false;
-  const transport = startPeerTransport(shutdown, {
-    onCannotJoin: (reason) => void access.withdraw().finally(() => fail(reason)),
-    lastSeen: (id: string) => access.rpcAddressOf(id),
-    ...{ config, log, authorization, storage, received, isOutvoted, ...tls },
-    ...{ replica: () => replica, acceptCalls: (connection) => forwarding.accept(connection) },
-  });
-  const changes = new ChangeFeed();
-  const observer = replicaObserver({
-    ...{ nodeId: config.nodeName, log, metrics, journal, changes },
-    onApplied: (store) => comparison?.applied(store),
-    onLeaderKnown: () => setImmediate(() => readiness.look()),
-    onClaimed: (event) =>
-      hasBootstrapConfiguration(replica) && fail(bootstrappedTwice(options, event)),
-  });
-  const parts = { ...options, log, storage, durable, received, transport, observer, failure };
-  const replica = await openReplica(shutdown, parts);
-  const comparison = await openComparison({ config, log, alarms, replica });
-  shutdown.add(startTicking(monotonicMs, () => replica.tick()));
-  const membership = new Membership(replica, (peer, term) => transport.probe(peer, term));
-  const node = localNodeOf(config.nodeName, replica, changes, {
-    clientAddressOf: clientAddresses(config, access),
-    isOutvoted,
-  });
-  audit.clusterId = () => node.clusterId;
-  const forwarding = startForwarding(shutdown, { config, node, replica, transport });
-  const { readiness, statistics } = startObserving(shutdown, node, log, alarms);
-  const administration = new Administration({
-    ...options,
-    ...{ journal, replica, membership, readiness, reloads, ...tls },
-  });
-  shutdown.add(() => administration.close());
-  journal.record({ type: 'start', text: `${config.nodeName} started, mokv ${buildText()}` });
-  const backups = await openBackups({ ...options, node, readiness, journal, log, metrics });
-  await startServices(shutdown, {
-    ...options,
-    ...{ log, metrics, authorization, ...tls, node, membership, readiness, reloads, audit },
-    ...{ forwarding, administration, journal, statistics, inspection: inspectionOf(replica) },
-    ...{ gossip: access, backups, alarms, failure: failure.reason },
-    acceptPeer: (socket) => transport.accept(socket),
-  });
-  const joining = { log, journal, audit, replica, transport, membership, access, onFailure: fail };
-  const pod = await startGossip(shutdown, { ...options, ...joining });
-  await startBackups(shutdown, backups, { config, replica, pool: access, onFailure: fail });
-  startVerification(shutdown, comparison, { ...options, ...joining, alarms, storage });
-  // This is added last, so that it runs first, while everything else still works.
-  shutdown.add(() => retire({ id: config.nodeName, log, journal, readiness, replica, transport }));
-  const awaitTurnToStop = () => pod?.awaitTurnToStop(() => failure.reason() !== undefined);
-  return { ...controlsOf(readiness, administration, metrics), awaitTurnToStop };
+  const certificates = await followCertificates(shutdown, audited);
+  const revocations = await followRevocations(shutdown, audited);
+  const gossip = new GossipAccess(config.nodeName, options.onLeft);
+  const base = { ...audited, storage, authorization, certificates, revocations, gossip };
+  return { base, durable };
 }
 
-interface ReplicaParts extends Pick<ReplicaPorts, 'observer'> {
+interface ReplicaParts extends BaseParts, Pick<ReplicaPorts, 'observer'> {
   readonly failure: NodeFailure;
-  readonly reserve: Reserve;
-  readonly config: NodeConfig;
-  readonly log: Logger;
-  readonly storage: Storage;
   readonly durable: DurableState;
   readonly received: ReceivedStores;
   readonly transport: RaftTransport;
@@ -244,38 +241,8 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   return replica;
 }
 
-function controlsOf(
-  readiness: Readiness,
-  administration: Administration,
-  metrics: Metrics,
-): Omit<RunningNode, 'fail' | 'stop'> {
-  return {
-    isReady: () => readiness.state().type === 'ready',
-    readiness: () => readiness.state(),
-    reload: () => administration.reload(),
-    metrics: () => metrics.registry.metrics(),
-  };
-}
-
-async function followTlsFiles(
-  shutdown: Shutdown,
-  options: CertificatesOptions & RevocationsOptions,
-) {
-  const certificates = await followCertificates(shutdown, options);
-  return { certificates, revocations: await followRevocations(shutdown, options) };
-}
-
-interface ForwardingParts {
-  readonly config: NodeConfig;
-  readonly node: LocalNode;
-  readonly replica: Replica;
-  readonly transport: RaftTransport;
-}
-
-function startForwarding(
-  shutdown: Shutdown,
-  { config, node, replica, transport }: ForwardingParts,
-): Forwarding {
+function startForwarding(shutdown: Shutdown, parts: NodeParts): Forwarding {
+  const { config, node, replica, transport } = parts;
   const forwarding = new Forwarding({
     node,
     callsPerUserMax: config.limits.writesPerUserMax,
@@ -286,13 +253,8 @@ function startForwarding(
   return forwarding;
 }
 
-function startObserving(
-  shutdown: Shutdown,
-  node: LocalNode,
-  log: Logger,
-  alarms: Alarms,
-): { readonly readiness: Readiness; readonly statistics: Statistics } {
-  const readiness = new Readiness(node);
+function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
+  const { node, log, alarms, readiness } = parts;
   shutdown.add(() => readiness.close());
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
@@ -300,12 +262,12 @@ function startObserving(
   shutdown.add(watchProgress(alarms, () => node.status().raft));
   const statistics = new Statistics(() => node.status());
   shutdown.add(() => statistics.close());
-  return { readiness, statistics };
+  return statistics;
 }
 
 function accessControlOf(
   { security, dataDir }: NodeConfig,
-  { log, metrics, audit }: Pick<StartServicesOptions, 'log' | 'metrics' | 'audit'>,
+  { log, metrics, audit }: Pick<BaseParts, 'log' | 'metrics' | 'audit'>,
 ): Promise<Authorization> {
   if (security === undefined) return allowAll();
   return openAuthorization({

@@ -1,55 +1,31 @@
-import type { Logger } from '../../shared/logger.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
-import type { NodeConfig } from '../config/node-config.ts';
-import type { Alarms } from '../observability/alarms.ts';
 import { votersOf } from '../raft/membership/configuration.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { Reserve } from '../storage/reserve.ts';
-import type { Storage } from '../storage/storage.ts';
-import {
-  type ComparisonPool,
-  ContentsComparison,
-  startEmpty,
-} from '../verification/contents-comparison.ts';
+import { ContentsComparison, startEmpty } from '../verification/contents-comparison.ts';
 import { FileScrub } from '../verification/file-scrub.ts';
 import { promised } from './local-node.ts';
-
-interface ComparisonOptions {
-  readonly config: NodeConfig;
-  readonly log: Logger;
-  readonly alarms: Alarms;
-  readonly replica: Replica;
-}
-
-interface StartVerificationOptions extends ComparisonOptions {
-  readonly storage: Storage;
-  readonly reserve: Reserve;
-  readonly access: ComparisonPool;
-}
+import type { BaseParts, NodeParts } from './node-parts.ts';
 
 /** Knows at once whether this node is outvoted. Undefined if `verify-every` is `never`. */
 export async function openComparison(
-  options: ComparisonOptions,
+  parts: BaseParts,
+  replica: Replica,
 ): Promise<ContentsComparison | undefined> {
-  const { nodeName: self, dataDir, verifyEveryMs: everyMs } = options.config;
+  const { nodeName: self, dataDir, verifyEveryMs: everyMs } = parts.config;
   if (everyMs === undefined) return undefined;
-  const comparison = new ContentsComparison({ ...options, self, dataDir, everyMs });
+  const comparison = new ContentsComparison({ ...parts, replica, self, dataDir, everyMs });
   await comparison.recall();
   return comparison;
 }
 
 /** Starts the search for damage, in memory and in the files. */
-export function startVerification(
-  shutdown: Shutdown,
-  comparison: ContentsComparison | undefined,
-  options: StartVerificationOptions,
-): void {
-  const { config, replica, reserve, access } = options;
+export function startVerification(shutdown: Shutdown, parts: NodeParts): void {
+  const { config, replica, reserve, gossip, comparison } = parts;
   if (comparison === undefined || config.verifyEveryMs === undefined) return;
-  comparison.start(access);
+  comparison.start(gossip);
   shutdown.add(() => comparison.close());
   const scrub = new FileScrub({
-    ...options,
+    ...parts,
     everyMs: config.verifyEveryMs,
     takeSnapshot: async () => {
       // A snapshot that finds no room would stop a node that cannot start again.

@@ -7,6 +7,7 @@ import { HighWaterMark } from './high-water-mark.ts';
 import { openLogDatabase } from './log-database.ts';
 import { encodeHead, type Head, headKey, originAt } from './log-records.ts';
 import { markOf } from './log-store.ts';
+import type { OpenFiles } from './needed-files.ts';
 import { writeNodeFile } from './node-file.ts';
 
 /** The generation of a log to which nothing has been written. */
@@ -29,26 +30,22 @@ export async function createLog(path: string, nodeId: string): Promise<void> {
   await syncPath(dirname(path));
 }
 
-export interface FirstStart {
-  readonly nodePath: string;
-  readonly nodeId: string;
-  readonly highWaterPath: string;
-  readonly highWaterExists: boolean;
-  readonly snapshots: number;
-}
-
 /**
  * Creates the files that come after the log. Throws CORRUPT when the directory has been used
  * before.
  */
-export async function finishFirstStart(start: FirstStart, head: Head): Promise<void> {
-  if (head.generation !== firstGeneration || start.snapshots > 0) {
-    throw corrupt(start.nodePath, 'is gone, though the directory holds the state of a node');
+export async function finishFirstStart(
+  paths: OpenFiles['paths'],
+  head: Head,
+  snapshots: number,
+): Promise<void> {
+  if (head.generation !== firstGeneration || snapshots > 0) {
+    throw corrupt(paths.node, 'is gone, though the directory holds the state of a node');
   }
   // A killed process may not have synced its name.
-  if (start.highWaterExists) await syncPath(dirname(start.highWaterPath));
-  else await HighWaterMark.create(start.highWaterPath, markOf(head));
-  await writeNodeFile(start.nodePath, start.nodeId);
+  if (await exists(paths.highWater)) await syncPath(paths.dir);
+  else await HighWaterMark.create(paths.highWater, markOf(head));
+  await writeNodeFile(paths.node, head.nodeId);
 }
 
 /** Removes what interrupted first starts have left. The caller holds the lock of the log. */

@@ -4,7 +4,7 @@ import { syncPath } from '../../shared/replace-files.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { HardState, Write } from '../raft/persistence.ts';
 import type { HighWaterMark, Mark } from './high-water-mark.ts';
-import { LogBatch } from './log-batch.ts';
+import type { Operation } from './level-database.ts';
 import type { LogDatabase } from './log-database.ts';
 import { encodeHead, encodeRecord, entryKey, type Head, headKey } from './log-records.ts';
 import type { DirectoryFormat } from './node-file.ts';
@@ -123,17 +123,17 @@ export class LogStore {
 
   async #applyWithHead({ resetTo, truncateFrom, entries }: LogChange): Promise<void> {
     const log = this.#log;
-    const batch = new LogBatch(this.#database);
-    if (resetTo !== undefined) await this.#remove(batch, log.reset(resetTo.index, resetTo.term));
-    if (truncateFrom !== undefined) await this.#remove(batch, log.truncate(truncateFrom));
+    const batch: Operation[] = [];
+    if (resetTo !== undefined) this.#remove(batch, log.reset(resetTo.index, resetTo.term));
+    if (truncateFrom !== undefined) this.#remove(batch, log.truncate(truncateFrom));
     this.#lastInDatabase = Math.min(this.#lastInDatabase, log.last.index);
-    if (!this.#hasSegments) await this.#put(batch, entries);
+    if (!this.#hasSegments) this.#put(batch, entries);
     else if (entries.length > 0) await this.#appendFrame(entries, { awaitsHead: true });
     const hasRows = log.base.index < this.#lastInDatabase;
     const entriesMax = hasRows ? limits.compactedPerChangeMax : Number.POSITIVE_INFINITY;
-    await this.#remove(batch, log.compact(this.#compactTo, entriesMax));
-    batch.put(headKey, encodeHead(this.#head()));
-    await batch.write();
+    this.#remove(batch, log.compact(this.#compactTo, entriesMax));
+    batch.push({ type: 'put', key: headKey, value: encodeHead(this.#head()) });
+    await this.#database.writeEncoded(batch, { sync: true });
     // LevelDB may have started a file, and does not sync its name.
     await syncPath(this.path);
     this.#segments.removeThrough(log.base.index);
@@ -155,19 +155,17 @@ export class LogStore {
     });
   }
 
-  async #put(batch: LogBatch, entries: readonly Entry[]): Promise<void> {
+  #put(batch: Operation[], entries: readonly Entry[]): void {
     for (const entry of entries) {
-      batch.put(entryKey(entry.index), this.#nextRecord(entry));
+      batch.push({ type: 'put', key: entryKey(entry.index), value: this.#nextRecord(entry) });
       this.#lastInDatabase = entry.index;
-      if (batch.isSliceFull) await batch.endSlice();
     }
   }
 
   /** Entries in segments stay there: the head and later frames say that they are gone. */
-  async #remove(batch: LogBatch, { from, to }: IndexRange): Promise<void> {
+  #remove(batch: Operation[], { from, to }: IndexRange): void {
     for (let index = from; index <= Math.min(to, this.#lastInDatabase); index += 1) {
-      batch.delete(entryKey(index));
-      if (batch.isSliceFull) await batch.endSlice();
+      batch.push({ type: 'del', key: entryKey(index) });
     }
   }
 

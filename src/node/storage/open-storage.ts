@@ -134,14 +134,7 @@ async function openSnapshots(opening: Opening, head: Head): Promise<SnapshotDire
   if (head.nodeId !== nodeId) throw otherNode(paths.log, { owner: head.nodeId, nodeId });
   const snapshots = await SnapshotDirectory.open(paths.snapshots);
   if (await checkNodeFile(paths.node, nodeId)) return snapshots;
-  const start = {
-    nodePath: paths.node,
-    nodeId,
-    highWaterPath: paths.highWater,
-    highWaterExists: await exists(paths.highWater),
-    snapshots: snapshots.names.length,
-  };
-  await finishFirstStart(start, head);
+  await finishFirstStart(paths, head, snapshots.names.length);
   return snapshots;
 }
 

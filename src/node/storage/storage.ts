@@ -5,10 +5,8 @@ import { entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { Write } from '../raft/persistence.ts';
 import { diskError, type FailureLatch, type StorageFailure } from './disk-error.ts';
 import { FileCheck } from './file-check.ts';
-import type { LogStore } from './log-store.ts';
 import { type NeededFile, neededFiles, type OpenFiles } from './needed-files.ts';
 import type { DirectoryFormat } from './node-file.ts';
-import type { SnapshotDirectory } from './snapshot-directory.ts';
 import type { SnapshotSink } from './snapshot-file.ts';
 
 const limits = {
@@ -30,9 +28,7 @@ interface StorageParts extends OpenFiles {
  * them. Only a restart, which checks everything, can use the directory again.
  */
 export class Storage {
-  readonly #paths: OpenFiles['paths'];
-  readonly #log: LogStore;
-  readonly #snapshots: SnapshotDirectory;
+  readonly #files: OpenFiles;
   readonly #format: DirectoryFormat;
   readonly #failure: FailureLatch;
   readonly #fileCheck: FileCheck;
@@ -42,13 +38,11 @@ export class Storage {
   #renewing: Promise<void> | undefined;
   #sequence = 0;
 
-  constructor({ paths, log, snapshots, format, failure }: StorageParts) {
-    this.#paths = paths;
-    this.#log = log;
-    this.#snapshots = snapshots;
+  constructor({ format, failure, ...files }: StorageParts) {
+    this.#files = files;
     this.#format = format;
     this.#failure = failure;
-    this.#fileCheck = new FileCheck({ paths, log, snapshots });
+    this.#fileCheck = new FileCheck(files);
   }
 
   get isClosed(): boolean {
@@ -93,7 +87,7 @@ export class Storage {
     this.#requireOpen();
     invariant(this.#renewing === undefined, 'the log is renewed once at a time');
     this.#requireSnapshotFor({ compactTo });
-    this.#renewing = Promise.resolve(this.#writing).then(() => this.#log.renew(compactTo));
+    this.#renewing = Promise.resolve(this.#writing).then(() => this.#files.log.renew(compactTo));
     try {
       await this.#renewing;
     } catch (error) {
@@ -105,13 +99,13 @@ export class Storage {
 
   async neededFiles(): Promise<NeededFile[]> {
     this.#requireOpen();
-    return neededFiles({ paths: this.#paths, log: this.#log, snapshots: this.#snapshots });
+    return neededFiles(this.#files);
   }
 
   /** Rejects with DISK when the file cannot be created. The storage itself can still be used. */
   async createSnapshot(meta: SnapshotMeta): Promise<SnapshotSink> {
     this.#requireOpen();
-    return this.#snapshots.createSink(meta);
+    return this.#files.snapshots.createSink(meta);
   }
 
   /**
@@ -121,13 +115,13 @@ export class Storage {
    */
   async *readSnapshot(meta: SnapshotMeta): AsyncGenerator<Uint8Array, void, undefined> {
     this.#requireOpen();
-    yield* this.#snapshots.read(meta);
+    yield* this.#files.snapshots.read(meta);
   }
 
   /** Returns the length of the payload. Throws the errors of readSnapshot. */
   async snapshotSize(meta: SnapshotMeta): Promise<number> {
     this.#requireOpen();
-    const file = await this.#snapshots.openFile(meta);
+    const file = await this.#files.snapshots.openFile(meta);
     await file.close();
     return file.payloadBytes;
   }
@@ -138,19 +132,19 @@ export class Storage {
     this.#closed = true;
     this.#watch.close();
     await this.whenWritten();
-    await this.#log.close();
+    await this.#files.log.close();
   }
 
   #apply(write: Write): Promise<void> {
     const version = versionOf(write);
     return this.#format.allows(version)
-      ? this.#log.apply(write)
-      : this.#format.raise(version).then(() => this.#log.apply(write));
+      ? this.#files.log.apply(write)
+      : this.#format.raise(version).then(() => this.#files.log.apply(write));
   }
 
   #failed(error: unknown): StorageFailure {
     const isBug = error instanceof InvariantViolation;
-    return this.#failure.raise(isBug ? error : diskError(this.#log.path, error));
+    return this.#failure.raise(isBug ? error : diskError(this.#files.log.path, error));
   }
 
   /** Resolves with the time until the next check. */
@@ -169,10 +163,10 @@ export class Storage {
   #requireSnapshotFor({ resetTo, compactTo }: Pick<Write, 'resetTo' | 'compactTo'>): void {
     if (resetTo !== undefined) {
       const { index } = resetTo;
-      invariant(this.#snapshots.has(resetTo), `no snapshot ${index} to reset the log to`);
+      invariant(this.#files.snapshots.has(resetTo), `no snapshot ${index} to reset the log to`);
     }
     if (compactTo === undefined) return;
-    const covered = this.#snapshots.names[0]?.index ?? 0;
+    const covered = this.#files.snapshots.names[0]?.index ?? 0;
     invariant(
       compactTo <= covered,
       `compaction to ${compactTo}, but the snapshot ends at ${covered}`,

@@ -1,8 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
-import { Gauge, type Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { mokv } from '../../api/gen/messages.js';
 import type { Validity } from '../../shared/certificate-validity.ts';
 import { validityOf } from '../../shared/certificate-validity.ts';
+import { registerFamilies } from '../observability/metric-families.ts';
 import type { TlsStatus } from '../server/administration/cluster-service.ts';
 import type { Certificates } from './certificates.ts';
 
@@ -40,39 +41,33 @@ export function tlsStatusOf(certificates: Certificates | undefined): TlsStatus {
 }
 
 export function registerTlsMetrics(registry: Registry, certificates: Certificates): void {
-  const common = { labelNames: ['certificate'], registers: [registry] };
-  const times = [
+  const seconds = (readMs: (validity: Validity) => number) =>
+    uses.flatMap((use) => {
+      const { shown, authority } = certificates[use].content;
+      return [
+        { labels: { certificate: use }, value: readMs(validityOf(shown)) / 1000 },
+        { labels: { certificate: `${use}-ca` }, value: readMs(validityOf(authority)) / 1000 },
+      ];
+    });
+  registerFamilies(registry, [
     {
       name: 'mokv_tls_expiry_timestamp_seconds',
       help: 'When a certificate in force ends, in Unix time. Of a chain, the one that ends first counts.',
-      readMs: ({ expiryMs }: Validity) => expiryMs,
+      read: () => seconds(({ expiryMs }) => expiryMs),
     },
     {
       name: 'mokv_tls_lifetime_seconds',
       help: 'From the beginning to the end of that certificate.',
-      readMs: ({ validFromMs, expiryMs }: Validity) => expiryMs - validFromMs,
+      read: () => seconds(({ validFromMs, expiryMs }) => expiryMs - validFromMs),
     },
-  ];
-  for (const { name, help, readMs } of times) {
-    const gauge: Gauge = new Gauge({
-      ...{ ...common, name, help },
-      collect: (): void => {
-        for (const use of uses) {
-          const { shown, authority } = certificates[use].content;
-          gauge.set({ certificate: use }, readMs(validityOf(shown)) / 1000);
-          gauge.set({ certificate: `${use}-ca` }, readMs(validityOf(authority)) / 1000);
-        }
-      },
-    });
-  }
-  const refused: Gauge = new Gauge({
-    ...common,
-    name: 'mokv_tls_files_refused',
-    help: '1 while the files of a certificate have changed and are not in force.',
-    collect: (): void => {
-      for (const use of uses) {
-        refused.set({ certificate: use }, certificates[use].refusal === undefined ? 0 : 1);
-      }
+    {
+      name: 'mokv_tls_files_refused',
+      help: '1 while the files of a certificate have changed and are not in force.',
+      read: () =>
+        uses.map((use) => ({
+          labels: { certificate: use },
+          value: Number(certificates[use].refusal !== undefined),
+        })),
     },
-  });
+  ]);
 }

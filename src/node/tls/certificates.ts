@@ -5,9 +5,10 @@ import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-valid
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { type Logger, rateLimitedWarning } from '../../shared/logger.ts';
+import { sha256Of } from '../../shared/sha256.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
 import { trustedPemOf } from '../../shared/trusted-authorities.ts';
-import { type AuditLog, auditCertificate } from '../audit/audit-log.ts';
+import type { AuditLog } from '../audit/audit-log.ts';
 import { checkPeerFiles, checkServerFiles, trustDefectOf } from '../config/check-tls-files.ts';
 import type { NodeConfig, TlsFiles } from '../config/node-config.ts';
 import type { TlsContent } from '../config/read-tls-files.ts';
@@ -159,7 +160,14 @@ export class FollowedCertificate {
     if (before !== undefined) {
       if (isSameContent(before, next)) return;
       refuseLossOfTrust(before, next);
-      auditCertificate(this.#options.audit, this.#source.use, before.credentials, next.credentials);
+      const { serialNumber: serial, fingerprint256: sha256 } = next.certificate;
+      const facts = {
+        use: this.#source.use,
+        serial,
+        sha256,
+        ca_sha256: sha256Of(next.credentials.ca),
+      };
+      this.#options.audit.did('ReloadCertificate', facts);
     }
     this.#putInForce(next);
   }

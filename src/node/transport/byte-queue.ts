@@ -1,3 +1,5 @@
+import { bufferOf } from '../../shared/byte-string.ts';
+
 const limits = {
   capacityMin: 4096,
   /** When the queue is empty, it frees its memory if that is larger than this. The largest value fits. */
@@ -89,9 +91,4 @@ export class ByteQueue {
     this.#end = 0;
     if (this.#memory.length > limits.idleCapacityMax) this.#memory = Buffer.alloc(0);
   }
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  if (Buffer.isBuffer(bytes)) return bytes;
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

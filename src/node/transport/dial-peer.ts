@@ -77,7 +77,7 @@ async function dialPlain(
 ): Promise<Dialled> {
   const greeted = await opened(address, signal, async (socket) => {
     onAccepted?.();
-    return (await isGreeted(socket, id, 'raft')) ? socket : undefined;
+    return (await exchangeGreetings(socket, id, 'raft')) ? socket : undefined;
   });
   if (greeted !== undefined) return { socket: greeted, speaksMokv: true };
   if (await opened(address, signal, answersTls)) {
@@ -100,7 +100,7 @@ export async function dialForCalls(
   const address = hostAndPort(peer.address);
   return opened(address, signal, async (socket) => {
     if (security === undefined) {
-      return (await isGreeted(socket, peer.id, 'calls')) ? socket : undefined;
+      return (await exchangeGreetings(socket, peer.id, 'calls')) ? socket : undefined;
     }
     const server = { id: peer.id, host: address.host };
     const tls = await secured(server, socket, security, [callsProtocol, mokvProtocol]);
@@ -110,8 +110,8 @@ export async function dialForCalls(
   });
 }
 
-/** Whether the peer knows the greeting. If not, the socket is closed. */
-async function isGreeted(
+/** Resolves with whether the peer knows the greeting. If not, the socket is closed. */
+async function exchangeGreetings(
   socket: Socket,
   id: ServerId,
   purpose: 'raft' | 'calls',

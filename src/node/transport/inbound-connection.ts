@@ -38,7 +38,10 @@ export interface InboundOptions {
   onPart(): void;
   /** Whether the core will refuse this snapshot. If so, it must not be stored. */
   willRefuse(request: InstallSnapshot): boolean;
-  /** Resolves when the whole snapshot is durable. */
+  /**
+   * Resolves when all `sizeBytes` are durable under the snapshot's name. May reject before it has
+   * read everything. The chunks throw when the connection breaks.
+   */
   receiveSnapshot(
     meta: SnapshotMeta,
     sizeBytes: number,

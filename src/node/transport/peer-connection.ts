@@ -3,7 +3,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { Random } from '../../shared/random.ts';
 import { onRetired } from '../../shared/retired-connection.ts';
-import type { AppendEntries, RaftRequest, RaftResponse } from '../raft/messages.ts';
+import type { RaftRequest, RaftResponse } from '../raft/messages.ts';
 import type { RaftSettings } from '../raft/settings.ts';
 import { encodeRequest } from './request-codec.ts';
 import { decodeResponse } from './response-codec.ts';
@@ -31,7 +31,6 @@ export const limits = {
 
 export interface PeerConnectionOptions {
   dial(signal: AbortSignal): Promise<Duplex>;
-  readonly encoder: RequestEncoder;
   /** Read at each use, because it follows the cluster. */
   readonly settings: Pick<RaftSettings, 'rpcTimeoutMs'>;
   readonly random: Random;
@@ -93,7 +92,7 @@ export class PeerConnection {
   }
 
   send(request: RaftRequest): void {
-    const bytes = this.#options.encoder.encode(request);
+    const bytes = encodeRequest(request);
     if (!this.#mayTake(bytes.length)) {
       setImmediate(() => this.#options.onFailed(request));
       return;
@@ -121,11 +120,7 @@ export class PeerConnection {
   }
 
   close(): void {
-    const state = this.#state;
-    this.#state = { type: 'closed' };
-    clearTimeout(this.#timer);
-    if (state.type === 'dialing') state.attempt.abort();
-    if (state.type === 'open') state.socket.destroy();
+    this.#disconnect('closed');
     this.#retired?.destroy();
     this.#pending.length = 0;
   }
@@ -237,8 +232,8 @@ export class PeerConnection {
     const head = this.#pending[0];
     if (head === undefined) {
       const unusedMs = now - this.#lastDeadline + rpcTimeoutMs;
-      if (unusedMs >= limits.idleMs) this.#endIdle();
-      else this.#setTimer(rpcTimeoutMs);
+      if (unusedMs < limits.idleMs) this.#setTimer(rpcTimeoutMs);
+      else if (this.#state.type === 'open') this.#disconnect('idle');
     } else if (now < head.deadline) this.#setTimer(head.deadline - now);
     else this.#expire(head, limits.readTurns);
   }
@@ -254,25 +249,24 @@ export class PeerConnection {
     else this.#fail(`no answer within ${this.#options.settings.rpcTimeoutMs} ms`);
   }
 
-  #endIdle(): void {
+  /** Ends the connection, or the attempt to make one. */
+  #disconnect(type: 'idle' | 'closed'): void {
     const state = this.#state;
-    if (state.type !== 'open') return;
-    this.#state = { type: 'idle' };
-    state.socket.destroy();
-  }
-
-  #fail(reason: string): void {
-    const state = this.#state;
-    this.#state = { type: 'idle' };
+    this.#state = { type };
     clearTimeout(this.#timer);
     this.#timer = undefined;
     if (state.type === 'dialing') state.attempt.abort();
     if (state.type === 'open') state.socket.destroy();
+  }
+
+  #fail(reason: string): void {
+    const wasDialing = this.#state.type === 'dialing';
+    this.#disconnect('idle');
     const lost = this.#pending.splice(0);
     this.#pendingBytes = 0;
     // Closing an idle connection is normal for a peer, and does not mean that the next attempt will
     // fail.
-    if (lost.length > 0 || state.type === 'dialing') {
+    if (lost.length > 0 || wasDialing) {
       this.#delay.extend(performance.now());
       this.#options.onBroken(reason);
     }
@@ -306,42 +300,4 @@ export class ReconnectBackoff {
     this.#delayMs = limits.delayMsMin;
     this.#until = 0;
   }
-}
-
-/**
- * Encodes requests. A leader mostly sends the same request to several peers, so the last encoding
- * is used again if the content is equal.
- */
-export class RequestEncoder {
-  #last: { readonly request: AppendEntries; readonly bytes: Buffer } | undefined;
-
-  /** The caller must not change the bytes, because they may be returned again. */
-  encode(request: RaftRequest): Buffer {
-    if (request.type !== 'appendEntries') return encodeRequest(request);
-    if (this.#last !== undefined && isSameFrame(this.#last.request, request)) {
-      return this.#last.bytes;
-    }
-    const bytes = encodeRequest(request);
-    this.#last = { request, bytes };
-    return bytes;
-  }
-}
-
-/** Entries never change, so it is enough to compare the objects. */
-function isSameFrame(a: AppendEntries, b: AppendEntries): boolean {
-  return (
-    a.prevLogIndex === b.prevLogIndex &&
-    a.leaderCommit === b.leaderCommit &&
-    a.heartbeat === b.heartbeat &&
-    a.commitBound === b.commitBound &&
-    a.paceMs === b.paceMs &&
-    a.electionTimeoutMs === b.electionTimeoutMs &&
-    a.term === b.term &&
-    a.clusterId === b.clusterId &&
-    a.prevLogTerm === b.prevLogTerm &&
-    a.from === b.from &&
-    a.fromAddress === b.fromAddress &&
-    a.entries.length === b.entries.length &&
-    a.entries.every((entry, position) => entry === b.entries[position])
-  );
 }

@@ -54,18 +54,7 @@ export async function probePeer(
     if (!speaksMokv) {
       return { speaksMokv, clusterId: undefined, clusterVersion: clusterVersions.first };
     }
-    const preVote: PreVote = {
-      type: 'preVote',
-      rpcId: 0,
-      from: self.id,
-      fromAddress: self.address,
-      to: peer.id,
-      toAddress: peer.address,
-      term,
-      lastLogIndex: 0,
-      lastLogTerm: 0,
-    };
-    const answer = await sendPreVote(socket, preVote, signal);
+    const answer = await sendPreVote(socket, preVoteOf(self, peer, term), signal);
     const { clusterId, clusterVersion = clusterVersions.first } = answer;
     const gossipAddress = answer.type === 'preVoteResponse' ? answer.gossipAddress : undefined;
     return { speaksMokv, clusterId, clusterVersion, gossipAddress };
@@ -74,13 +63,18 @@ export async function probePeer(
   }
 }
 
+function preVoteOf(from: Peer, to: Peer, term: number): PreVote {
+  const envelope = { from: from.id, fromAddress: from.address, to: to.id, toAddress: to.address };
+  return { ...envelope, type: 'preVote', rpcId: 0, term, lastLogIndex: 0, lastLogTerm: 0 };
+}
+
 function sendPreVote(socket: Duplex, preVote: PreVote, signal: AbortSignal): Promise<RaftResponse> {
   return new Promise((resolve, reject) => {
-    const parser = new ResponseParser();
     const fail = (reason: string): void => reject(new MokvError('UNAVAILABLE', reason));
     signal.addEventListener('abort', () => fail('it does not answer'), { once: true });
     socket.on('error', (error) => fail(messageOf(error)));
     socket.on('close', () => fail('it closed the connection'));
+    const parser = new ResponseParser();
     socket.on('data', (chunk: Buffer) => {
       try {
         parser.push(chunk);
@@ -156,19 +150,8 @@ export class SelfProbe {
       this.#arrived = () => resolve('itself');
     });
     const answer = once(socket, 'data', { signal }).then((): AddressOwner => 'other');
-    socket.write(encodeRequest(this.#preVote()));
+    const preVote = preVoteOf(this.#self, this.#self, 1);
+    socket.write(encodeRequest({ ...preVote, lastLogIndex: this.#token, lastLogTerm: 1 }));
     return Promise.race([arrival, answer]);
-  }
-
-  #preVote(): PreVote {
-    const { id, address } = this.#self;
-    const envelope = { rpcId: 0, from: id, fromAddress: address, to: id, toAddress: address };
-    return {
-      ...envelope,
-      type: 'preVote',
-      term: 1,
-      lastLogIndex: this.#token,
-      lastLogTerm: 1,
-    };
   }
 }

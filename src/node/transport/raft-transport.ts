@@ -4,19 +4,12 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
-import type {
-  InstallSnapshot,
-  RaftMessage,
-  RaftRequest,
-  RaftResponse,
-  ReadIndex,
-} from '../raft/messages.ts';
+import type { RaftMessage, RaftRequest, RaftResponse, ReadIndex } from '../raft/messages.ts';
 import type { RaftSettings } from '../raft/settings.ts';
 import { dialForCalls, dialPeer, type Peer } from './dial-peer.ts';
 import { asSentByGo, mayBlockPipeline } from './go-leader.ts';
-import { InboundConnection } from './inbound-connection.ts';
+import { InboundConnection, type InboundOptions } from './inbound-connection.ts';
 import { PeerAddress, PeerClient } from './peer-client.ts';
-import { RequestEncoder } from './peer-connection.ts';
 import { type AddressOwner, type ProbedPeer, probePeer, SelfProbe } from './probe-peer.ts';
 import { type AdmittedConnection, RaftListener } from './raft-listener.ts';
 import type { OutgoingSnapshot } from './snapshot-stream.ts';
@@ -31,7 +24,8 @@ const limits = {
   incomingSnapshotsMax: 2,
 } as const;
 
-export interface RaftTransportOptions {
+export interface RaftTransportOptions
+  extends Pick<InboundOptions, 'willRefuse' | 'receiveSnapshot'> {
   readonly id: ServerId;
   /** The address of this node, exactly as the configuration has it. */
   readonly address: string;
@@ -44,17 +38,7 @@ export interface RaftTransportOptions {
   /** Returns the address that the gossip pool has for this peer. */
   lastSeen(id: ServerId): string | undefined;
   openSnapshot(meta: SnapshotMeta): Promise<OutgoingSnapshot>;
-  /**
-   * Resolves when all `sizeBytes` are durable under the snapshot's name. May reject before it has
-   * read everything. The chunks throw when the connection breaks.
-   */
-  receiveSnapshot(
-    meta: SnapshotMeta,
-    sizeBytes: number,
-    chunks: AsyncIterable<Uint8Array>,
-  ): Promise<void>;
-  /** Whether the core will refuse this snapshot. If so, it must not be stored. */
-  willRefuse(request: InstallSnapshot): boolean;
+
   onMessage(message: RaftMessage): void;
   /**
    * A request of this node will get no response. This and onMessage are never called from inside
@@ -75,7 +59,6 @@ export class RaftTransport {
   readonly #options: RaftTransportOptions;
   readonly #listener: RaftListener;
   readonly #limiter = new EventLimiter();
-  readonly #encoder = new RequestEncoder();
   readonly #clients = new Map<string, PeerClient>();
   /** Where the response goes, for each request that the core has not answered yet. */
   readonly #routes = new Map<number, Respond>();
@@ -228,10 +211,9 @@ export class RaftTransport {
         }
       },
       openSnapshot,
-      encoder: this.#encoder,
       settings,
       random,
-      onResponse: (response) => onMessage(response),
+      onResponse: onMessage,
       onFailed: (request) => this.#failed(request),
       onConnected: () => this.#options.log({ type: 'peerConnected', peer: id, address }),
       onBroken: (reason) => {

@@ -14,9 +14,7 @@ import type {
   InstallSnapshot,
   PreVote,
   RaftRequest,
-  ReadIndex,
   RequestVote,
-  TimeoutNow,
 } from '../raft/messages.ts';
 import { entryOfRecord, problemOfEntries, recordOfEntry } from './entry-codec.ts';
 import { encodeErrorAnswer, encodeFailedInstall } from './response-codec.ts';
@@ -108,16 +106,50 @@ export function decodeRequest(frame: Uint8Array, receiver: Receiver): DecodedReq
   switch (frame[0]) {
     case rpcTypes.appendEntries:
       return decodeAppendEntries(decode(appendEntriesRecord, frame, 1), receiver);
-    case rpcTypes.requestVote:
-      return decodeRequestVote(decode(requestVoteRecord, frame, 1), receiver);
-    case rpcTypes.preVote:
-      return decodePreVote(decode(preVoteRecord, frame, 1), receiver);
+    case rpcTypes.requestVote: {
+      const record = decode(requestVoteRecord, frame, 1);
+      return checkedVersion(record, {
+        ...envelopeOf(record, record.Candidate, voterOf(record, receiver)),
+        type: 'requestVote',
+        term: termOf(record),
+        lastLogIndex: record.LastLogIndex,
+        lastLogTerm: record.LastLogTerm,
+        leadershipTransfer: record.LeadershipTransfer,
+      });
+    }
+    case rpcTypes.preVote: {
+      const record = decode(preVoteRecord, frame, 1);
+      return checkedVersion(record, {
+        ...envelopeOf(record, '', voterOf(record, receiver)),
+        type: 'preVote',
+        term: termOf(record),
+        lastLogIndex: record.LastLogIndex,
+        lastLogTerm: record.LastLogTerm,
+      });
+    }
     case rpcTypes.installSnapshot:
       return decodeInstallSnapshot(decode(installSnapshotRecord, frame, 1), receiver);
-    case rpcTypes.timeoutNow:
-      return decodeTimeoutNow(decode(headerRecord, frame, 1), receiver);
-    case rpcTypes.readIndex:
-      return decodeReadIndex(decode(readIndexRecord, frame, 1), receiver);
+    case rpcTypes.timeoutNow: {
+      const record = decode(headerRecord, frame, 1);
+      return checkedVersion(record, {
+        type: 'timeoutNow',
+        rpcId: receiver.rpcId,
+        from: record.ID,
+        fromAddress: record.Addr,
+        to: receiver.id,
+        toAddress: receiver.address,
+        term: 0,
+        clusterId: record.ClusterID || undefined,
+      });
+    }
+    case rpcTypes.readIndex: {
+      const record = decode(readIndexRecord, frame, 1);
+      return checkedVersion(record, {
+        ...envelopeOf(record, '', receiver),
+        type: 'readIndex',
+        term: termOf(record),
+      });
+    }
     default:
       throw refused(`a request of type ${frame[0]}`);
   }
@@ -130,12 +162,7 @@ function framed<T>(type: number, record: Codec<T>, value: T): Buffer {
   return writer.finish();
 }
 
-interface Header {
-  readonly Addr: string;
-  readonly ClusterID: string;
-  readonly ID: string;
-  readonly ProtocolVersion: number;
-}
+type Header = typeof headerRecord.zero;
 
 function headerOf(request: RaftRequest): Header {
   return {
@@ -235,61 +262,12 @@ function decodeAppendEntries(
   return checkedVersion(record, message);
 }
 
-function decodeRequestVote(
-  record: typeof requestVoteRecord.zero,
-  receiver: Receiver,
-): DecodedRequest {
-  const message: RequestVote = {
-    ...envelopeOf(record, record.Candidate, voterOf(record, receiver)),
-    type: 'requestVote',
-    term: termOf(record),
-    lastLogIndex: record.LastLogIndex,
-    lastLogTerm: record.LastLogTerm,
-    leadershipTransfer: record.LeadershipTransfer,
-  };
-  return checkedVersion(record, message);
-}
-
 /**
  * Returns the receiver with the address that the candidate's configuration has for it, if the
  * request names one.
  */
 function voterOf({ ToAddr }: { readonly ToAddr: string }, receiver: Receiver): Receiver {
   return ToAddr === '' ? receiver : { ...receiver, address: ToAddr };
-}
-
-function decodePreVote(record: typeof preVoteRecord.zero, receiver: Receiver): DecodedRequest {
-  const message: PreVote = {
-    ...envelopeOf(record, '', voterOf(record, receiver)),
-    type: 'preVote',
-    term: termOf(record),
-    lastLogIndex: record.LastLogIndex,
-    lastLogTerm: record.LastLogTerm,
-  };
-  return checkedVersion(record, message);
-}
-
-function decodeTimeoutNow(record: Header, receiver: Receiver): DecodedRequest {
-  const message: TimeoutNow = {
-    type: 'timeoutNow',
-    rpcId: receiver.rpcId,
-    from: record.ID,
-    fromAddress: record.Addr,
-    to: receiver.id,
-    toAddress: receiver.address,
-    term: 0,
-    clusterId: record.ClusterID || undefined,
-  };
-  return checkedVersion(record, message);
-}
-
-function decodeReadIndex(record: typeof readIndexRecord.zero, receiver: Receiver): DecodedRequest {
-  const message: ReadIndex = {
-    ...envelopeOf(record, '', receiver),
-    type: 'readIndex',
-    term: termOf(record),
-  };
-  return checkedVersion(record, message);
 }
 
 function decodeInstallSnapshot(

@@ -88,7 +88,7 @@ export function encodeErrorAnswer(reason: string): Buffer {
 /** Encodes the response to an InstallSnapshot whose snapshot could not be stored. */
 export function encodeFailedInstall(term: number, reason: string): Buffer {
   const body = { ...installSnapshotResponseRecord.zero, Term: term };
-  return bothValues(errorText(reason), installSnapshotResponseRecord, body);
+  return answered(installSnapshotResponseRecord, body, errorText(reason));
 }
 
 /** Decodes the response to `request`. Throws if the response is invalid. */
@@ -105,7 +105,6 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
       return {
         ...envelopeOf(record, request),
         type: 'appendEntriesResponse',
-        term: record.Term,
         lastLogIndex: record.LastLog,
         success: record.Success,
         noRetryBackoff: record.NoRetryBackoff,
@@ -119,12 +118,7 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
     case 'requestVote': {
       const record = decode(requestVoteResponseRecord, frame, start);
       const granted = record.Granted;
-      return {
-        ...envelopeOf(record, request),
-        type: 'requestVoteResponse',
-        term: record.Term,
-        granted,
-      };
+      return { ...envelopeOf(record, request), type: 'requestVoteResponse', granted };
     }
     case 'preVote': {
       const record = decode(preVoteResponseRecord, frame, start);
@@ -132,7 +126,6 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
       return {
         ...envelopeOf(record, request),
         type: 'preVoteResponse',
-        term: record.Term,
         granted,
         leader: id === '' ? undefined : { id, configurationIndex },
         gossipAddress: record.GossipAddr || undefined,
@@ -141,16 +134,11 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
     case 'installSnapshot': {
       const record = decode(installSnapshotResponseRecord, frame, start);
       const success = record.Success;
-      return {
-        ...envelopeOf(record, request),
-        type: 'installSnapshotResponse',
-        term: record.Term,
-        success,
-      };
+      return { ...envelopeOf(record, request), type: 'installSnapshotResponse', success };
     }
     case 'timeoutNow': {
       const record = decode(timeoutNowResponseRecord, frame, start);
-      return { ...envelopeOf(record, request), type: 'timeoutNowResponse', term: 0 };
+      return { ...envelopeOf(record, request), type: 'timeoutNowResponse' };
     }
     case 'readIndex': {
       const record = decode(readIndexResponseRecord, frame, start);
@@ -158,7 +146,6 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
       return {
         ...envelopeOf(record, request),
         type: 'readIndexResponse',
-        term: record.Term,
         index,
         timeMs: record.Time || undefined,
       };
@@ -166,26 +153,15 @@ function decodeBody(frame: Uint8Array, start: number, request: RaftRequest): Raf
   }
 }
 
-function answered<T>(record: Codec<T>, value: T): Buffer {
-  return bothValues('', record, value);
-}
-
-function bothValues<T>(error: string, record: Codec<T>, value: T): Buffer {
+function answered<T>(record: Codec<T>, value: T, error = ''): Buffer {
   const writer = new Writer();
   writer.text(error);
   record.write(writer, value);
   return writer.finish();
 }
 
-interface Header {
-  readonly Addr: string;
-  readonly ClusterID: string;
-  readonly ClusterVersion: number;
-  readonly Dismissal: boolean;
-  readonly ID: string;
-  readonly ProtocolVersion: number;
-  readonly TimeoutMs: number;
-}
+/** The response to TimeoutNow has just the fields that all responses have. */
+type Header = typeof timeoutNowResponseRecord.zero;
 
 function headerOf(response: RaftResponse): Header {
   return {
@@ -204,12 +180,13 @@ function headerOf(response: RaftResponse): Header {
  * request. A different ID in the header is an error: the entries of one node would count for
  * another.
  */
-function envelopeOf(header: Header, request: RaftRequest) {
+function envelopeOf(header: Header & { readonly Term?: number }, request: RaftRequest) {
   if (header.ID !== '' && header.ID !== request.to) {
     throw refused(`an answer as ${quoted(header.ID)} at the address of ${request.to}`);
   }
   return {
     rpcId: request.rpcId,
+    term: header.Term ?? 0,
     from: request.to,
     fromAddress: request.toAddress,
     to: request.from,

@@ -8,16 +8,12 @@ export type TransportEvent =
       readonly reason: string;
       readonly suppressed: number;
     }
-  /** The sender may not use Raft, or there are too many connections. */
+  /**
+   * Refused: the sender may not use Raft, or there are too many connections. Broken: a peer sent something invalid, or
+   * its connection ended in the middle of a request.
+   */
   | {
-      readonly type: 'connectionRefused';
-      readonly remote: string;
-      readonly reason: string;
-      readonly suppressed: number;
-    }
-  /** A peer sent something invalid, or its connection broke in the middle of a request. */
-  | {
-      readonly type: 'connectionBroken';
+      readonly type: 'connectionRefused' | 'connectionBroken';
       readonly remote: string;
       readonly reason: string;
       readonly suppressed: number;

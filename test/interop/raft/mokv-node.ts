@@ -8,7 +8,7 @@ import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import type { Store } from '../../../src/node/kv/store.ts';
-import { Membership } from '../../../src/node/membership/membership.ts';
+import { MemberChanges } from '../../../src/node/membership/member-changes.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
@@ -152,7 +152,7 @@ async function startNode(options: Options) {
       clientAddressOf: (server) => server.address,
       isOutvoted: () => false,
     }),
-    membership: new Membership(replica, (peer, term) => transport.probe(peer, term)),
+    membership: new MemberChanges(replica, (peer, term) => transport.probe(peer, term)),
   };
 }
 
@@ -223,7 +223,7 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
   }
 }
 
-/** Membership hands leadership over first; the core lets a leader remove itself, as hashicorp/raft does. */
+/** MemberChanges hands leadership over first; the core lets a leader remove itself, as hashicorp/raft does. */
 async function remove({ replica }: Node, id: string): Promise<void> {
   const answer = replica.changeConfiguration({ type: 'removeServer', id });
   if (answer.type !== 'proposed') throw new Error(JSON.stringify(answer));

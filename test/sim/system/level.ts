@@ -67,15 +67,6 @@ export class Level {
     return this._batch([{ type: 'put', key, value }], options);
   }
 
-  batch() {
-    const operations: Operation[] = [];
-    return {
-      put: (key: Buffer, value: Buffer) => operations.push({ type: 'put', key, value }),
-      del: (key: Buffer) => operations.push({ type: 'del', key }),
-      write: (options: WriteOptions) => this._batch(operations, options),
-    };
-  }
-
   protected async _batch(operations: readonly Operation[], { sync }: WriteOptions): Promise<void> {
     if (this.#journal === undefined || this.#journal.end > limits.journalBytes) {
       this.#journal = { handle: await open(this.#nextPath('journal'), 'w'), end: 0 };

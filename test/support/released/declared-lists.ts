@@ -109,7 +109,7 @@ async function configuration(checkout: string): Promise<Fact[]> {
     [configFileKey, environmentNameOf(configFileKey)],
     ...configKeyNames.flatMap((key): Fact[] => [
       [key, environmentNameOf(key)],
-      [key, configKeys[key].rule.form],
+      [key, configKeys[key].rule.form ?? 'text'],
     ]),
     ...Object.values(variableNames).map((name): Fact => ['variables of commands', name]),
   ];

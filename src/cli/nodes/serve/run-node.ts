@@ -10,12 +10,9 @@ import {
   type LogDestination,
   type NodeLogger,
 } from '../../../node/observability/logger.ts';
+import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
-import {
-  type RunningNode,
-  type StartNodeOptions,
-  startNode,
-} from '../../../node/start/start-node.ts';
+import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
 import { keepHeapSteady } from '../../../node/start/steady-heap.ts';
 import { ownerOfData } from '../../../node/storage/node-file.ts';
 import { Reserve } from '../../../node/storage/reserve.ts';

@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { createServer, isIPv4, isIPv6, type Server } from 'node:net';
 import { messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/file-error.ts';
-import type { HostPort } from '../../../shared/host-port.ts';
+import { type HostPort, isEveryAddress } from '../../../shared/host-port.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { listenError, listenOn } from '../../../shared/listen.ts';
 import { EventLimiter } from '../../transport/transport-event.ts';
@@ -24,8 +24,6 @@ const limits = {
   /** With port 0 the system chooses a port for TCP, which may be in use for UDP. */
   bindAttempts: 16,
 } as const;
-
-const wildcards: readonly string[] = ['0.0.0.0', '::'];
 
 export interface GossipTransportOptions {
   /** The keys of an encrypted pool. */
@@ -54,7 +52,7 @@ export class GossipTransport {
   readonly #streams: StreamServer;
   readonly #events = new EventLimiter();
   readonly #dropped = new Map<DropReason, number>();
-  readonly #counts = { packetsReceived: 0, packetsSent: 0, bytesReceived: 0, bytesSent: 0 };
+  #packetsReceived = 0;
   readonly #closing = new AbortController();
   #windowStart = 0;
   #packetsInWindow = 0;
@@ -86,10 +84,7 @@ export class GossipTransport {
     }
     const bytes = encodePacket(parts, this.#options.keyring);
     this.#udp.send(bytes, to.port, this.#hostOf(to), (error) => {
-      if (error === null) {
-        this.#counts.packetsSent += 1;
-        this.#counts.bytesSent += bytes.length;
-      } else this.#drop('sendFailed', remote, errnoCodeOf(error) ?? messageOf(error));
+      if (error !== null) this.#drop('sendFailed', remote, errnoCodeOf(error) ?? messageOf(error));
     });
   }
 
@@ -98,14 +93,14 @@ export class GossipTransport {
     const { host } = this.address;
     return dialExchange(exchange, {
       keyring: this.#options.keyring,
-      localAddress: wildcards.includes(host) ? undefined : host,
+      localAddress: isEveryAddress(host) ? undefined : host,
       signal: this.#closing.signal,
     });
   }
 
   stats(): GossipTransportStats {
     return {
-      ...this.#counts,
+      packetsReceived: this.#packetsReceived,
       streamsOpen: this.#streams.openStreams,
       dropped: new Map(this.#dropped),
     };
@@ -123,10 +118,9 @@ export class GossipTransport {
   }
 
   #receive(packet: Buffer, { address, port }: RemoteInfo): void {
-    this.#counts.packetsReceived += 1;
-    this.#counts.bytesReceived += packet.length;
+    this.#packetsReceived += 1;
     const remote = `${address}:${port}`;
-    if (this.#isFlood()) {
+    if (this.#countInWindow() > limits.packetsPerWindow) {
       this.#drop('flood', remote, 'more packets than this node handles');
       return;
     }
@@ -144,14 +138,15 @@ export class GossipTransport {
     return isIPv6(this.address.host) && isIPv4(ip) ? `::ffff:${ip}` : ip;
   }
 
-  #isFlood(): boolean {
+  /** Counts a packet, and returns how many this window has had. */
+  #countInWindow(): number {
     const now = performance.now();
     if (now - this.#windowStart >= limits.windowMs) {
       this.#windowStart = now;
       this.#packetsInWindow = 0;
     }
     this.#packetsInWindow += 1;
-    return this.#packetsInWindow > limits.packetsPerWindow;
+    return this.#packetsInWindow;
   }
 
   #drop(reason: DropReason, remote: string, detail: string): void {
@@ -168,7 +163,7 @@ export class GossipTransport {
   }
 }
 
-/** Why something was dropped on its way in or out. Each reason is counted for the metrics. */
+/** Why something was dropped on its way in or out. */
 export type DropReason =
   | PacketRefusal
   /** More packets arrive than this node handles. */
@@ -190,9 +185,7 @@ export interface GossipTransportEvent {
 /** Counts since the start. */
 export interface GossipTransportStats {
   readonly packetsReceived: number;
-  readonly packetsSent: number;
-  readonly bytesReceived: number;
-  readonly bytesSent: number;
+
   readonly streamsOpen: number;
   readonly dropped: ReadonlyMap<DropReason, number>;
 }

@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { formatHostPort } from '../../../shared/host-port.ts';
+import { canonicalIpv6, formatHostPort } from '../../../shared/host-port.ts';
 import type { Endpoint } from '../core/messages.ts';
 
 /** The text of a raw IP address. An IPv4 address in its mapped form has the text of the IPv4 address. */
@@ -10,7 +10,7 @@ export function ipOf(address: Uint8Array): string {
     const high = address[index * 2] ?? 0;
     return (high * 256 + (address[index * 2 + 1] ?? 0)).toString(16);
   });
-  return compressed(groups);
+  return canonicalIpv6(groups.join(':'));
 }
 
 /** `ip:port`, for the log and the snapshot file. */
@@ -28,18 +28,6 @@ export function bytesOfIp(text: string): Uint8Array | undefined {
 function isMapped(address: Uint8Array): boolean {
   const isZero = address.subarray(0, 10).every((byte) => byte === 0);
   return isZero && address[10] === 0xff && address[11] === 0xff;
-}
-
-/** Writes the longest run of zero groups as `::` (RFC 5952). */
-function compressed(groups: readonly string[]): string {
-  const runs = groups.map((_, start) => {
-    const end = groups.findIndex((group, index) => index >= start && group !== '0');
-    return (end === -1 ? groups.length : end) - start;
-  });
-  const longest = Math.max(...runs);
-  if (longest < 2) return groups.join(':');
-  const start = runs.indexOf(longest);
-  return `${groups.slice(0, start).join(':')}::${groups.slice(start + longest).join(':')}`;
 }
 
 function bytesOfIpv6(text: string): Buffer {

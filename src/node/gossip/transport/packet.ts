@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import { bufferOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { compress, compressType, decompressor } from './compression.ts';
@@ -145,8 +146,4 @@ class Unpacked implements DecodedPacket {
       throw error;
     }
   }
-}
-
-function bufferOf(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { MokvError } from '../../../shared/errors.ts';
+import { serialQueue } from '../../../shared/serial-queue.ts';
 import type { AckResp, Endpoint, Ping, PushPull, User } from '../core/messages.ts';
 import { bytesOfIp } from './ip-address.ts';
 import type { Keyring } from './keyring.ts';
@@ -40,7 +41,7 @@ export class StreamServer {
   readonly #open = new Map<Socket, string>();
   readonly #buffered = new Map<Socket, number>();
   /** Messages are decoded one after the other, because they can be large. */
-  #decoding: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = serialQueue();
 
   constructor(options: StreamServerOptions) {
     this.#options = options;
@@ -102,9 +103,7 @@ export class StreamServer {
     });
     const frame = await receiveFrame(socket, framer, (bytes) => this.#account(socket, bytes));
     this.#account(socket, frame.length);
-    const decoded = this.#decoding.then(() => decodeStream(frame, keyring));
-    this.#decoding = decoded.catch(() => undefined);
-    return await decoded;
+    return this.#inTurn(() => decodeStream(frame, keyring));
   }
 
   #account(socket: Socket, bytes: number): void {

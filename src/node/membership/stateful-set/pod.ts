@@ -8,7 +8,7 @@ import type { GossipEvent } from '../../gossip/core/output.ts';
 import type { GossipNode } from '../../gossip/gossip-node.ts';
 import { isVoter, serverOf, votersOf } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
-import type { Membership } from '../membership.ts';
+import type { MemberChanges } from '../member-changes.ts';
 import { missingFounders, type ScalingStep, scalingSteps } from './scaling-steps.ts';
 import { isSurplus, ordinalOf, type ReadScale, type Scale } from './stateful-set.ts';
 import { StopPermits } from './stop-permits.ts';
@@ -37,7 +37,7 @@ export interface PodOptions {
   readonly readScale: ReadScale;
   readonly raft: () => RaftStatus;
   readonly pool: Pick<GossipNode, 'members' | 'forceLeave' | 'query' | 'respond'>;
-  readonly membership: Pick<Membership, 'add' | 'remove' | 'transferLeadership'>;
+  readonly membership: Pick<MemberChanges, 'add' | 'remove' | 'transferLeadership'>;
   /** Bootstraps a cluster of this node. */
   found(): void;
   /** Leaves the gossip pool. */

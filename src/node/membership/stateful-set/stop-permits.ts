@@ -1,6 +1,6 @@
 import type { ServerId } from '../../raft/membership/configuration.ts';
 import type { RaftStatus } from '../../raft/status.ts';
-import { okToStop } from '../../raft/voter-health.ts';
+import { okToStop, type StopVerdict } from '../../raft/voter-health.ts';
 
 const limits = {
   /**
@@ -9,11 +9,6 @@ const limits = {
    */
   permitMs: 6000,
 } as const;
-
-export interface Verdict {
-  readonly ok: boolean;
-  readonly reason: string;
-}
 
 /**
  * The leader's record of the nodes that it has allowed to stop. Without it two nodes that ask at the same time would
@@ -40,7 +35,7 @@ export class StopPermits {
     return [...this.#grantedAt].filter(([, at]) => now - at < permitMs).map(([id]) => id);
   }
 
-  request(id: ServerId, status: RaftStatus, now: number): Verdict {
+  request(id: ServerId, status: RaftStatus, now: number): Pick<StopVerdict, 'ok' | 'reason'> {
     const stopping = this.stopping(status, now);
     if (stopping === undefined) return { ok: false, reason: 'the leader is new' };
     if (status.configurationIndex > status.commitIndex) {

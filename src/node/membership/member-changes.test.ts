@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText as bytes } from '../../shared/byte-string.ts';
 import type { ProbedPeer } from '../transport/probe-peer.ts';
-import { Membership } from './membership.ts';
+import { MemberChanges } from './member-changes.ts';
 
 const other = 'fedcba9876543210';
 
@@ -57,7 +57,9 @@ describe('the leader of a cluster with an id', () => {
   });
 
   it('says after the time that it is given that nobody is at the address', async () => {
-    const membership = new Membership(harness.replica, () => Promise.reject(new Error('refused')));
+    const membership = new MemberChanges(harness.replica, () =>
+      Promise.reject(new Error('refused')),
+    );
     await expect(membership.add(newMember, 1)).rejects.toMatchObject({
       message: 'n2 is not at host:2: refused',
       metadata: { reason: 'absent-member' },
@@ -68,7 +70,7 @@ describe('the leader of a cluster with an id', () => {
     const { replica } = harness;
     replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
     harness.settle();
-    const promoted = new Membership(replica, () => Promise.reject()).promote('n2');
+    const promoted = new MemberChanges(replica, () => Promise.reject()).promote('n2');
     replica.changeConfiguration({ type: 'removeServer', id: 'n2' });
     harness.settle();
     await expect(promoted).rejects.toMatchObject({ code: 'NOT_FOUND' });
@@ -77,8 +79,8 @@ describe('the leader of a cluster with an id', () => {
 
   const newMember = { id: 'n2', address: 'host:2', nonVoter: true };
 
-  function membershipThatFinds(found: ProbedPeer): Membership {
-    return new Membership(harness.replica, async () => found);
+  function membershipThatFinds(found: ProbedPeer): MemberChanges {
+    return new MemberChanges(harness.replica, async () => found);
   }
 
   function members(): readonly string[] {
@@ -102,6 +104,6 @@ it('a leader keeps a voter whose place in the quorum only a blank one could take
   harness.settle();
   expect(harness.replica.status().peers.map((peer) => peer.lastContactMs)).toEqual([0, 0]);
   await expect(
-    new Membership(harness.replica, () => Promise.reject()).remove('n3'),
+    new MemberChanges(harness.replica, () => Promise.reject()).remove('n3'),
   ).rejects.toThrow('of the 2 voters left, 1 can vote and a quorum needs 2');
 });

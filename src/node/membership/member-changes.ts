@@ -5,7 +5,7 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/host-port.ts';
 import { absentMember, notLeader } from '../../shared/leader-errors.ts';
 import { majorityOf } from '../../shared/majority.ts';
-import { isNodeName, nodeNameRule } from '../../shared/names.ts';
+import { checkNodeName } from '../../shared/names.ts';
 import { poll } from '../../shared/poll.ts';
 import { quoted } from '../../shared/quoted.ts';
 import {
@@ -44,7 +44,7 @@ export type ProvedMember = Address & ProbedPeer;
 type Probe = (peer: Address, term: number) => Promise<ProbedPeer>;
 
 /** Changes membership and leadership on the leader, one change at a time (Raft thesis §4.1). */
-export class Membership implements ClusterMembership {
+export class MemberChanges implements ClusterMembership {
   readonly #replica: Replica;
   readonly #probe: Probe;
 
@@ -93,8 +93,8 @@ export class Membership implements ClusterMembership {
     if (suffrage === 'voter') return;
     await this.#caughtUp(id);
     // A server that was removed meanwhile may have stopped, and must not come back as a voter.
-    const isStillMember = (): void => void this.#server(id);
-    await this.#change({ type: 'addVoter', id, address }, isStillMember).catch((error: unknown) => {
+    const requireMember = (): void => void this.#server(id);
+    await this.#change({ type: 'addVoter', id, address }, requireMember).catch((error: unknown) => {
       // An operator and the reconciler may promote the same server at the same time.
       if (this.#server(id).suffrage !== 'voter') throw error;
     });
@@ -166,7 +166,7 @@ export class Membership implements ClusterMembership {
     }
     const cannotFollow = clusterVersion < needed;
     if (!speaksMokv && (cannotFollow || this.#replica.logHoldsBatches())) throw cannotReadLog(id);
-    if (cannotFollow) throw tooOld({ id, clusterVersion, needed });
+    if (cannotFollow) throw tooOld(id, clusterVersion, needed);
   }
 
   /** Waits until no other change is under way, proposes this one, and resolves when it is applied. */
@@ -275,15 +275,7 @@ function ofOtherCluster(id: ServerId, clusterId: string, own: string | undefined
   });
 }
 
-function tooOld({
-  id,
-  clusterVersion,
-  needed,
-}: {
-  readonly id: ServerId;
-  readonly clusterVersion: number;
-  readonly needed: number;
-}): MokvError {
+function tooOld(id: ServerId, clusterVersion: number, needed: number): MokvError {
   const message = `${id} runs an older program: it follows cluster version ${clusterVersion}, and this cluster has ${needed}`;
   return new MokvError('CONDITION_FAILED', message, {
     hint: `start ${id} with the release that the members run`,
@@ -291,11 +283,7 @@ function tooOld({
 }
 
 function checkMember(id: string, address: string): void {
-  if (!isNodeName(id)) {
-    throw new MokvError('INVALID_ARGUMENT', `node name ${quoted(id)} is not allowed`, {
-      hint: `use ${nodeNameRule}`,
-    });
-  }
+  checkNodeName(id);
   if (parseHostPort(address) === undefined) {
     throw new MokvError('INVALID_ARGUMENT', `${quoted(address)} is no address`, {
       hint: "give host:port of the node's RPC port, e.g. 10.0.0.2:8400",
