@@ -63,7 +63,8 @@ describe('a node without options', () => {
         'metrics-port': `${metrics}`,
         'log-level': 'error',
       },
-      ...{ port: 0, home: directory },
+      port: 0,
+      home: directory,
     });
     expect((await fetch(`http://127.0.0.1:${metrics}/livez`)).status).toBe(200);
     await node.stop();

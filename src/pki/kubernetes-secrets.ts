@@ -54,7 +54,8 @@ async function makeCertificates(
 ): Promise<void> {
   const leaves = await Promise.all(
     identitiesOf(name, certificates).map(async ([secret, identity]) => ({
-      ...{ secret, identity },
+      secret,
+      identity,
       present: await secrets.read(secret),
     })),
   );

@@ -51,7 +51,7 @@ export interface Candidate {
 export interface Renewal {
   readonly path: string;
   readonly state: Exclude<RenewalState, 'due'> | 'renewed';
-  /** Of the certificate that is in the file now. */
+  /** When the certificate expires that is in the file now. */
   readonly notAfter: Date;
 }
 

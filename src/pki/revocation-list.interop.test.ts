@@ -30,8 +30,8 @@ describe('readRevocationFile', () => {
     ['as openssl writes it', (pem) => pem],
     ['in DER', derOf],
     ['with the line ends of Windows', (pem) => pem.replaceAll('\n', '\r\n')],
-    ['behind a byte order mark', (pem) => `\uFEFF${pem}`],
-    ['behind a text', (pem) => `Certificate Revocation List (CRL):\n  Version 2 (0x1)\n${pem}`],
+    ['after a byte order mark', (pem) => `\uFEFF${pem}`],
+    ['after a text', (pem) => `Certificate Revocation List (CRL):\n  Version 2 (0x1)\n${pem}`],
     ['without a line end', (pem) => pem.trimEnd()],
   ])('reads a list %s', async (_, written) => {
     const [only, ...more] = await read(written(list));

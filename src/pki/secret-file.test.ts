@@ -7,8 +7,12 @@ import { denialHint, readSecretFile, refuseOpenKey } from './secret-file.ts';
 const root = { uid: 0, gid: 0 };
 const service = { uid: 999, gid: 998 };
 const key = (uid: number, gid: number, mode: number) => ({
-  ...{ path: 'key.pem', isOfKubernetes: false, isOfVolumeGroup: false },
-  ...{ uid, gid, mode },
+  path: 'key.pem',
+  isOfKubernetes: false,
+  isOfVolumeGroup: false,
+  uid,
+  gid,
+  mode,
 });
 
 it.each([

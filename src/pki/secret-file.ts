@@ -86,7 +86,10 @@ async function keyFileOf(path: string, { mode, uid, gid }: Stats): Promise<KeyFi
   const target = await realpath(path).catch(() => path);
   const folder = await stat(dirname(target)).catch(() => undefined);
   return {
-    ...{ path, mode, uid, gid },
+    path,
+    mode,
+    uid,
+    gid,
     isOfKubernetes: /\/\.\.\d{4}_/.test(target),
     isOfVolumeGroup: folder?.gid === gid && (folder.mode & volumeBits) === volumeBits,
   };

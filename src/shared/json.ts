@@ -63,7 +63,7 @@ export function withoutJsonComments(text: string): string {
   }
 }
 
-/** The strings, comments, braces and colons of a text. */
+/** The strings, comments, braces and colons of a document. */
 function* tokensOf(text: string): Generator<{ readonly token: string; readonly start: number }> {
   const next = /["{}:]|\/\/[^\r\n]*|\/\*/g;
   for (let found = next.exec(text); found !== null; found = next.exec(text)) {

@@ -1,5 +1,5 @@
 // Patterns for keys, as in redis: `*` is any text, `?` one character, `[a-c]` one of these and `[^a-c]` any other, and a
-// backslash takes the next character as it is. Every text is a pattern: a `[` without its `]` stands for itself.
+// backslash takes the next character as it is. Every string is a pattern: a `[` without its `]` stands for itself.
 
 export interface PatternOptions {
   readonly ignoreCase?: boolean | undefined;
@@ -37,7 +37,7 @@ export function compilePattern(
   };
 }
 
-/** Tests whether a value has a text in it. Upper case, unlike lower, does not depend on a letter's place in a word. */
+/** Tests whether a value has a string in it. Upper case, unlike lower, does not depend on a letter's place in a word. */
 export function compileContains(
   text: string,
   { ignoreCase }: PatternOptions,
@@ -46,7 +46,7 @@ export function compileContains(
   return (value) => (ignoreCase ? value.toUpperCase().includes(upper) : value.includes(text));
 }
 
-/** A text with which every matching key begins, byte for byte. */
+/** A string with which every matching key begins, byte for byte. */
 export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = {}): string {
   // U+FFFD also stands for the bytes of a key that are not UTF-8.
   const ambiguous = ignoreCase ? /[a-z\P{ASCII}]/iu : /\ufffd/;

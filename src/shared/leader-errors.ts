@@ -31,7 +31,7 @@ export function notLeader(
 /** Why a node refuses a call whose contents differ from those of the majority. */
 export function outvotedNode(id: string, metadata: Record<string, string> = {}): MokvError {
   return new MokvError('UNAVAILABLE', `the contents of ${id} differ from those of the majority`, {
-    hint: "ask another server; 'mokv doctor' tells what mends it",
+    hint: "ask another server; 'mokv doctor' tells how to fix it",
     metadata,
   });
 }

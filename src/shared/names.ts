@@ -5,7 +5,7 @@ const namePattern = /^[A-Za-z0-9._-]{1,64}$/;
 
 export const nodeNameRule = '1 to 64 letters, digits and the characters . _ -';
 
-/** Whether a text may name a node: in gossip, in the Raft configuration and in its certificate. */
+/** Whether a string may name a node: in gossip, in the Raft configuration and in its certificate. */
 export function isNodeName(text: string): boolean {
   return namePattern.test(text);
 }
@@ -28,7 +28,7 @@ const userNamePattern = /^[A-Za-z0-9._@-]{1,64}$/;
 export const userNameRule = '1 to 64 letters, digits and the characters . _ @ -';
 
 /**
- * Whether a text may name a user: the CN of a client certificate and the subject of a policy rule.
+ * Whether a string may name a user: the CN of a client certificate and the subject of a policy rule.
  * ASCII only, so that no two names look alike or differ by Unicode normalisation.
  */
 export function isUserName(text: string): boolean {

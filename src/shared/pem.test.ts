@@ -22,11 +22,11 @@ const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 describe('a certificate, its CA and its key', () => {
   it.each<[string, (pem: string) => string | Buffer]>([
     ['as mokv writes them', (pem) => pem],
-    ['behind byte-order marks', (pem) => Buffer.from(pem.replaceAll('-----BEGIN', '\uFEFF$&'))],
+    ['after byte-order marks', (pem) => Buffer.from(pem.replaceAll('-----BEGIN', '\uFEFF$&'))],
     ['in UTF-16LE', (pem) => utf16(`\uFEFF${pem}`)],
     ['in UTF-16BE', (pem) => utf16(`\uFEFF${pem}`).swap16()],
     ['with CRLF', (pem) => pem.replaceAll('\n', '\r\n')],
-    ['with CR, behind a comment', (pem) => `# mine\n${pem}`.replaceAll('\n', '\r')],
+    ['with CR, after a comment', (pem) => `# mine\n${pem}`.replaceAll('\n', '\r')],
     ['between text', (pem) => Buffer.from(`Bag Attributes\n  name: café\n${pem}end`, 'latin1')],
     ['joined without line ends', (pem) => pem.replaceAll('\n-----BEGIN', '-----BEGIN')],
     ['indented', (pem) => pem.replace(/^/gm, '    ')],
@@ -55,7 +55,7 @@ describe('a certificate, its CA and its key', () => {
 });
 
 describe('certificates', () => {
-  it('are read in DER, and in UTF-16 behind ASCII', () => {
+  it('are read in DER, and in UTF-16 after ASCII', () => {
     expect(pemsIn(new X509Certificate(ca.certificatePem).raw)).toEqual([ca.certificatePem]);
     const appended = Buffer.concat([Buffer.from(user.certificatePem), utf16(ca.certificatePem)]);
     expect(pemsIn(appended).join('')).toBe(chain);

@@ -104,7 +104,7 @@ const unitMs: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** NaN for a text that is no duration. */
+/** NaN for a string that is no duration. */
 export function millisecondsOf(text: string): number {
   const { count, unit } = /^(?<count>\d+(\.\d+)?)(?<unit>ms|s|m|h|d)$/.exec(text)?.groups ?? {};
   return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);

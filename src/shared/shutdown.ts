@@ -11,7 +11,7 @@ interface Part {
 
 export interface Deadline {
   readonly ms: number;
-  /** For the message. */
+  /** The error of a late stop names this directory. */
   readonly dataDir: string;
 }
 

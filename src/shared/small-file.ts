@@ -4,7 +4,7 @@ import { fileErrorOf } from './file-error.ts';
 import type { PemSource } from './pem.ts';
 
 const limits = {
-  /** Of a file that has no limit of its own. */
+  /** The limit for a file that has no limit of its own. */
   bytesMax: 16 * 1024 * 1024,
   pemBytesMax: 1024 * 1024,
 } as const;

@@ -16,7 +16,7 @@ export const onLogThread: OnThread = serialQueue();
 let taken = 0;
 const waiting: (() => void)[] = [];
 
-/** For other files beside the data directory. */
+/** Runs work on other files beside the data directory. */
 export async function onSpareThread<Result>(work: () => Promise<Result>): Promise<Result> {
   if (taken < limits.threads) taken += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));

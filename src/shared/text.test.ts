@@ -51,7 +51,7 @@ it.each([
   ],
   ['UTF-16 that is cut off', utf16('a\n😀').subarray(0, -2), 'f:2: the line is not valid UTF-16'],
   [
-    'UTF-16 behind UTF-8',
+    'UTF-16 after UTF-8',
     Buffer.concat([Buffer.from('a\n'), utf16('# b\n')]),
     'f:2: the line has zero bytes, and is no text in UTF-8',
   ],

@@ -168,7 +168,7 @@ function encodingOf([first, second]: Uint8Array): string {
 }
 
 /**
- * Says why a text that JSON or YAML has spelled with \u is none; undefined if it is. A program that cuts a text in the
+ * Says why a string that JSON or YAML has spelled with \u is none; undefined if it is. A program that cuts a string in the
  * middle of an emoji leaves such a half, and UTF-8 would store U+FFFD in its place.
  */
 export function halfCharacterIn(text: string): string | undefined {

@@ -14,7 +14,7 @@ beforeAll(async () => {
   office = await issued('office', company, { isCa: true });
 });
 
-it('trusts what an issuing CA has signed, with or without the chain behind it', async () => {
+it('trusts what an issuing CA has signed, with or without the chain after it', async () => {
   expect(await trusts([office], [office])).toEqual(both);
   expect(await trusts([office], [office, company])).toEqual(both);
   expect(await trusts([office], [office], { sendsChain: false })).toEqual(both);
@@ -57,7 +57,8 @@ async function trusts(
   const leaf = await issued('leaf', chain[0]);
   const options = {
     ca: trustedPemOf(certificatesIn({ name: 'ca.pem', content: pemOf(file) }), Date.now()),
-    ...{ cert: pemOf([leaf, ...(sendsChain ? chain : [])]), key: leaf.keyPem },
+    cert: pemOf([leaf, ...(sendsChain ? chain : [])]),
+    key: leaf.keyPem,
     rejectUnauthorized: false,
   };
   const server = createServer({ ...options, requestCert: true }).listen(0, '127.0.0.1');

@@ -32,7 +32,9 @@ export function parseYamlDocument(
   const lineCounter = new LineCounter();
   const document = parseDocument(text, {
     ...options,
-    ...{ lineCounter, prettyErrors: false, logLevel: 'error' },
+    lineCounter,
+    prettyErrors: false,
+    logLevel: 'error',
   });
   const placeOf = (offset: number | undefined) => lineCounter.linePos(offset ?? 0);
   const mistake = syntaxMistakeIn(document, text) ?? scalarMistakeIn(document);

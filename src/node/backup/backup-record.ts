@@ -15,7 +15,7 @@ const recordSchema = z.object({
   saved: z
     .object({ timeMs: z.number(), file: z.string(), bytes: z.number(), durationMs: z.number() })
     .optional(),
-  /** Of the last attempt of this node. `ofCommand`: the file is good, and only the command has to run again. */
+  /** Why the last attempt of this node failed. `ofCommand`: the file is good, and only the command has to run again. */
   failure: z.object({ timeMs: z.number(), reason: z.string(), ofCommand: z.boolean() }).optional(),
 });
 

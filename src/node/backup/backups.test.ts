@@ -64,7 +64,11 @@ async function createPlace({ onTestFinished }: TestContext) {
   const start = (node: FakeNode, command?: string) => {
     const journal = new Journal(Date.now);
     const backups = new Backups({
-      ...{ node, dataDir, journal, log: new CapturedLog(), record: undefined },
+      node,
+      dataDir,
+      journal,
+      log: new CapturedLog(),
+      record: undefined,
       reserve: new Reserve(),
       settings: { directory, everyMs: 1000, keep: 1, command },
       readiness: { hasCaughtUp: true },

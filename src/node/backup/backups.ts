@@ -129,7 +129,9 @@ export class Backups {
     const own = { node: node.id, ...times, isSaving: this.#isSaving };
     pool.setTag(gossipTags.backup, tagOf(own));
     this.#schedule = advance(this.#schedule, {
-      ...{ ...clock, self: node.id, reports: [own, ...this.#others] },
+      ...clock,
+      self: node.id,
+      reports: [own, ...this.#others],
       leader: readiness.hasCaughtUp ? leader?.id : undefined,
     });
     const { newest } = this.#schedule;

@@ -38,7 +38,7 @@ export interface Moment extends Clock {
   readonly self: string;
   /** Undefined while this node knows no leader, or has not caught up since its start. */
   readonly leader: string | undefined;
-  /** Of this node and the other members that are alive. */
+  /** The reports of this node and the other members that are alive. */
   readonly reports: readonly Report[];
 }
 

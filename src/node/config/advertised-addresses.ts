@@ -58,7 +58,7 @@ function reachable(
 type Interfaces = Readonly<Record<string, readonly Address[] | undefined>>;
 type Address = Pick<NetworkInterfaceInfo, 'address' | 'internal'>;
 
-/** The kernel's routing tables. A text is empty if the system has no such file. */
+/** The kernel's routing tables. A string is empty if the system has no such file. */
 interface Routes {
   /** The content of /proc/net/route. */
   readonly ipv4: string;

@@ -10,7 +10,11 @@ it.each([
 ])('audit-file %s is %s', async (written, file) => {
   const flags = { 'audit-file': written, 'audit-writes': 'a/, b/*' };
   const { config } = await loadConfig({
-    ...{ flags, env: {}, home: '/home/anna', cwd: '/work', hostname: 'web-1' },
+    flags,
+    env: {},
+    home: '/home/anna',
+    cwd: '/work',
+    hostname: 'web-1',
   });
   expect(config.audit).toEqual({ file, writes: ['a/', 'b/*'], reads: [] });
 });

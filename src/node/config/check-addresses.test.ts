@@ -7,7 +7,10 @@ import { loadConfig } from './load-config.ts';
 async function checkBeforeNetwork(flags: Record<string, string>): Promise<void> {
   const loaded = await loadConfig({
     flags: { 'bind-addr': '0.0.0.0:8401', ...flags },
-    ...{ env: {}, home: '/h', cwd: '/w', hostname: 'n1' },
+    env: {},
+    home: '/h',
+    cwd: '/w',
+    hostname: 'n1',
   });
   const advertised = { ...loaded.config.advertised, gossip: { host: '127.0.0.1', port: 8401 } };
   await checkAddresses({ ...loaded, config: { ...loaded.config, advertised } }, new CapturedLog());

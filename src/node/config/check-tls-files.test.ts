@@ -92,7 +92,10 @@ async function check(
   });
   const { config } = await loadConfig({
     flags: {
-      ...{ ...tls('server'), ...tls('peer'), 'node-name': 'n1', 'bind-addr': bindAddr },
+      ...tls('server'),
+      ...tls('peer'),
+      'node-name': 'n1',
+      'bind-addr': bindAddr,
       'advertise-client-addr': clients,
     },
     env: {},
@@ -228,7 +231,7 @@ describe('checkTlsFiles', () => {
     expect(await check()).toEqual([]);
   });
 
-  it('accepts an EC key behind its parameters', async () => {
+  it('accepts an EC key after its parameters', async () => {
     const parameters =
       '-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n';
     await install('server-key.pem', parameters + server.keyPem);

@@ -7,7 +7,7 @@ import { locate, type WrittenValue, wrongValue } from './config-source.ts';
 import { expandPath, type PathContext } from './expand-path.ts';
 import type { ValueRule } from './value-rules.ts';
 
-/** Converts a text to the value of its key. @throws USAGE or CONFIG if the text is not valid. */
+/** Converts a string to the value of its key. @throws USAGE or CONFIG if the text is not valid. */
 export function checkValue(written: WrittenValue, context: PathContext): unknown {
   const { key, raw, source } = written;
   const rule: ValueRule<unknown> = configKeys[key].rule;

@@ -70,7 +70,7 @@ describe('readConfigFile', () => {
     expect(await readConfigFile(path)).toHaveLength(1);
   });
 
-  it('reads UTF-16, and lines that end with CR behind a comment', async () => {
+  it('reads UTF-16, and lines that end with CR after a comment', async () => {
     await writeFile(path, '\uFEFF# node\rrpc-port: 9999\r', 'utf16le');
     expect(await readConfigFile(path)).toEqual([{ key: 'rpc-port', value: '9999', line: 2 }]);
   });

@@ -89,7 +89,7 @@ type CheckedValues = ReadonlyMap<ConfigKeyName, CheckedValue>;
 /** The keys that make a node one of several. */
 const clusterKeys = ['start-join-addrs', 'founders', 'statefulset'] as const;
 
-/** Whether a text or list is given and not empty. */
+/** Whether a string or list is given and not empty. */
 function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boolean {
   return String(checked.get(key)?.value ?? '') !== '';
 }

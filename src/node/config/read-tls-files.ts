@@ -23,9 +23,9 @@ export interface TlsContent {
   readonly files: TlsFiles;
   readonly credentials: TlsProtocol & Readonly<Record<'cert' | 'key' | 'ca', Buffer>>;
   readonly certificate: X509Certificate;
-  /** All of the CA file. */
+  /** All certificates of the CA file. */
   readonly authorities: readonly X509Certificate[];
-  /** The same as they are written there. */
+  /** The same certificates, with their PEM and their lines in the file. */
   readonly trusted: readonly PemCertificate[];
   /** Those of them that stand above the certificate, the nearest first; none if it comes from another CA. */
   readonly trustedChain: readonly X509Certificate[];
@@ -47,7 +47,7 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const [{ certificate }, ...others] = pair.chain;
   const intermediates = others.map((one) => one.certificate);
   const authorities = trusted.map((one) => one.certificate);
-  // TLS prefers a CA of the CA file to its copy behind the certificate.
+  // TLS prefers a CA of the CA file to its copy after the certificate.
   const unknown = intermediates.filter(
     (one) => !authorities.some((ca) => isSameAuthority(ca, one)),
   );
@@ -55,7 +55,12 @@ export async function readTlsFiles(files: TlsFiles, protocol: TlsProtocol): Prom
   const trustedChain = chain.filter((one) => authorities.includes(one));
   const sent = chain.filter((one) => !authorities.includes(one));
   return {
-    ...{ files, credentials, certificate, authorities, trusted, trustedChain },
+    files,
+    credentials,
+    certificate,
+    authorities,
+    trusted,
+    trustedChain,
     shown: firstToEnd([certificate, ...sent]) ?? certificate,
     authority: firstToEnd(trustedChain) ?? lastToEnd(authorities) ?? certificate,
   };

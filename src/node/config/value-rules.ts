@@ -45,14 +45,14 @@ export const pathRule: ValueRule<string> = {
   placeholder: 'PATH',
 };
 
-/** A path, or an empty text for none. */
+/** A path, or an empty string for none. */
 export const optionalPathRule: ValueRule<string> = {
   ...pathRule,
   schema: z.string().regex(/^\P{Cc}*$/u),
   words: [''],
 };
 
-/** An empty text means the default file. A dash means stdout. */
+/** An empty string means the default file. A dash means stdout. */
 export const fileOrStreamRule: ValueRule<string> = {
   form: 'path',
   schema: optionalPathRule.schema.transform((text) => (text === '-' ? 'stdout' : text)),
@@ -74,7 +74,7 @@ export const nodeNameValueRule: ValueRule<string> = {
   placeholder: 'NAME',
 };
 
-/** A name of the form of a node's, or an empty text for none. */
+/** A name of the form of a node's, or an empty string for none. */
 export const optionalNameRule: ValueRule<string> = {
   ...nodeNameValueRule,
   schema: z.string().refine((text) => text === '' || isNodeName(text)),
@@ -89,7 +89,7 @@ export const nodeNamesRule: ValueRule<readonly string[]> = {
   placeholder: 'NAME,...',
 };
 
-/** The id of a cluster, or an empty text for none. */
+/** The id of a cluster, or an empty string for none. */
 export const clusterIdRule: ValueRule<string> = {
   schema: z.string().refine((text) => text === '' || isClusterId(text)),
   expected: 'the id of a cluster, 16 hexadecimal digits',
@@ -123,7 +123,7 @@ export interface Place {
   readonly port: number | undefined;
 }
 
-/** Undefined for an empty text. */
+/** Undefined for an empty string. */
 export const advertisedAddressRule: ValueRule<Place | undefined> = {
   schema: parsedBy(parsePlace).transform(({ place }) => place),
   expected:
@@ -172,7 +172,7 @@ export const electionTimeoutRule: ValueRule<string> = {
   placeholder: 'TIME',
 };
 
-/** A command for the shell, or an empty text for none. It may have several lines. */
+/** A command for the shell, or an empty string for none. It may have several lines. */
 export const commandRule: ValueRule<string> = {
   schema: z
     .string()

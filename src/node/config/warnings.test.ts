@@ -22,8 +22,11 @@ it.each([
   ],
 ])('a node without TLS at %s says what that means, and who can reach it', async (address, more) => {
   const { config } = await loadConfig({
-    ...{ flags: { insecure: true, 'bind-addr': address }, env: {} },
-    ...{ home: '/no/such/home', cwd: '/w', hostname: 'n1' },
+    flags: { insecure: true, 'bind-addr': address },
+    env: {},
+    home: '/no/such/home',
+    cwd: '/w',
+    hostname: 'n1',
   });
   expect(await checkTlsFiles(config, new Date())).toEqual([meaning, ...more]);
 });

@@ -69,7 +69,10 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   const failures: unknown[] = [];
   let isStarting = isAlone;
   const node = await startNode({
-    ...{ config, logger, reserve, onLeft },
+    config,
+    logger,
+    reserve,
+    onLeft,
     configuration: configurationTexts(loaded),
     isUnknown: isNew || made.length > 0,
     onFailure: (error) => {
@@ -98,7 +101,8 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
     },
     connect: (clientOptions) => clients.connect(clientOptions),
     metrics: () => node.metrics(),
-    ...{ stop, [Symbol.asyncDispose]: stop },
+    stop,
+    [Symbol.asyncDispose]: stop,
   };
 }
 

@@ -103,7 +103,9 @@ describe('GossipNode', () => {
       one.events.find((event) => event.type === 'queryResponse'),
     );
     expect(response).toEqual({
-      ...{ type: 'queryResponse', id, from: 'two' },
+      type: 'queryResponse',
+      id,
+      from: 'two',
       payload: Buffer.from('7'),
     });
   });

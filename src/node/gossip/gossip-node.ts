@@ -272,7 +272,8 @@ export class GossipNode {
 
   #follow(seed: HostPort): () => void {
     return followSeed(seed, {
-      ...{ bound: this.address, log: this.#options.log },
+      bound: this.address,
+      log: this.#options.log,
       resolve: (name) => endpointsOf(name, this.address.host),
       isAlone: () => this.#gossip.status().members.alive <= 1,
       join: (endpoints) => this.#react((now) => this.#gossip.join(endpoints, now)),

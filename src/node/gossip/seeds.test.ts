@@ -15,7 +15,8 @@ beforeEach(() => {
   end = followSeed(
     { host: 'nodes', port: 8401 },
     {
-      ...{ bound: { host: '0.0.0.0', port: 8401 }, log },
+      bound: { host: '0.0.0.0', port: 8401 },
+      log,
       resolve: async ({ port }) => {
         if (addresses.length === 0) throw new Error('ENOTFOUND');
         return addresses.map((host) => endpointOf({ host, port }));

@@ -6,7 +6,7 @@ import type { Endpoint } from './core/messages.ts';
 import { endpointText, ipOf } from './transport/ip-address.ts';
 
 const limits = {
-  /** Between two look-ups of a name while the node has found nobody. */
+  /** The pause between two look-ups of a name while the node has found nobody. */
   aloneMs: 1000,
   joinedMs: 10_000,
 } as const;

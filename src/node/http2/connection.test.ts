@@ -58,7 +58,7 @@ describe('ServerConnection', () => {
     expect(connection.events).toEqual(['1 POST /test', '1 received message', '1 ended']);
   });
 
-  it('asks a caller to stop who still sends behind its answer, and not one who has ended by then', () => {
+  it('asks a caller to stop who still sends after its answer, and not one who has ended by then', () => {
     const connection = TestConnection.settled();
     connection.receive(requestHeaders(1), requestHeaders(3));
     connection.answer(1, '');
@@ -142,7 +142,7 @@ describe('ServerConnection', () => {
     expect(connection.take()).toEqual(['SETTINGS 0 ack']);
   });
 
-  it('sends on when a window grows, and trailers behind all data', () => {
+  it('sends on when a window grows, and trailers after all data', () => {
     const connection = TestConnection.settled();
     const window = setting(settingId.initialWindowSize, 3);
     connection.receive(frame(frameType.settings, 0, 0, window), requestHeaders(1, {}, endStream));
@@ -161,7 +161,7 @@ describe('ServerConnection', () => {
     ['another te than trailers', errorCode.protocolError, [withField('te', 'gzip')]],
     ['a line end in a value', errorCode.protocolError, [withField('a', 'b\r\nc')]],
     ['an unknown pseudo-header', errorCode.protocolError, [withField(':status', '200')]],
-    ['a pseudo-header behind others', errorCode.protocolError, [withField(':path', '/b')]],
+    ['a pseudo-header after others', errorCode.protocolError, [withField(':path', '/b')]],
     ['no path', errorCode.protocolError, [requestHeaders(1, { ':path': '' })]],
     ['a wrong content-length', errorCode.protocolError, [withField('content-length', 'x')]],
     [
@@ -180,12 +180,12 @@ describe('ServerConnection', () => {
       [requestHeaders(1, { 'content-length': '3' }), data(1, message)],
     ],
     [
-      'data behind the end',
+      'data after the end',
       errorCode.streamClosed,
       [requestHeaders(1, {}, endStream), data(1, message)],
     ],
     [
-      'headers behind the end',
+      'headers after the end',
       errorCode.streamClosed,
       [requestHeaders(1, {}, endStream), requestHeaders(1, {}, endStream)],
     ],

@@ -30,7 +30,7 @@ export interface ConnectionEvents {
 }
 
 const pingPayload = Buffer.from('mokvping', 'latin1');
-/** Of the PING whose answer shows that the peer has heard that the connection closes. */
+/** The payload of the PING whose answer shows that the peer has heard that the connection closes. */
 const farewellPayload = Buffer.from('mokvbye!', 'latin1');
 
 /**

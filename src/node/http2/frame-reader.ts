@@ -125,7 +125,7 @@ function payloadBytesAt(bytes: Buffer, at: number): number {
 export function unpadded({ flags, bytes, start, end }: Frame): { start: number; end: number } {
   if ((flags & flag.padded) === 0) return { start, end };
   if (start === end) throw frameSizeError('a padded frame');
-  const behind = end - byteAt(bytes, start);
-  if (behind > start) return { start: start + 1, end: behind };
+  const contentEnd = end - byteAt(bytes, start);
+  if (contentEnd > start) return { start: start + 1, end: contentEnd };
   throw protocolError('padding is longer than its frame');
 }

@@ -117,7 +117,7 @@ describe.each(['plain text', 'TLS'] as const)('Http2Socket over %s', (security) 
     await closed;
   });
 
-  it('tells a caller to stop that sends on behind its answer', async () => {
+  it('tells a caller to stop that sends on after its answer', async () => {
     const stream = session.request({ ':method': 'POST', ':path': '/wait' });
     stream.write('more');
     const waiting = await until('the stream', () => echo.streams[0]);

@@ -186,8 +186,11 @@ function memberNamed(name: string, tags: Record<string, string>): Member {
   return {
     name,
     status: 'alive',
-    ...{ address: Uint8Array.of(10, 0, 0, 1), port: 8401 },
-    ...{ statusLTime: 1, incarnation: 1, vsn: new Uint8Array(6) },
+    address: Uint8Array.of(10, 0, 0, 1),
+    port: 8401,
+    statusLTime: 1,
+    incarnation: 1,
+    vsn: new Uint8Array(6),
     tags: new Map([['rpc_addr', rpcAddress], ['mokv', '1.0.0'], ...Object.entries(tags)]),
   };
 }

@@ -85,16 +85,20 @@ function clusterOf(situation: typeof usual): {
   const { role, configurationIndex, contactMs } = situation;
   const [leader] = servers;
   const status = {
-    ...{
-      role,
-      leader,
-      configurationIndex,
-      configuration: { servers },
-      isBlank: false,
-      isRemoved: false,
-    },
-    ...{ term: 2, leaderContactMs: 0, commitIndex: 10, lastIndex: 10, durableIndex: 10 },
-    ...{ snapshotIndex: 0, logBytes: 0, ...nodeInOrder },
+    role,
+    leader,
+    configurationIndex,
+    configuration: { servers },
+    isBlank: false,
+    isRemoved: false,
+    term: 2,
+    leaderContactMs: 0,
+    commitIndex: 10,
+    lastIndex: 10,
+    durableIndex: 10,
+    snapshotIndex: 0,
+    logBytes: 0,
+    ...nodeInOrder,
     peers: ids.slice(1).map((id) => peerOf(id, isDead(id) ? contactMs : 10)),
   };
   const members = ids.map((id) => memberOf(id, isDead(id) ? situation.member : 'alive'));

@@ -54,7 +54,9 @@ describe('a node that the cluster knows at another address', () => {
       return { addressToProbe: isStill ? 'old:8400' : undefined } as unknown as RaftStatus;
     };
     end = watchForDuplicate({
-      ...{ id: 'n3', address: 'new:8400', log },
+      id: 'n3',
+      address: 'new:8400',
+      log,
       replica: {
         status,
         addressProbed: (address, found) => found !== 'underWay' && told.push(`${address} ${found}`),

@@ -93,8 +93,13 @@ describe('GossipAccess', () => {
     const silent = createSocket('udp4');
     await new Promise<void>((resolve) => silent.bind(0, '127.0.0.1', resolve));
     const alive = encodeMessage({
-      ...{ type: 'alive', node: 'silent', incarnation: 1, meta: Buffer.alloc(0), vsn: saneVsn },
-      ...{ address: Buffer.of(127, 0, 0, 1), port: silent.address().port },
+      type: 'alive',
+      node: 'silent',
+      incarnation: 1,
+      meta: Buffer.alloc(0),
+      vsn: saneVsn,
+      address: Buffer.of(127, 0, 0, 1),
+      port: silent.address().port,
     });
     silent.send(encodePacket([alive], new Keyring([key])), address.port, '127.0.0.1');
     await until('the silent member', () => access.members().length === 2 || undefined);

@@ -96,8 +96,15 @@ it('a leader keeps a voter whose place in the quorum only a blank one could take
     if (request.type !== 'appendEntries' || !request.heartbeat) continue;
     const { rpcId, term, from, fromAddress, to, toAddress } = request;
     harness.replica.receive({
-      ...{ rpcId, term, from: to, fromAddress: toAddress, to: from, toAddress: fromAddress },
-      ...{ success: to !== 'n2', lastLogIndex: 0, noRetryBackoff: false },
+      rpcId,
+      term,
+      from: to,
+      fromAddress: toAddress,
+      to: from,
+      toAddress: fromAddress,
+      success: to !== 'n2',
+      lastLogIndex: 0,
+      noRetryBackoff: false,
       type: 'appendEntriesResponse',
     });
   }

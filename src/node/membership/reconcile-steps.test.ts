@@ -21,7 +21,7 @@ describe('moves that are written down together', () => {
     expect(movesTogether(moves, { servers })).toEqual(moves);
   });
 
-  it('leave out whoever is where another server still is, and those behind it', () => {
+  it('leave out whoever is where another server still is, and those after it', () => {
     const moves = new Map([
       ['n1', '10.0.0.2:8400'],
       ['n2', '10.0.0.3:8400'],

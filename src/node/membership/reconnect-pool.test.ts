@@ -23,7 +23,11 @@ const leading = (lastContactMs: number | undefined = 10): RaftStatus => ({
   peers: status.peers.map((peer) => ({ ...peer, lastContactMs })),
 });
 const following = (isBlank: boolean): RaftStatus => ({
-  ...{ ...status, role: 'follower', leaderContactMs: 10, isBlank, peers: [] },
+  ...status,
+  role: 'follower',
+  leaderContactMs: 10,
+  isBlank,
+  peers: [],
   leader: { id: 'n1', address: 'n1:8400' },
 });
 
@@ -78,19 +82,29 @@ async function triedWithin(ms: number, { id, raft, pool, tells = true }: Scene):
   const tried: string[] = [];
   const members = Object.entries<Member['status']>({ ...pool, [id]: 'alive' }).map(
     ([name, status]): Member => ({
-      ...{ name, status, address: Uint8Array.of(10, 0, 0, 9), port: 2, tags: new Map() },
-      ...{ statusLTime: 1, incarnation: 1, vsn: new Uint8Array(6) },
+      name,
+      status,
+      address: Uint8Array.of(10, 0, 0, 9),
+      port: 2,
+      tags: new Map(),
+      statusLTime: 1,
+      incarnation: 1,
+      vsn: new Uint8Array(6),
     }),
   );
   const end = reconnectPool({
-    ...{ id, raft, log: new CapturedLog() },
+    id,
+    raft,
+    log: new CapturedLog(),
     pool: {
       members: () => members,
       reconnect: async (address) => void tried.push(formatHostPort(address)),
     },
     transport: {
       probe: async (peer) => ({
-        ...{ speaksMokv: true, clusterId: undefined, clusterVersion: 1 },
+        speaksMokv: true,
+        clusterId: undefined,
+        clusterVersion: 1,
         gossipAddress: tells ? `${peer.id}:1` : undefined,
       }),
     },

@@ -86,7 +86,8 @@ export class Alarms {
   /** How many alarms of each kind are raised, also of the kinds that have none. */
   counts(): { readonly kind: string; readonly severity: string; readonly count: number }[] {
     return Object.entries(severities).map(([kind, severity]) => ({
-      ...{ kind, severity },
+      kind,
+      severity,
       count: this.#raised.filter((one) => one.kind === kind).length,
     }));
   }

@@ -52,7 +52,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-it('appends to a private file, behind a line that a crash has cut off', async () => {
+it('appends to a private file, after a line that a crash has cut off', async () => {
   writer.write('a\n');
   await writer.close();
   expect((await stat(file)).mode & 0o777).toBe(0o600);

@@ -83,7 +83,8 @@ function linkAlarms({ peers }: RaftStatus): Alarm[] {
   return peers
     .filter(({ unreachedMs }) => unreachedMs > 0)
     .map(({ id }) => ({
-      ...{ kind: 'entries-not-delivered', subject: id },
+      kind: 'entries-not-delivered',
+      subject: id,
       message: `entries do not reach ${id}, heartbeats do`,
       remedy: `the way to ${id} drops large packets or is too slow: compare the MTU along it (ping -M do -s 1472 HOST)`,
     }));

@@ -36,7 +36,10 @@ describe('a recovered data directory', () => {
       version: 5,
     });
     expect(after.durable.hardState).toEqual({
-      ...{ term: 8, votedFor: '', votedForAddress: '', cluster: after.cluster },
+      term: 8,
+      votedFor: '',
+      votedForAddress: '',
+      cluster: after.cluster,
     });
     expect(after.last).toEqual({ index: 4, term: 8 });
     expect(valuesOf(after)).toEqual({ a: '1', b: '2' });

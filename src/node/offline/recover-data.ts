@@ -66,11 +66,15 @@ export async function recover(
     await saveSnapshot(storage, snapshot, encodeSnapshot(state));
     const vote = { term: snapshot.term, votedFor: '', votedForAddress: '' };
     await storage.write({
-      ...{ sequence: 1, entries: [], resetTo: snapshot },
+      sequence: 1,
+      entries: [],
+      resetTo: snapshot,
       hardState: { ...vote, cluster: newCluster },
     });
     await leaveAuditRecord(dataDir, {
-      ...{ node: nodeId, cluster: newCluster.id, revision: state.revision },
+      node: nodeId,
+      cluster: newCluster.id,
+      revision: state.revision,
       method: 'data/Recover',
       object: { cluster_before: cluster?.id ?? '', aside },
     });

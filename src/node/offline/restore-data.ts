@@ -77,7 +77,9 @@ export async function restoreData(
       throw diskError(dataDir, error);
     }
     await leaveAuditRecord(dataDir, {
-      ...{ node: nodeName, cluster: plan.cluster.id, revision: plan.state.revision },
+      node: nodeName,
+      cluster: plan.cluster.id,
+      revision: plan.state.revision,
       method: 'data/Restore',
       object: { file, keys: plan.state.items.size },
     });

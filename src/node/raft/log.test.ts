@@ -19,7 +19,7 @@ const logOf = (...terms: number[]) =>
   );
 
 describe('Log', () => {
-  it('knows the terms of its entries, of what lies before them, and of nothing behind', () => {
+  it('knows the terms of its entries, of what lies before them, and of nothing after', () => {
     const log = logOf(1, 1, 3);
     expect([0, 1, 2, 3, 4].map((index) => log.termAt(index))).toEqual([0, 1, 1, 3, undefined]);
     expect([log.firstIndex, log.lastIndex, log.lastTerm, log.bytes]).toEqual([1, 3, 3, 3]);
@@ -42,7 +42,7 @@ describe('Log', () => {
     expect(log.lastIndex).toBe(3);
   });
 
-  it('starts again behind a snapshot', () => {
+  it('starts again after a snapshot', () => {
     const log = logOf(1, 1, 1);
     log.resetTo({ index: 10, term: 4 });
     expect([log.firstIndex, log.lastIndex, log.lastTerm, log.bytes]).toEqual([11, 10, 4, 0]);
@@ -65,7 +65,7 @@ describe('Log', () => {
     expect(() => log.append([entry(4, 2)])).toThrow('hole');
     expect(() => log.append([entry(3, 1)])).toThrow('never decrease');
     expect(() => log.truncateFrom(3)).toThrow('no entry 3');
-    expect(() => log.slice(1, 3)).toThrow('behind the end');
+    expect(() => log.slice(1, 3)).toThrow('beyond the end');
     log.compactThrough(1);
     expect(() => log.slice(1, 2)).toThrow('compacted');
     expect(() => new Log({ index: 3, term: undefined }, [])).toThrow('last term');

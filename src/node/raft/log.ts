@@ -69,7 +69,7 @@ export class Log {
   /** Returns the entries from one index through another, both included. */
   slice(from: number, through: number): Entry[] {
     invariant(from >= this.firstIndex, `entry ${from} was compacted`);
-    invariant(through <= this.lastIndex, `entry ${through} is behind the end of the log`);
+    invariant(through <= this.lastIndex, `entry ${through} is beyond the end of the log`);
     return this.#entries.slice(from - this.firstIndex, through + 1 - this.firstIndex);
   }
 
@@ -121,7 +121,7 @@ export class Log {
 
   /** Deletes every entry up to and including this one. */
   compactThrough(index: number): void {
-    invariant(index <= this.lastIndex, `entry ${index} is behind the end of the log`);
+    invariant(index <= this.lastIndex, `entry ${index} is beyond the end of the log`);
     if (index < this.firstIndex) return;
     const base = { index, term: this.termAt(index) };
     this.#forget(this.#entries.splice(0, index + 1 - this.firstIndex));

@@ -298,7 +298,7 @@ describe('Raft', () => {
       expect(raft.status(10).role).toBe('leader');
     });
 
-    it('refuses a log that starts behind a gap, or with terms that it never saw', () => {
+    it('refuses a log that starts after a gap, or with terms that it never saw', () => {
       const gap = [command(7, 2, 'x')];
       expect(() => raftOf({ hardState, snapshot, entries: gap })).toThrow('nothing covers');
       const future = [command(1, 3, 'x')];

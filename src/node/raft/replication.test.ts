@@ -117,8 +117,13 @@ class Leader {
     ]);
     const hardState = { term: 2, votedFor: '', votedForAddress: '' };
     this.raft = new Raft({
-      ...{ id: 'a', address: 'a:1', settings: defaultRaftSettings, random: () => 0 },
-      ...{ clusterVersion: 1, durable: { hardState, snapshot, entries }, now: 0 },
+      id: 'a',
+      address: 'a:1',
+      settings: defaultRaftSettings,
+      random: () => 0,
+      clusterVersion: 1,
+      durable: { hardState, snapshot, entries },
+      now: 0,
     });
   }
 
@@ -173,7 +178,9 @@ describe('a node of hashicorp/raft that comes back with the log of a deposed lea
     leader.idle(5000);
     const { snapshotIndex, lastIndex } = example;
     expect(leader.raft.status(leader.now)).toMatchObject({
-      ...{ snapshotIndex, lastIndex, commitIndex: lastIndex },
+      snapshotIndex,
+      lastIndex,
+      commitIndex: lastIndex,
       peers: [{ matchIndex: lastIndex }, { id: 'c', state: 'pipeline', matchIndex: lastIndex }],
     });
     expect(peer.lastIndex).toBe(lastIndex);

@@ -51,8 +51,8 @@ function sendEntries(state: RaftState, peer: Progress): void {
   const { log, settings, commitIndex } = state;
   const prevLogIndex = peer.nextIndex - 1;
   const prevLogTerm = log.termAt(prevLogIndex);
-  const isBehindLog = prevLogTerm === undefined || peer.nextIndex < log.firstIndex;
-  if (isBehindLog || peer.snapshotFrom !== undefined) {
+  const isBeforeLog = prevLogTerm === undefined || peer.nextIndex < log.firstIndex;
+  if (isBeforeLog || peer.snapshotFrom !== undefined) {
     sendSnapshot(state, peer);
     return;
   }
@@ -81,7 +81,7 @@ function sendEntries(state: RaftState, peer: Progress): void {
 /** Sends a snapshot, because the log does not reach back to what the peer lacks (Raft paper §7). */
 function sendSnapshot(state: RaftState, peer: Progress): void {
   const snapshot: SnapshotMeta | undefined = state.snapshot;
-  invariant(snapshot !== undefined, 'a log is compacted only behind a snapshot');
+  invariant(snapshot !== undefined, 'a log is compacted only after a snapshot');
   setProgressState(state, peer, 'snapshot');
   const request = requestTo(state, peer);
   state.outbox.send({ ...request, type: 'installSnapshot', snapshot });
@@ -210,7 +210,7 @@ export function expireRequests(state: RaftState, peer: Progress): void {
 
 /** Searches from this index for the place where the logs match. */
 function probeFrom(state: RaftState, peer: Progress, index: number): void {
-  invariant(index > peer.matchIndex, 'a probe starts behind what is known to match');
+  invariant(index > peer.matchIndex, 'a probe starts after what is known to match');
   setProgressState(state, peer, 'probe');
   peer.nextIndex = index;
   peer.sentCommit = 0;

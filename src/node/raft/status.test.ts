@@ -7,8 +7,17 @@ import { defaultRaftSettings } from './settings.ts';
 const { electionTimeoutMs, leaderLeaseTimeoutMs } = defaultRaftSettings;
 
 const heartbeat: AppendEntries = {
-  ...{ rpcId: 1, from: 'b', fromAddress: 'b:1', to: 'a', toAddress: 'a:1', term: 2 },
-  ...{ type: 'appendEntries', prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+  rpcId: 1,
+  from: 'b',
+  fromAddress: 'b:1',
+  to: 'a',
+  toAddress: 'a:1',
+  term: 2,
+  type: 'appendEntries',
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
   heartbeat: true,
 };
 

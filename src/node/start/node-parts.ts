@@ -23,7 +23,7 @@ export interface StartNodeOptions {
   /** The value of each configuration key, without secrets, for operators. */
   readonly configuration: Readonly<Record<string, string>>;
   readonly logger: NodeLogger;
-  /** The same that a log file heeds. */
+  /** The room that other files leave to the data directory. The logger must have the same one. */
   readonly reserve: Reserve;
   /** No cluster can have this node as a member, because its certificates were made by this start. */
   readonly isUnknown: boolean;

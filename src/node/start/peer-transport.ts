@@ -21,7 +21,7 @@ export interface PeerTransportOptions extends BaseParts {
   replica(): Replica;
   /** A snapshot of this node may have its wrong contents. */
   isOutvoted(): boolean;
-  /** The same as in RaftTransportOptions. */
+  /** Takes over a connection on which a peer passes calls of its clients on. */
   acceptCalls(connection: AdmittedConnection): void;
 }
 

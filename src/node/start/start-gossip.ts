@@ -49,7 +49,9 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   const joinToken = status.isBlank ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
   const tags = {
     clientAddress: clientAddress === rpcAddress ? undefined : clientAddress,
-    ...{ rpcAddress, joinToken, nonVoter: config.nonVoter },
+    rpcAddress,
+    joinToken,
+    nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
   };

@@ -280,7 +280,8 @@ function accessControlOf(
     },
     onFilesChanged: ({ policy, model }, before) =>
       audit.did('ReloadPolicy', {
-        ...{ policy_sha256: sha256Of(policy), model_sha256: sha256Of(model) },
+        policy_sha256: sha256Of(policy),
+        model_sha256: sha256Of(model),
         ...policyChange(before.policy, policy),
       }),
   });

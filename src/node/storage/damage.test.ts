@@ -178,7 +178,7 @@ async function stateInSegment(dir: string): Promise<void> {
   const { storage } = await openNode(dir);
   const writer = new Writer(storage);
   await writer.write({ truncateFrom: 55, entries: entriesBetween(55, 58, 2) });
-  // It is so large that no zeros are left behind it.
+  // It is so large that no zeros are left after it.
   await writer.write({ entries: [entry(59, 2, 'x'.repeat(300_000))] });
   await storage.close();
 }

@@ -97,7 +97,7 @@ export class FileCheck {
   }
 }
 
-/** Without those of LevelDB. */
+/** The files that the next start needs, except those of LevelDB. */
 function expectedFiles({ paths, log, snapshots }: OpenFiles): ExpectedFile[] {
   return [
     { path: paths.node },

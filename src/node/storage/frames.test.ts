@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { entry } from '../../../test/support/data-directory.ts';
-import { decodeFrames, encodeFrameHeader, type Frame, hasFrameBehind } from './frames.ts';
+import { decodeFrames, encodeFrameHeader, type Frame, hasFrameAfter } from './frames.ts';
 import { encodeRecord } from './log-records.ts';
 
 const recordOf = (text: string) => encodeRecord(entry(1, 1, text), 0).bytes;
@@ -23,12 +23,12 @@ function segmentOf(all: readonly Frame[]): Buffer {
 }
 
 const framesIn = (bytes: Buffer, number = 1) => [...decodeFrames({ number, bytes })];
-const hasLater = (bytes: Buffer) => hasFrameBehind({ number: 1, bytes }, 0);
+const hasLater = (bytes: Buffer) => hasFrameAfter({ number: 1, bytes }, 0);
 
 const frame = { generation: 7, commitIndex: 2, awaitsHead: false, firstIndex: 3 };
 const sample = { ...frame, records: [recordOf('a'), recordOf('bc')] };
 
-it('decodes the frames that were encoded, with or without zeros behind them', () => {
+it('decodes the frames that were encoded, with or without zeros after them', () => {
   fc.assert(
     fc.property(fc.array(frames, { maxLength: 4 }), fc.nat(100), (all, zeros) => {
       const segment = segmentOf(all);

@@ -3,14 +3,14 @@ import { recordEnd, writeUint64 } from './log-records.ts';
 
 /** The entries of one write, as a segment holds them. */
 export interface Frame {
-  /** That of the write. */
+  /** The number of the write, as the head counts it. */
   readonly generation: number;
-  /** 0: none was known. */
+  /** The commit index that the node knew, or 0 if it knew none. */
   readonly commitIndex: number;
   /** The write changes the head, too. It has happened only when LevelDB has that head. */
   readonly awaitsHead: boolean;
   readonly firstIndex: number;
-  /** One at least, of consecutive entries. */
+  /** The records of one or more consecutive entries. */
   readonly records: readonly Buffer[];
 }
 
@@ -57,8 +57,8 @@ export function hasRest({ bytes }: SegmentBytes, place: number): boolean {
   return !bytes.subarray(place).equals(Buffer.alloc(bytes.length - place));
 }
 
-/** Whether a frame begins anywhere behind this place. Then what is at the place was not the last write. */
-export function hasFrameBehind(segment: SegmentBytes, place: number): boolean {
+/** Whether a frame begins anywhere after this place. Then what is at the place was not the last write. */
+export function hasFrameAfter(segment: SegmentBytes, place: number): boolean {
   for (let start = place + 1; start + headerBytes < segment.bytes.length; start += 1) {
     if (frameAt(segment, start) !== undefined) return true;
   }
@@ -83,7 +83,7 @@ function frameAt({ number, bytes }: SegmentBytes, start: number): FoundFrame | u
   if (recordsStart >= bytes.length) return undefined;
   const end = start + bytes.readUInt32BE(start + offsets.length);
   if (end <= recordsStart || end > bytes.length) return undefined;
-  // Before the checksum, which would take too long for every place that `hasFrameBehind` tries.
+  // Before the checksum, which would take too long for every place that `hasFrameAfter` tries.
   const records: Buffer[] = [];
   for (let at = recordsStart; at < end; ) {
     const next = recordEnd(bytes, at);

@@ -22,7 +22,7 @@ export class LevelDatabase extends Level<Buffer, Buffer> {
     options: WriteOptions,
   ) => Promise<void>;
 
-  /** Of classic-level. It first moves the write-ahead log into a table, and begins a new one. */
+  /** This method of classic-level first moves the write-ahead log into a table, and begins a new one. */
   declare compactRange: (start: Buffer, end: Buffer) => Promise<void>;
 
   constructor(path: string, createIfMissing: boolean) {

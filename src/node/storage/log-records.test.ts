@@ -53,7 +53,7 @@ describe('a log record', () => {
     );
   });
 
-  it('is found damaged behind any other record than the one it was written behind', () => {
+  it('is found damaged after any other record than the one it was written after', () => {
     fc.assert(
       fc.property(entries, chains, chains, (entry, previousChain, otherChain) => {
         fc.pre(previousChain !== otherChain);

@@ -223,7 +223,7 @@ describe('a log that lost something', () => {
 });
 
 describe('snapshots and the log', () => {
-  it('restarts the log behind a snapshot that it does not reach', async () => {
+  it('restarts the log after a snapshot that it does not reach', async () => {
     const dir = await nodeWithLog(10);
     await withStorage(dir, (writer) =>
       writer.saveSnapshot(snapshotMeta(50, 7), Buffer.from('installed')),
@@ -235,7 +235,7 @@ describe('snapshots and the log', () => {
     expect((await durableIn(dir)).entries).toEqual([entry(51, 7)]);
   });
 
-  it('restarts the log behind a snapshot whose term it contradicts, and keeps the vote', async () => {
+  it('restarts the log after a snapshot whose term it contradicts, and keeps the vote', async () => {
     const dir = await nodeWithLog(10);
     await withStorage(dir, (writer) =>
       writer.saveSnapshot(snapshotMeta(5, 3), Buffer.from('installed')),
@@ -283,7 +283,7 @@ describe('snapshots and the log', () => {
     }
   });
 
-  it('refuses a log that begins behind index 1 without a snapshot', async () => {
+  it('refuses a log that begins after index 1 without a snapshot', async () => {
     const dir = await nodeWithLog(30);
     await withStorage(dir, async (writer) => {
       await writer.saveSnapshot(snapshotMeta(20, 2), Buffer.from('twenty'));
@@ -292,7 +292,7 @@ describe('snapshots and the log', () => {
     await rm(join(dir, 'snapshots'), { recursive: true });
     await expect(openNode(dir)).rejects.toMatchObject({
       code: 'CORRUPT',
-      message: `${join(dir, 'snapshots')}: the log begins behind index 20, but no snapshot reaches it`,
+      message: `${join(dir, 'snapshots')}: the log begins after index 20, but no snapshot reaches it`,
     });
   });
 

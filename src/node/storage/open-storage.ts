@@ -168,7 +168,7 @@ async function joinLogToSnapshot(paths: Paths, joining: Joining): Promise<readon
   const { index, term } = snapshot;
   if (index <= last.index && found.log.positionOf(index).term === term) return found.entries;
   if (index === base.index) {
-    const problem = `the snapshot ${index}-${term} is not the one of term ${base.term} that the log begins behind`;
+    const problem = `the snapshot ${index}-${term} is not the one of term ${base.term} that the log begins after`;
     throw corrupt(paths.snapshots, problem);
   }
   // A snapshot of a later term proves that term, in which this node has not voted.

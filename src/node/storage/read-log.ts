@@ -17,7 +17,7 @@ export interface FoundLog {
 
 /** The log with the places of its entries: the first ones may be in LevelDB, and the others are in segments. */
 export interface LogOnDisk extends FoundLog {
-  /** LevelDB has no entry behind this index. */
+  /** LevelDB has no entry after this index. */
   readonly lastInDatabase: number;
   readonly segments: readonly Segment[];
 }

@@ -3,7 +3,7 @@ import { corrupt } from './disk-error.ts';
 import {
   decodeFrames,
   type FoundFrame,
-  hasFrameBehind,
+  hasFrameAfter,
   hasRest,
   type SegmentBytes,
 } from './frames.ts';
@@ -14,7 +14,7 @@ import { emptySegment, type Segment, segmentNumberOf, segmentPath } from './segm
 export interface FoundSegments {
   /** Oldest first. */
   readonly segments: readonly Segment[];
-  /** The newest record of each index behind the base. Those behind the end of the log were truncated. */
+  /** The newest record of each index after the base. Those after the end of the log were truncated. */
   readonly records: ReadonlyMap<number, Buffer>;
   /** The last frame that was written after the head, if there is one. */
   readonly appended: FoundFrame | undefined;
@@ -62,14 +62,14 @@ function finishedFrames(
   const last = frames.at(-1);
   const end = last?.end ?? 0;
   const isTorn = hasRest(segment, end);
-  if (isTorn && (!isNewest || hasFrameBehind(segment, end))) {
+  if (isTorn && (!isNewest || hasFrameAfter(segment, end))) {
     throw corrupt(path, `it is damaged at byte ${end}`);
   }
   const lacksHead = isNewest && !isTorn && last?.awaitsHead && last.generation > head.generation;
   return lacksHead ? frames.slice(0, -1) : frames;
 }
 
-/** Behind the head there are only appends, and none is missing. */
+/** After the head there are only appends, and none is missing. */
 function checkAppended(path: string, frame: FoundFrame, expected: number): void {
   if (frame.generation === expected && !frame.awaitsHead) return;
   throw corrupt(path, `it goes on from write ${expected}, which is missing`);

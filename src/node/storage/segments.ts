@@ -10,7 +10,7 @@ const limits = {
   /** A segment that is this long gets no further frame. Removing one takes the disk a few milliseconds. */
   segmentBytes: 8 * 1024 * 1024,
   /**
-   * The zeros behind a frame that makes its file longer. The next frames overwrite them, which takes half as long,
+   * The zeros after a frame that makes its file longer. The next frames overwrite them, which takes half as long,
    * because the file system has neither blocks to allocate nor a length to record.
    */
   zerosBytes: 256 * 1024,
@@ -64,7 +64,7 @@ export class Segments {
     this.#failure = failure;
   }
 
-  /** Goes on behind the last frame of these segments, and drops what an unfinished write has left there. */
+  /** Goes on after the last frame of these segments, and drops what an unfinished write has left there. */
   static async open(
     directory: string,
     found: readonly Segment[],
@@ -134,7 +134,7 @@ const zeros = Buffer.alloc(limits.zerosBytes);
 class SegmentFile {
   readonly segment: Segment;
   readonly #handle: FileHandle;
-  /** With the zeros. */
+  /** The length of the file, including the zeros after its last frame. */
   #length: number;
 
   private constructor(segment: Segment, handle: FileHandle) {
@@ -144,7 +144,7 @@ class SegmentFile {
   }
 
   /**
-   * Creates the file, or cuts it behind its last frame. That frame is written again: after a kill it may be in the
+   * Creates the file, or cuts it after its last frame. That frame is written again: after a kill it may be in the
    * kernel's cache alone, and after a failed write no sync would take it from there.
    */
   static async open(directory: string, segment: Segment): Promise<SegmentFile> {

@@ -30,7 +30,7 @@ export class SnapshotDirectory {
   /** Newest first. */
   #names: readonly SnapshotName[];
   #sinks = 0;
-  /** By path. */
+  /** The snapshots that are being read, by their paths. */
   readonly #readings = new Map<string, Reading>();
 
   private constructor(path: string, names: readonly SnapshotName[]) {
@@ -172,7 +172,7 @@ export async function chooseSnapshot(
   if (baseIndex === 0) return { snapshot: undefined, damaged };
   throw (
     damaged[0]?.error ??
-    corrupt(snapshots.path, `the log begins behind index ${baseIndex}, but no snapshot reaches it`)
+    corrupt(snapshots.path, `the log begins after index ${baseIndex}, but no snapshot reaches it`)
   );
 }
 

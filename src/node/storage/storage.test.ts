@@ -112,7 +112,7 @@ describe('a storage that starts again', () => {
     expect((await durableIn(dir)).entries).toEqual(expected);
   });
 
-  it('finds the snapshot and the log that is left behind a compaction', async () => {
+  it('finds the snapshot and the log that is left after a compaction', async () => {
     const { dir, writer } = await newWriter();
     await writer.write({ hardState: hardState(1), entries: entriesBetween(1, 50, 1) });
     await writer.saveSnapshot(snapshotMeta(40, 1), Buffer.from('state at 40'));

@@ -144,7 +144,7 @@ it('reports of a bundle the CA that its certificates come from', async () => {
   expect(reported?.expiryMs).toBe(Math.floor(ca.authority.notAfter.getTime() / 1000) * 1000);
 });
 
-it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA behind the certificate", async () => {
+it("takes cert-manager's files: RSA in PKCS #1, and an intermediate CA after the certificate", async () => {
   const root = await issued('company');
   const office = await issued('office', root, { isCa: true });
   const leaf = await issued('n1', office, { isRsa: true });

@@ -55,11 +55,13 @@ export async function followCertificates(
   };
   return {
     server: await follow({
-      ...{ use: 'server', files: security.serverTls },
+      use: 'server',
+      files: security.serverTls,
       read: () => checkServerFiles(config, security, new Date()),
     }),
     peer: await follow({
-      ...{ use: 'peer', files: security.peerTls },
+      use: 'peer',
+      files: security.peerTls,
       read: () => checkPeerFiles(config, security, new Date()),
     }),
   };
@@ -93,7 +95,9 @@ export class FollowedCertificate {
     this.#options = options;
     this.#connections = new OpenConnections((reason) => warn({ reason }, 'connection closed'));
     this.#files = followFiles({
-      ...{ files: [certFile, keyFile, caFile], what: `${source.use} certificate`, log },
+      files: [certFile, keyFile, caFile],
+      what: `${source.use} certificate`,
+      log,
       load: () => this.#load(),
     });
   }

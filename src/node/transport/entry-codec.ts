@@ -50,10 +50,10 @@ export function problemOfEntries(
   let previous = { index: prevLogIndex, term: prevLogTerm };
   for (const entry of entries) {
     if (entry.index !== previous.index + 1) {
-      return `entry ${entry.index} behind entry ${previous.index}`;
+      return `entry ${entry.index} after entry ${previous.index}`;
     }
     if (entry.term < previous.term || entry.term > term || entry.term === 0) {
-      return `entry ${entry.index} of term ${entry.term} behind term ${previous.term} in term ${term}`;
+      return `entry ${entry.index} of term ${entry.term} after term ${previous.term} in term ${term}`;
     }
     const problem = problemOfData(entry);
     if (problem !== undefined) return `entry ${entry.index} ${problem}`;

@@ -35,7 +35,10 @@ describe('without TLS', () => {
     if (request !== undefined) {
       two.transport.send({
         ...answerTo(request),
-        ...{ type: 'appendEntriesResponse', success: true, lastLogIndex: 1, noRetryBackoff: false },
+        type: 'appendEntriesResponse',
+        success: true,
+        lastLogIndex: 1,
+        noRetryBackoff: false,
       });
     }
     await until('the answer', () => some(one.responses));

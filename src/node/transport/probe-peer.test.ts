@@ -35,8 +35,12 @@ describe('a probe', () => {
     const [question] = await until('the question', () => some(asked.requests));
     if (question === undefined) throw new Error('there is no question');
     expect(question).toMatchObject({
-      ...{ type: 'preVote', from: 'n1', fromAddress: leader.address, term: 7 },
-      ...{ lastLogIndex: 0, lastLogTerm: 0 },
+      type: 'preVote',
+      from: 'n1',
+      fromAddress: leader.address,
+      term: 7,
+      lastLogIndex: 0,
+      lastLogTerm: 0,
     });
     asked.transport.send({
       ...answerTo(question),

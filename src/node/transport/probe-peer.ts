@@ -13,7 +13,7 @@ import type { TransportSecurity } from './transport-security.ts';
 
 const limits = {
   /**
-   * For whatever listens at an address of this node to say who it is. A copy that gave up too early would vote beside
+   * Whatever listens at this node's address has so long to say who it is. A copy that gave up too early would vote beside
    * its original, so this is the request timeout of the longest `election-timeout`, whatever the copy is told.
    */
   ownerMs: 2 * electionTimeouts.msMax,

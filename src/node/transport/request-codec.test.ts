@@ -120,9 +120,9 @@ describe('decodeRequest', () => {
   it.each([
     ['Type', '00', '07', 'an entry of type 7'],
     ['Type', '00', '02', 'an entry of type 2'],
-    ['Index', '0b', '0c', 'entry 12 behind entry 10'],
-    ['Index', '0b', 'c0', 'entry 0 behind entry 10'],
-    ['Term', '05', '06', 'entry 11 of term 6 behind term 4 in term 5'],
+    ['Index', '0b', '0c', 'entry 12 after entry 10'],
+    ['Index', '0b', 'c0', 'entry 0 after entry 10'],
+    ['Term', '05', '06', 'entry 11 of term 6 after term 4 in term 5'],
     ['Term', '05', 'ff', 'a negative number'],
   ])('refuses an entry whose %s of %s became %s', (name, from, to, reason) => {
     expect(() => decodeRequest(withField(one, name, from, to), receiver)).toThrow(reason);

@@ -78,7 +78,7 @@ describe('snapshots', () => {
     );
     socket.write(Buffer.alloc(300_000));
     socket.write(encodeRequest({ ...envelope, type: 'readIndex' }));
-    const [request] = await until('the request behind the snapshot', () => some(two.requests));
+    const [request] = await until('the request after the snapshot', () => some(two.requests));
     expect(request?.type).toBe('readIndex');
     const [answer] = await once(socket, 'data');
     expect((answer as Buffer).toString('latin1')).toContain('the snapshot was not stored');

@@ -38,13 +38,11 @@ async function clusterOf(names: readonly string[]) {
       const dataDir = await newDataDirectory();
       await mkdir(dataDir);
       const replica = {
-        ...{
-          store: new Store(),
-          timeMs: 0,
-          clusterId,
-          pacer: new Pacer(),
-          transferLeadership: vi.fn(),
-        },
+        store: new Store(),
+        timeMs: 0,
+        clusterId,
+        pacer: new Pacer(),
+        transferLeadership: vi.fn(),
         status: () => ({ ...leaderStatus('n1', names), ...(name !== 'n1' && { peers: [] }) }),
       };
       const options = { self: name, dataDir, everyMs, alarms, log, replica };

@@ -55,7 +55,7 @@ export class ContentsComparison {
   #isOutvoted = false;
   #timer: NodeJS.Timeout | undefined;
   #notBeforeMs = Number.POSITIVE_INFINITY;
-  /** By the clock of the store. */
+  /** Periods are counted by the clock of the store. */
   #appliedPeriod = 0;
   #hashedPeriod = 0;
   /** The state that is hashed next. */

@@ -6,7 +6,7 @@ import type { Pacer } from '../pacer/pacer.ts';
 const limits = {
   /** Hashed at once: a call for each item would take twice as long. */
   chunkBytes: 64 * 1024,
-  /** Of Base64, so 48 bits. The tags of a member have 512 bytes together. */
+  /** A hash is cut to 48 bits in Base64. The tags of a member have 512 bytes together. */
   hashCharacters: 8,
 } as const;
 

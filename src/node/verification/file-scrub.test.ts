@@ -44,7 +44,12 @@ async function runningNode() {
   const remedy = () => 'start empty';
   const scrub = new FileScrub({ everyMs: 3_600_000, storage, alarms, log, takeSnapshot, remedy });
   return {
-    ...{ dir, writer, applied, takeSnapshot, alarms, log },
+    dir,
+    writer,
+    applied,
+    takeSnapshot,
+    alarms,
+    log,
     /** The alarms after a pass. */
     pass: async () => {
       await scrub.pass();
@@ -91,7 +96,7 @@ it('replaces a snapshot of the present index, and a high-water mark that is cut 
   await flipBit(await node.file(/12-1\.snap$/), 5000);
   await node.pass();
   await truncate(join(node.dir, 'high-water'), 10);
-  // The mark of the last write may still come, and mend it.
+  // The mark of the last write may still come, and repair it.
   expect((await node.pass()).join()).not.toContain('damaged-file');
   expect(await durableIn(await copyOf(node.dir))).toMatchObject({ snapshot: { index: 12 } });
 });

@@ -12,8 +12,8 @@ const limits = {
   /** The pause after a pass is at least so many times as long as the pass, however large the files are. */
   pausePerPass: 9,
   /** A segment may hold entries that the first snapshot does not cover, or another snapshot may be under way. */
-  mendAttempts: 3,
-  mendPauseMs: 1000,
+  repairAttempts: 3,
+  repairPauseMs: 1000,
 } as const;
 
 /** How a disk or a file system says that bytes are lost. Other errors, such as too many open files, are no damage. */
@@ -58,7 +58,7 @@ export class FileScrub {
     const { alarms, storage } = this.#options;
     const found = await this.#confirmed(await this.#damageIn(await storage.neededFiles()));
     this.#report(found);
-    const left = await this.#mend(found);
+    const left = await this.#repair(found);
     this.#report(left);
     alarms.set(
       'mended-file',
@@ -97,12 +97,12 @@ export class FileScrub {
   }
 
   /** Resolves with the damage that is left. Nothing is written to a directory that has to be replaced anyway. */
-  async #mend(found: readonly Damage[]): Promise<readonly Damage[]> {
+  async #repair(found: readonly Damage[]): Promise<readonly Damage[]> {
     const { storage, log, takeSnapshot } = this.#options;
     if (!found.every(({ file }) => file.isRenewable)) return found;
     let left = found;
-    for (let attempt = 0; attempt < limits.mendAttempts && left.length > 0; attempt += 1) {
-      if (attempt > 0) await delay(limits.mendPauseMs, undefined, { ref: false });
+    for (let attempt = 0; attempt < limits.repairAttempts && left.length > 0; attempt += 1) {
+      if (attempt > 0) await delay(limits.repairPauseMs, undefined, { ref: false });
       this.#stop.signal.throwIfAborted();
       const index = await takeSnapshot().catch((error: unknown) => {
         log.warn({ reason: messageOf(error) }, 'no snapshot was taken to replace a damaged file');

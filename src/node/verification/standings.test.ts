@@ -14,7 +14,9 @@ function standingsAfter(voters: number, ...rounds: string[]): string {
       return word === '-' ? [] : [[`n${place + 1}`, report] as const];
     });
     standings = judge(standings, {
-      ...{ self: 'n1', nowMs: 0, reports: new Map(reports) },
+      self: 'n1',
+      nowMs: 0,
+      reports: new Map(reports),
       voters: Array.from({ length: voters }, (_, place) => `n${place + 1}`),
     });
   }

@@ -8,7 +8,7 @@ export type Standing =
   /** It differs from this node, and no majority has decided between them since this monotonic time. */
   | { readonly type: 'disputed'; readonly sinceMs: number };
 
-/** By the name of the node. */
+/** The standing of each node, by its name. */
 export type Standings = ReadonlyMap<string, Standing>;
 
 export interface Comparison {

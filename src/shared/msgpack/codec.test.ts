@@ -186,13 +186,13 @@ describe('decode', () => {
     ['an ext in an unknown field', server, '81a15ac7020501ff'],
     ['a fixext in an unknown field', server, '81a15ad6ff00000001'],
     ['a field that comes twice', server, '82a24944a161a24944a162'],
-    ['a field that comes again behind its place', server, '82a741646472657373a0a741646472657373a0'],
+    ['a field that comes again after its place', server, '82a741646472657373a0a741646472657373a0'],
     ['deep nesting of an unknown field', server, `81a15a${'91'.repeat(17)}c0`],
     ['an ext where a string must be', text, 'd40161'],
     ['more pairs than the schema allows', map(uint, 1), '82a16101a16201'],
     ['a string for a float', float64, 'a161'],
     ['a byte above 255 in an array', bytes, '91cd0100'],
-    ['bytes behind the value', uint, '0707'],
+    ['bytes after the value', uint, '0707'],
     ['nothing at all', uint, ''],
   ] as const)('refuses %s', (_, codec, digits) => {
     expect(() => decode<unknown>(codec, hex(digits))).toThrow('malformed msgpack');

@@ -30,7 +30,7 @@ export function encode<T>(codec: Codec<T>, value: T): Buffer {
 export function decode<T>(codec: Codec<T>, bytes: Uint8Array, start = 0): T {
   const reader = new Reader(bytes, start);
   const value = codec.read(reader);
-  if (!reader.atEnd) throw malformed('bytes behind the value');
+  if (!reader.atEnd) throw malformed('bytes after the value');
   return value;
 }
 

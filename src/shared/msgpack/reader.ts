@@ -128,7 +128,7 @@ export class Reader {
       }
     }
     const bytes = this.bytes();
-    if (!isUtf8(bytes)) throw malformed('a text that is not UTF-8');
+    if (!isUtf8(bytes)) throw malformed('a string that is not UTF-8');
     return bytes.toString('utf8');
   }
 
@@ -219,7 +219,7 @@ export class Reader {
   /** Consumes that many bytes and returns where they start. */
   #take(count: number): number {
     const at = this.#offset;
-    if (count > this.#bytes.length - at) throw malformed('a length behind the end');
+    if (count > this.#bytes.length - at) throw malformed('a length beyond the end');
     this.#offset = at + count;
     return at;
   }

@@ -12,7 +12,7 @@ describe('ValueScanner', () => {
     );
   });
 
-  it('begins anew behind each value', () => {
+  it('begins anew after each value', () => {
     const scanner = new ValueScanner(4, 3);
     const values = Buffer.from('92010293a1', 'hex');
     expect(scanner.scan(values)).toBe(3);

@@ -2,7 +2,7 @@ import { InvariantViolation } from '../invariant.ts';
 
 const limits = {
   initialBytes: 256,
-  /** Room for the short fields behind a long one, for which it would be copied again. */
+  /** Room for the short fields after a long one, for which it would be copied again. */
   spareBytes: 256,
   /** Up to this length, copying byte by byte is faster than a call into the runtime. */
   shortBytes: 48,

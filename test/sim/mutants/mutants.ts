@@ -225,7 +225,7 @@ export const mutants: readonly Mutant[] = [
     'highestIndex > index)': 'highestIndex > index + 1)',
   }),
   one('a torn frame is taken for damage', `${storage}/read-segments.ts`, {
-    'isTorn && (!isNewest || hasFrameBehind(segment, end))': 'isTorn',
+    'isTorn && (!isNewest || hasFrameAfter(segment, end))': 'isTorn',
   }),
   one('a frame counts without its head', `${storage}/read-segments.ts`, {
     'return lacksHead ? frames.slice(0, -1) : frames;': 'return frames;',

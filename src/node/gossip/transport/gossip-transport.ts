@@ -28,7 +28,7 @@ const limits = {
 export interface GossipTransportOptions {
   /** The keys of an encrypted pool. */
   readonly keyring: Keyring | undefined;
-  /** For exchanges that other members begin. */
+  /** The time limit for exchanges that other members begin. */
   readonly tcpTimeoutMs: number;
   readonly receiver: GossipReceiver;
   onEvent(event: GossipTransportEvent): void;

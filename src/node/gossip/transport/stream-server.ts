@@ -12,7 +12,7 @@ export const limits = {
   streamsMax: 128,
   /** Several nodes may share an IP address. */
   streamsPerAddressMax: 32,
-  /** For the incomplete messages of all streams together. */
+  /** The incomplete messages of all streams together may take this much. */
   bufferedBytesMax: 64 * 1024 * 1024,
 } as const;
 
@@ -27,7 +27,7 @@ export interface StreamReceiver {
 
 export interface StreamServerOptions {
   readonly keyring: Keyring | undefined;
-  /** For the whole exchange, from the connection to the last byte of the answer. */
+  /** The time limit for the whole exchange, from the connection to the last byte of the answer. */
   readonly timeoutMs: number;
   readonly receiver: StreamReceiver;
   onRefused(remote: string, reason: string): void;

@@ -127,7 +127,7 @@ describe('a blank node is blank no more', () => {
       false,
     ],
     [
-      'as a voter, when something is committed behind what was all of the log',
+      'as a voter, when something is committed after what was all of the log',
       [
         append([configuration(1, 'voter'), command(2)], 2),
         append([], 2, 2),

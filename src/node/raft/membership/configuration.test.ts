@@ -72,7 +72,7 @@ describe('the configuration codec', () => {
       '81a7536572766572739183a741646472657373a161a24944a16ea8537566667261676503',
     ],
     ['an empty id', '81a7536572766572739183a741646472657373a161a24944a0a8537566667261676500'],
-    ['bytes behind it', `${goBytes}00`],
+    ['bytes after it', `${goBytes}00`],
   ])('refuses %s', (_, digits) => {
     expect(() => decodeConfiguration(hex(digits))).toThrow('malformed');
   });

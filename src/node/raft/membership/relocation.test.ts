@@ -94,8 +94,11 @@ function take(node: Raft, message: RaftMessage, now = 5000): readonly RaftMessag
 function vote(changes: Partial<RequestVote>): RequestVote {
   const log = { lastLogIndex: 9, lastLogTerm: 1 };
   return {
-    ...{ ...envelope, ...log, term: 2 },
-    ...{ type: 'requestVote', leadershipTransfer: true },
+    ...envelope,
+    ...log,
+    term: 2,
+    type: 'requestVote',
+    leadershipTransfer: true,
     ...changes,
   };
 }
