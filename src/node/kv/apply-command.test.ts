@@ -56,19 +56,16 @@ describe('leases with many keys', () => {
     );
   });
 
-  it('leave nothing to expire when they end, whether their keys were swept or not', () => {
+  it('leave nothing to expire when they end', () => {
     const withTtl = sets(0, 2400, [1, 2]).map((set) => ({ ...set, ttlMs: 10 }));
-    const told = [0, 700, 5000].map((swept) => {
-      const store = new Store();
-      const apply = (timeMs: number, commands: Command[]) =>
-        store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, commands) });
-      apply(0, [grant, grant, ...withTtl, { type: 'revokeLease', leaseId: 1 }]);
-      store.sweep(swept);
-      const { changes } = apply(10, [{ type: 'expire', keysMax: 1000 }]);
-      return [store.keys, changes.flatMap(({ events }) => [...events].map(({ key }) => key))];
-    });
+    const store = new Store();
+    const apply = (timeMs: number, commands: Command[]) =>
+      store.apply({ index: store.appliedIndex + 1, data: encodeBatch(timeMs, commands) });
+    apply(0, [grant, grant, ...withTtl, { type: 'revokeLease', leaseId: 1 }]);
+    const { changes } = apply(10, [{ type: 'expire', keysMax: 1000 }]);
+    const told = [store.keys, changes.flatMap(({ events }) => [...events].map(({ key }) => key))];
     const expired = Array.from({ length: 1000 }, (_, at) => keyAt(2 * at + 1));
-    expect(told).toEqual(new Array(3).fill([200, expired]));
+    expect(told).toEqual([200, expired]);
   });
 });
 

@@ -53,32 +53,27 @@ export function rank(node: TreeNode, key: ByteString): number {
   return before;
 }
 
-/** From `start` to before `end`; without one of them, to that end of all keys. */
-export interface Bounds {
+/** A walk goes from `start` to before `end`; without one of them, to that end of all keys. */
+export interface Walk {
   readonly start?: ByteString | undefined;
   readonly end?: ByteString | undefined;
-}
-
-export interface Walk extends Bounds {
   readonly isReversed?: boolean;
-  /** Whether to leave out a subtree, whose keys lie within these bounds. */
-  skips(node: TreeNode, bounds: Bounds): boolean;
+  /** Whether to leave out a subtree. */
+  skips?(node: TreeNode): boolean;
 }
 
 /** The leaves that may have keys within the bounds of the walk. */
-export function* leavesOf(node: TreeNode, walk: Walk, bounds: Bounds = {}): Generator<TreeNode> {
-  if (walk.skips(node, bounds)) return;
+export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
+  if (walk.skips?.(node)) return;
   if (isLeaf(node)) {
     yield node;
     return;
   }
-  const { separators } = node;
   const first = walk.start === undefined ? 0 : placeOfChild(node, walk.start);
   const last = walk.end === undefined ? node.children.length - 1 : placeOfChild(node, walk.end);
   for (let step = 0; step <= last - first && step < node.children.length; step += 1) {
     const place = walk.isReversed ? last - step : first + step;
-    const [start, end] = [separators[place - 1] ?? bounds.start, separators[place] ?? bounds.end];
-    yield* leavesOf(childAt(node, place), walk, { start, end });
+    yield* leavesOf(childAt(node, place), walk);
   }
 }
 

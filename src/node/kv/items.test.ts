@@ -10,23 +10,12 @@ import { ItemsReader } from './snapshot-items.ts';
 
 /** Enough for a tree of three levels. */
 const places = 9000;
-/** Items have one of so many leases by chance, and never the next one. */
+/** Items have one of so many leases by chance. */
 const leases = 3;
-const leaseId = 5000;
 const place = fc.nat(places);
 const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
 const arbitraryStep = fc.record({
-  type: fc.constantFrom(
-    'set',
-    'set',
-    'setDown',
-    'thin',
-    'removeRange',
-    'removeRest',
-    'clone',
-    'hide',
-    'sweep',
-  ),
+  type: fc.constantFrom('set', 'set', 'setDown', 'thin', 'removeRange', 'removeRest', 'clone'),
   span,
 });
 type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
@@ -66,42 +55,14 @@ describe('items', () => {
     expect([left.size > 3, clone.size]).toEqual([true, 0]);
   });
 
-  it('pass the keys of ended leases that lie between each other', () => {
-    const random = seededRandom(3);
-    const all = loaded(random, () => true);
-    for (let at = 0; at < places; at += 2) {
-      all.model[at] = { ...itemOf(random), leaseId: at % 3000 === 0 ? 0 : leaseId + 1 };
-      all.items.put(keyAt(at), all.model[at] as Item, undefined);
-    }
-    for (const id of [leaseId, leaseId + 1]) hide(all, id);
-    expect(all.items.size).toBe(3);
-    expectContent(all, random);
-  });
-
-  it('look at no hidden item to find the few that have a lease', () => {
+  it('look at few others to find the few that have a lease', () => {
     const items = new Items();
-    const all: Modelled = { items, model: [] };
     for (let at = 0; at < places; at += 1) {
-      all.model[at] = { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : (at % 2) * leaseId };
-      items.put(keyAt(at), all.model[at] as Item, undefined);
+      items.put(keyAt(at), { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : 0 }, undefined);
     }
-    hide(all, leaseId);
     using read = vi.spyOn(Page.prototype, 'at');
     expect([...items.leased()]).toEqual([[keyAt(4000), 1]]);
     expect(read.mock.calls.length).toBeLessThan(200);
-  });
-
-  it('tell a key that has a lease anew from those of an ended lease with the same id', () => {
-    const random = seededRandom(2);
-    const all = loaded(random, () => true);
-    hide(all, leaseId);
-    for (const at of [1, 2, 4001]) {
-      all.model[at] = { ...itemOf(random), leaseId };
-      all.items.put(keyAt(at), all.model[at], all.items.lookUp(keyAt(at)));
-    }
-    expectContent(all, random);
-    hide(all, leaseId);
-    expectContent(all, random);
   });
 
   it('lose nothing to a range that ends before it begins', () => {
@@ -109,19 +70,6 @@ describe('items', () => {
     items.write(keyAt(1), pack(keyAt(1), itemOf(Math.random)));
     expect([items.removeRange(keyAt(2), keyAt(0)).size, items.size]).toEqual([0, 1]);
     expect(items.count(keyAt(2), keyAt(0))).toBe(0);
-  });
-
-  it.each([0.02, 0.5, 0.97, 1])('give up the keys of a lease that has a share of %d', (share) => {
-    const random = seededRandom(1);
-    const [from, to] = [700, places - 500];
-    const before = loaded(random, (at) => from <= at && at < to && random() < share);
-    const items = before.items.clone();
-    const after = { items, model: [...before.model] };
-    const removed = hide(after, leaseId);
-    for (const count of [0, 1000, places]) {
-      items.sweep(count);
-      for (const each of [after, removed, before]) expectContent(each, random);
-    }
   });
 
   it('of a restore have its revision wherever they are seen, and those before it none', () => {
@@ -142,28 +90,13 @@ describe('items', () => {
 });
 
 /** Half of the places, as a snapshot brings them. */
-function loaded(random: () => number, isLeased = (_at: number) => false): Modelled {
-  const model = Array.from({ length: places }, (_, at) =>
-    at % 2 ? { ...itemOf(random), ...(isLeased(at) && { leaseId }) } : undefined,
-  );
+function loaded(random: () => number): Modelled {
+  const model = Array.from({ length: places }, (_, at) => (at % 2 ? itemOf(random) : undefined));
   const [reader, record] = [new ItemsReader(), new KeyRecord()];
   for (const bytes of model.flatMap((item, at) => (item ? [bytesOf(pack(keyAt(at), item))] : []))) {
     expect(record.read(bytes, 0, bytes.length) && reader.add(record)).toBe(true);
   }
   return { items: reader.items, model };
-}
-
-/** Returns the items of the lease. */
-function hide({ items, model }: Modelled, id: number): Modelled {
-  const ofLease = model.map((item) => (item?.leaseId === id ? item : undefined));
-  const leased = new Items();
-  for (const [at, item] of ofLease.entries()) {
-    if (item === undefined) continue;
-    leased.put(keyAt(at), item, undefined);
-    model[at] = undefined;
-  }
-  items.hide(id, leased);
-  return { items: leased, model: ofLease };
 }
 
 /** Returns the items that the step has made. */
@@ -172,11 +105,6 @@ function take({ type, span }: Step, target: Modelled, random: () => number): Mod
   const [from, count] = span;
   const to = type === 'removeRest' ? Number.POSITIVE_INFINITY : from + count;
   if (type === 'clone') return { items: items.clone(), model: [...model] };
-  if (type === 'hide') return hide(target, 1 + (from % leases));
-  if (type === 'sweep') {
-    items.sweep(count);
-    return undefined;
-  }
   if (type === 'removeRange' || type === 'removeRest') {
     const removed = model.map((item, at) => (from <= at && at < to ? item : undefined));
     model.fill(undefined, from, to);
@@ -215,13 +143,10 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
     items.leased(),
     leased.filter(([, id]) => id),
   );
-  // Hidden keys count in the first expiry until a sweep has met them.
-  const swept = items.clone();
-  swept.sweepExpired(Number.MAX_SAFE_INTEGER);
   const firstMs = Math.min(
     ...entries.map(([, item]) => item.expiresAtMs || Number.POSITIVE_INFINITY),
   );
-  expect([items.size, items.bytes, swept.firstExpiryMs, swept.firstExpiring]).toEqual([
+  expect([items.size, items.bytes, items.firstExpiryMs, items.firstExpiring]).toEqual([
     entries.length,
     entries.reduce((sum, [key, { value }]) => sum + key.length + value.length, 0),
     firstMs,

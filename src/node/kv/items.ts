@@ -1,9 +1,7 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import { HiddenItems } from './hidden-items.ts';
 import {
   addBytes,
   append,
-  type Bounds,
   cut,
   firstExpiring,
   keyAfter,
@@ -14,6 +12,7 @@ import {
   type Walk,
   write,
 } from './item-tree.ts';
+import { contains } from './key-range.ts';
 import { itemAt, type LeafItems, placeFrom, placeOfItem, replaceItem } from './leaf-items.ts';
 import {
   expiryOf,
@@ -63,34 +62,27 @@ export class Items implements ItemsView {
   #root: TreeNode;
   /** The revision of the items that have none of their own, because a restore brought them; 0: there are none. */
   readonly #restoredRevision: number;
-  readonly #hidden: HiddenItems;
 
-  constructor(root?: TreeNode, restoredRevision = 0, hidden = new HiddenItems()) {
+  constructor(root?: TreeNode, restoredRevision = 0) {
     this.#root = root ?? emptyLeaf(this.#owner);
     this.#restoredRevision = restoredRevision;
-    this.#hidden = hidden;
   }
 
-  /** For the simulator, which reports the splits, joins and sweeps that a run has reached. */
+  /** For the simulator, which reports the splits and joins that a run has reached. */
   get root(): Readonly<TreeNode> {
     return this.#root;
   }
 
   get size(): number {
-    return this.#root.size - this.#hidden.size;
+    return this.#root.size;
   }
 
   /** Of all keys and values, without what it costs to hold them. */
   get bytes(): number {
-    return this.#root.bytes - this.#hidden.bytes;
+    return this.#root.bytes;
   }
 
-  /** How many keys have a lease. */
-  get leasedKeys(): number {
-    return this.#root.leased - this.#hidden.size;
-  }
-
-  /** When the first key expires by a time of its own; infinite when none does. It may be a hidden one. */
+  /** When the first key expires by a time of its own; infinite when none does. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;
   }
@@ -115,9 +107,9 @@ export class Items implements ItemsView {
   lookUp(key: ByteString): Stored | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
-    const found = place === -1 ? undefined : this.#visibleAt(leaf, place);
-    const packed = found && this.#complete(found);
-    return packed && { item: unpack(packed), packed, leaf, place };
+    if (place === -1) return undefined;
+    const packed = this.#complete(itemAt(leaf, place));
+    return { item: unpack(packed), packed, leaf, place };
   }
 
   /** Sets the item of a key that was looked up, and returns it packed. */
@@ -139,16 +131,15 @@ export class Items implements ItemsView {
 
   count(start: ByteString, end: ByteString | undefined): number {
     const before = end === undefined ? this.#root.size : rank(this.#root, end);
-    const inTree = Math.max(before - rank(this.#root, start), 0);
-    return inTree - this.#hidden.count(start, end);
+    return Math.max(before - rank(this.#root, start), 0);
   }
 
   *entries(start?: ByteString, end?: ByteString): Generator<ItemEntry, void, undefined> {
-    for (const leaf of leavesOf(this.#root, { start, end, skips: this.#isAllHidden })) {
+    for (const leaf of leavesOf(this.#root, { start, end })) {
       const to = end === undefined ? leaf.size : placeFrom(leaf, end);
       for (let place = start === undefined ? 0 : placeFrom(leaf, start); place < to; place += 1) {
-        const packed = this.#visibleAt(leaf, place);
-        if (packed !== undefined) yield [keyOf(packed), this.#itemOf(packed)];
+        const packed = itemAt(leaf, place);
+        yield [keyOf(packed), this.#itemOf(packed)];
       }
     }
   }
@@ -159,7 +150,7 @@ export class Items implements ItemsView {
 
   /** In byte order of the keys. */
   allPacked(): Generator<PackedItem, void, undefined> {
-    return this.#packedIn({ skips: this.#isAllHidden });
+    return this.#packedIn({});
   }
 
   /** Like `allPacked`, but removes them. A clone that is read this way does not keep the pages that it has passed. */
@@ -172,19 +163,17 @@ export class Items implements ItemsView {
 
   /** Against byte order, from the last key before `end` when given. */
   *packedReversed(end?: ByteString): Generator<PackedItem, void, undefined> {
-    for (const leaf of leavesOf(this.#root, { end, isReversed: true, skips: this.#isAllHidden })) {
+    for (const leaf of leavesOf(this.#root, { end, isReversed: true })) {
       const to = end === undefined ? leaf.size : placeFrom(leaf, end);
       for (let place = to - 1; place >= 0; place -= 1) {
-        const packed = this.#visibleAt(leaf, place);
-        if (packed !== undefined) yield this.#complete(packed);
+        yield this.#complete(itemAt(leaf, place));
       }
     }
   }
 
   /** The keys that have a lease, each with its id. */
   *leased(): Generator<readonly [ByteString, number], void, undefined> {
-    const skips: Walk['skips'] = ({ leased }, { start = firstKey, end }) =>
-      leased === 0 || leased === this.#hidden.count(start, end);
+    const skips: Walk['skips'] = ({ leased }) => leased === 0;
     for (const packed of this.#packedIn({ skips })) {
       const leaseId = leaseIdOf(packed);
       if (leaseId !== 0) yield [keyOf(packed), leaseId];
@@ -198,16 +187,13 @@ export class Items implements ItemsView {
     for (const packed of this.#packedIn({ start, end, skips })) {
       const expiresAtMs = expiryOf(packed);
       if (expiresAtMs === 0 || expiresAtMs > timeMs) continue;
-      const key = keyOf(packed);
-      if (key >= start && (end === undefined || key < end)) return true;
+      if (contains({ start, end }, keyOf(packed))) return true;
     }
     return false;
   }
 
   /** Sets the item of a key, or removes the key. */
   write(key: ByteString, packed: PackedItem | undefined): void {
-    const replaced = this.#hidden.isEmpty ? undefined : this.#inTree(key);
-    if (replaced !== undefined) this.#hidden.forget(replaced);
     this.#root = write(owned(this.#root, this.#owner), key, packed);
   }
 
@@ -222,33 +208,7 @@ export class Items implements ItemsView {
     const root = owned(this.#root, this.#owner);
     const removed = lowestRoot(cut(root, start, end));
     this.#root = lowestRoot(root);
-    return new Items(removed, this.#restoredRevision, this.#hidden.removeRange(start, end));
-  }
-
-  /**
-   * Removes all items of a lease in O(1), wherever their keys lie. `items` must be these, as they are in the tree.
-   * They take memory until a sweep has met them.
-   */
-  hide(leaseId: number, items: Items): void {
-    this.#hidden.add(leaseId, items);
-  }
-
-  /** Takes up to so many hidden items out of the tree. Nothing that can be read changes. */
-  sweep(count: number): void {
-    for (let left = count; left > 0; left -= 1) {
-      const key = this.#hidden.someKey;
-      if (key === undefined) return;
-      this.write(key, undefined);
-    }
-  }
-
-  /** Afterwards the first key that expires is not a hidden one, if its time has come by then. */
-  sweepExpired(timeMs: number): void {
-    while (!this.#hidden.isEmpty && this.firstExpiryMs <= timeMs) {
-      const key = this.firstExpiring;
-      if (key === undefined || this.#find(key) !== undefined) return;
-      this.write(key, undefined);
-    }
+    return new Items(removed, this.#restoredRevision);
   }
 
   /** The items as they are. A change of either leaves the other as it is. O(1). */
@@ -259,37 +219,22 @@ export class Items implements ItemsView {
   /** A clone in which the items of revision 0 have this one. There may be millions, so they stay as they are. */
   restoredAt(revision: number): Items {
     this.#owner = Symbol();
-    return new Items(this.#root, revision, this.#hidden.clone());
+    return new Items(this.#root, revision);
   }
 
   *#packedIn(walk: Walk): Generator<PackedItem, void, undefined> {
     for (const leaf of leavesOf(this.#root, walk)) {
       for (let place = 0; place < leaf.size; place += 1) {
-        const packed = this.#visibleAt(leaf, place);
-        if (packed !== undefined) yield this.#complete(packed);
+        yield this.#complete(itemAt(leaf, place));
       }
     }
   }
 
   #find(key: ByteString): PackedItem | undefined {
-    const packed = this.#inTree(key);
-    return packed && this.#hidden.has(packed) ? undefined : packed;
-  }
-
-  #inTree(key: ByteString): PackedItem | undefined {
     const leaf = leafFor(this.#root, key);
     const place = placeOfItem(leaf, key);
     return place === -1 ? undefined : itemAt(leaf, place);
   }
-
-  #visibleAt(leaf: TreeNode, place: number): PackedItem | undefined {
-    const packed = itemAt(leaf, place);
-    return this.#hidden.has(packed) ? undefined : packed;
-  }
-
-  /** A reader passes such a subtree in one step, or else it could take very many between two keys. */
-  readonly #isAllHidden = (node: TreeNode, { start = firstKey, end }: Bounds): boolean =>
-    node.leased === node.size && this.#hidden.count(start, end) === node.size;
 
   #itemOf(packed: PackedItem): Item {
     const item = unpack(packed);

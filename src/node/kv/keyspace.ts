@@ -4,13 +4,9 @@ import { conditionHolds } from './condition.ts';
 import { type EventPart, Events, mergeEvents } from './events.ts';
 import type { RevisionChange } from './history.ts';
 import { type Item, Items, type Stored } from './items.ts';
+import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
 import type { StateView, StoreState } from './store-state.ts';
-
-const limits = {
-  /** The keys with a lease of a deleted range. Every lease has to look at a range with more. */
-  detachedAtOnceMax: 256,
-} as const;
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
@@ -36,9 +32,7 @@ export class Keyspace {
     this.#revision = state.revision;
     this.#timeMs = state.timeMs;
     this.#leaseClockMs = state.leaseClockMs;
-    for (const [key, leaseId] of this.#items.leased()) {
-      this.leases.attach(leaseId, copyOf(key), this.#items);
-    }
+    for (const [key, leaseId] of this.#items.leased()) this.leases.attach(leaseId, copyOf(key));
   }
 
   get size(): number {
@@ -50,7 +44,7 @@ export class Keyspace {
     return this.#items.bytes;
   }
 
-  /** Of the last change. */
+  /** The revision of the last change, committed or not. */
   get revision(): number {
     return this.#events !== undefined ? this.#revision + 1 : this.#revision;
   }
@@ -65,12 +59,8 @@ export class Keyspace {
     return this.#leaseClockMs;
   }
 
-  /**
-   * When the first key expires by a time of its own; infinite when none does. A time that has come is exact. One to
-   * come may be that of a key whose lease has ended, until it is swept.
-   */
+  /** When the first key expires by a time of its own; infinite when none does. */
   get firstExpiryMs(): number {
-    this.#items.sweepExpired(this.#timeMs);
     return this.#items.firstExpiryMs;
   }
 
@@ -156,11 +146,6 @@ export class Keyspace {
     }
   }
 
-  /** Frees the memory of up to so many keys whose lease has ended. */
-  sweep(count: number): void {
-    this.#items.sweep(count);
-  }
-
   /** Deletes the key that expires first by a time of its own. */
   expireFirst(): void {
     const key = this.#items.firstExpiring;
@@ -170,25 +155,19 @@ export class Keyspace {
 
   /** Deletes a lease with its keys, in byte order, so that the events have one order on all nodes. */
   endLease(lease: Lease): number {
-    const { size } = lease.keys;
-    if (size > 0) this.#addRemoval(this.#takeKeysOf(lease), true);
+    const { size, span } = lease.keys;
+    if (span !== undefined) this.#addRemoval(this.#takeKeysOf(lease, span), true);
     this.leases.delete(lease);
     return size;
   }
 
-  #takeKeysOf({ id, keys }: Lease): Items {
-    const { first: start, last, size, items } = keys;
-    if (start && size > 1) {
-      const end = `${last}\0` as ByteString;
-      // The keys of a large lease mostly have a prefix of their own.
-      if (this.#items.count(start, end) === size) return this.#items.removeRange(start, end);
-    }
-    if (items !== undefined) {
-      this.#items.hide(id, items);
-      return items;
-    }
+  /** The keys of a large lease mostly have a prefix of their own, and are then cut out in O(log n). */
+  #takeKeysOf({ keys }: Lease, { start, end }: KeyRange): Items {
+    const { size } = keys;
+    if (size > 1 && this.#items.count(start, end) === size)
+      return this.#items.removeRange(start, end);
     const removed = new Items();
-    for (const key of [...keys].sort()) {
+    for (const key of keys) {
       removed.write(key, this.#items.packed(key));
       this.#items.write(key, undefined);
     }
@@ -240,8 +219,7 @@ export class Keyspace {
 
   #deleteRange({ start, end, returnPrevious }: LoggedOf<'deleteRange'>): WriteOutcome {
     const removed = this.#items.removeRange(start, end);
-    if (removed.leasedKeys > limits.detachedAtOnceMax) this.leases.detachRange(start, end);
-    else for (const [key, leaseId] of removed.leased()) this.leases.detach(leaseId, key);
+    for (const [key, leaseId] of removed.leased()) this.leases.detach(leaseId, key);
     const previous = returnPrevious && { previous: removed.clone().entries() };
     if (removed.size > 0) this.#addRemoval(removed, false);
     return { type: 'deleteRange', revision: this.revision, deleted: removed.size, ...previous };
@@ -284,11 +262,7 @@ export class Keyspace {
     const packed = this.#items.put(key, item, stored);
     const leaseBefore = previous?.leaseId ?? 0;
     if (leaseBefore !== 0 && leaseBefore !== leaseId) this.leases.detach(leaseBefore, key);
-    if (leaseId !== 0) {
-      this.leases.attach(leaseId, key, this.#items);
-      // So leases cannot get keys faster than those of ended ones are freed.
-      this.#items.sweep(1);
-    }
+    if (leaseId !== 0 && leaseId !== leaseBefore) this.leases.attach(leaseId, key);
     this.#addEvent({ item: packed, previous: stored?.packed, expired: false });
   }
 

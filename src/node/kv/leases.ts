@@ -1,7 +1,6 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import type { Items } from './items.ts';
-import { KeysOfLease, type ReadonlyKeysOfLease } from './keys-of-lease.ts';
-import { numberOrder, type OrderedMap, orderedMap, TimeOrder } from './ordered-map.ts';
+import { type KeyRange, rangeOfKey } from './key-range.ts';
+import { byteOrder, numberOrder, type OrderedMap, orderedMap, TimeOrder } from './ordered-map.ts';
 
 /** Keys that expire together unless somebody keeps them alive. */
 export interface Lease {
@@ -14,7 +13,7 @@ export interface Lease {
   /** By the lease clock (keyspace.ts). */
   readonly expiresAtMs: number;
   /** Not a copy: later writes show in it. */
-  readonly keys: ReadonlyKeysOfLease;
+  readonly keys: Omit<KeysOfLease, 'add' | 'delete'>;
 }
 
 /** How a command or an item names a lease. The alias counts where it has both. */
@@ -45,28 +44,40 @@ export function noLeases(): LeaseTerms {
 /** What a lease takes beside its owner's name and its keys, measured. */
 const leaseBytes = 200;
 
-/** Keys that were deleted together, and that leases may still list. */
-interface DeletedRange {
-  readonly start: ByteString;
-  readonly end: ByteString | undefined;
-  next?: DeletedRange;
-}
+/** The keys of a lease, in byte order. Their items are only in the store. */
+class KeysOfLease implements Iterable<ByteString> {
+  readonly #keys: OrderedMap<ByteString, undefined> = orderedMap(byteOrder);
 
-interface Attached {
-  readonly keys: KeysOfLease;
-  /** The last range whose keys are gone from them. */
-  seen: Pick<DeletedRange, 'next'>;
+  get size(): number {
+    return this.#keys.size;
+  }
+
+  /** The smallest range that has all of them; undefined when there is none. */
+  get span(): KeyRange | undefined {
+    const [start, last] = [this.#keys.minKey(), this.#keys.maxKey()];
+    return start && last && { start, end: rangeOfKey(last).end };
+  }
+
+  /** The keys as they are, unaffected by later changes. */
+  [Symbol.iterator](): Iterator<ByteString> {
+    return this.#keys.clone().keys();
+  }
+
+  add(key: ByteString): void {
+    this.#keys.set(key, undefined);
+  }
+
+  delete(key: ByteString): void {
+    this.#keys.delete(key);
+  }
 }
 
 /** The leases that were granted and have neither expired nor been revoked. */
 export class Leases {
   readonly #terms: LeaseTerms;
-  readonly #keys = new Map<number, Attached>();
-  /** Those of them that hold items, too. */
-  readonly #large = new Set<number>();
+  readonly #keys = new Map<number, KeysOfLease>();
   readonly #expiries = new TimeOrder<number>();
   readonly #idOfAlias = new Map<string, number>();
-  #lastDeleted: Attached['seen'] = {};
   #lastId: number;
   #bytes = 0;
 
@@ -76,7 +87,7 @@ export class Leases {
     for (const term of terms.values()) this.#index(term);
   }
 
-  /** The last one that the store chose. */
+  /** The last id that the store chose. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -104,13 +115,13 @@ export class Leases {
   /** By id or alias. */
   get(name: number | string): Lease | undefined {
     const term = this.term(name);
-    return term && { ...term, keys: this.#keysOf(term.id) ?? noKeys };
+    return term && { ...term, keys: this.#keys.get(term.id) ?? noKeys };
   }
 
   /** By id, as they are when the first one is taken. */
   *all(): Generator<Lease, void, undefined> {
     for (const term of this.view().values()) {
-      yield { ...term, keys: this.#keysOf(term.id) ?? noKeys };
+      yield { ...term, keys: this.#keys.get(term.id) ?? noKeys };
     }
   }
 
@@ -143,52 +154,21 @@ export class Leases {
   delete({ id, alias, expiresAtMs, owner }: Lease): void {
     if (alias !== undefined) this.#idOfAlias.delete(alias);
     this.#terms.delete(id);
-    this.#forgetKeys(id);
+    this.#keys.delete(id);
     this.#expiries.delete(expiresAtMs, id);
     this.#bytes -= leaseBytes + owner.length;
   }
 
-  /** To be called whenever the item of a key with this lease has changed in `items`. */
-  attach(id: number, key: ByteString, items: Items): void {
-    let keys = this.#keysOf(id);
-    if (keys === undefined) {
-      keys = new KeysOfLease();
-      this.#keys.set(id, { keys, seen: this.#lastDeleted });
-    }
-    keys.add(key, items);
-    if (keys.isLarge) this.#large.add(id);
+  attach(id: number, key: ByteString): void {
+    const keys = this.#keys.get(id) ?? new KeysOfLease();
+    this.#keys.set(id, keys);
+    keys.add(key);
   }
 
   detach(id: number, key: ByteString): void {
-    const keys = this.#keysOf(id);
+    const keys = this.#keys.get(id);
     keys?.delete(key);
-    if (keys?.size === 0) this.#forgetKeys(id);
-  }
-
-  /** Detaches all keys of a range at once. A small lease drops its own when it is next used. */
-  detachRange(start: ByteString, end: ByteString | undefined): void {
-    const range: DeletedRange = { start, end };
-    this.#lastDeleted.next = range;
-    this.#lastDeleted = range;
-    // These would keep the deleted values in memory.
-    for (const id of this.#large) this.#keysOf(id);
-  }
-
-  /** Undefined when the lease has none. */
-  #keysOf(id: number): KeysOfLease | undefined {
-    const attached = this.#keys.get(id);
-    if (attached === undefined) return undefined;
-    const { keys, seen } = attached;
-    for (let range = seen.next; range; range = range.next) keys.deleteRange(range.start, range.end);
-    attached.seen = this.#lastDeleted;
-    if (keys.size > 0) return keys;
-    this.#forgetKeys(id);
-    return undefined;
-  }
-
-  #forgetKeys(id: number): void {
-    this.#keys.delete(id);
-    this.#large.delete(id);
+    if (keys?.size === 0) this.#keys.delete(id);
   }
 
   #index({ id, alias, expiresAtMs, owner }: LeaseTerm): void {
@@ -198,4 +178,4 @@ export class Leases {
   }
 }
 
-const noKeys: ReadonlyKeysOfLease = new KeysOfLease();
+const noKeys = new KeysOfLease();

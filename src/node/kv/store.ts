@@ -183,11 +183,6 @@ export class Store {
     return { outcomes, changes: this.#changes, restored: this.#restored };
   }
 
-  /** Frees the memory of up to so many keys whose lease has ended. Nothing that can be read changes. */
-  sweep(count: number): void {
-    this.#keys.sweep(count);
-  }
-
   /** Applies the next entry of the log, which has a cluster identity. */
   applyCluster(entry: { readonly index: number; readonly data: Uint8Array }): void {
     this.advanceTo(entry.index);

@@ -29,8 +29,6 @@ const limits = {
   commitDelayMs: 3,
   /** A read round that takes this long, or at most twice as long, is sent to all voters. */
   hedgeDelayMs: 2,
-  /** Keys of ended leases whose memory is freed in one tick, which takes a millisecond or two. */
-  sweptPerTick: 64,
 } as const;
 
 export interface ReplicaOptions {
@@ -276,7 +274,6 @@ export class Replica {
       if (!this.#raft.isLeader) this.#leaveProposals(now);
       if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.store.timeMs, now });
       this.#expire();
-      this.store.sweep(limits.sweptPerTick);
       this.#pump();
     });
   }

@@ -12,7 +12,7 @@ import { reportOf, reportOn, tagOf } from './contents-report.ts';
 
 const report = (state: StateView) => reportOn(state, new Pacer(), new AbortController().signal);
 
-it('is the same on a node that sweeps and starts from snapshots, whatever was applied', async () => {
+it('is the same on a node that starts from snapshots, whatever was applied', async () => {
   await fc.assert(
     fc.asyncProperty(arbitraryTimedBatches, fc.boolean(), async (batches, isRaised) => {
       const fresh = () => (isRaised ? raiseVersion(new Store()) : new Store());
@@ -22,7 +22,6 @@ it('is the same on a node that sweeps and starts from snapshots, whatever was ap
         const entry = { index: steady.appliedIndex + 1, data: encodeBatch(timeMs, commands) };
         steady.apply(entry);
         restarted.apply(entry);
-        restarted.sweep(2);
         restarted = restartOf(restarted);
         expect(await report(restarted.state())).toEqual(await report(steady.state()));
       }

@@ -12,7 +12,6 @@ interface Shape {
   /** Those right above the leaves. */
   readonly branches: readonly Span[];
   readonly keys: number;
-  readonly hidden: number;
 }
 
 /** Tells from two looks at the same store what has happened to its tree in between. */
@@ -32,8 +31,6 @@ export class TreeMarks {
     const marks = this.#marks;
     if (now.leaves.length > before.leaves.length) marks.hit('leafSplit');
     if (now.branches.length > Math.max(before.branches.length, 1)) marks.hit('branchSplit');
-    if (now.hidden > before.hidden) marks.hit('keysHidden');
-    if (now.hidden < before.hidden && now.keys === before.keys) marks.hit('hiddenKeysSwept');
     if (now.keys >= before.keys) return;
     if (haveJoined(before.leaves, now.leaves)) marks.hit('leavesJoined');
     if (haveJoined(before.branches, now.branches)) marks.hit('branchesJoined');
@@ -54,7 +51,6 @@ function shapeOf(store: Store): Shape {
     leaves: nodes.filter(isLeaf).map(spanOf),
     branches: nodes.filter((node) => !isLeaf(node) && isLeaf(childAt(node, 0))).map(spanOf),
     keys: size,
-    hidden: root.size - size,
   };
 }
 

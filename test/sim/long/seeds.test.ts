@@ -13,8 +13,6 @@ const expectedMarks: MarkName[] = [
   'branchSplit',
   'leavesJoined',
   'branchesJoined',
-  'keysHidden',
-  'hiddenKeysSwept',
   'largeMessageDropped',
   'trialSparedLeader',
   'trialReplacedLeader',

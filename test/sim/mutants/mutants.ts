@@ -327,11 +327,8 @@ export const mutants: readonly Mutant[] = [
     '[...left.separators, separator, ...right.separators]':
       '[...left.separators, left.separators.at(-1) ?? separator, ...right.separators]',
   }),
-  one('a key of a large lease stays hidden when it is written again', `${kv}/hidden-items.ts`, {
-    'items?.write(keyOf(packed), undefined);': '',
-  }),
-  one('a view shares the hidden keys with the store', `${kv}/items.ts`, {
-    'revision, this.#hidden.clone());': 'revision, this.#hidden);',
+  one('a lease takes the keys between its own with it', `${kv}/keyspace.ts`, {
+    'this.#items.count(start, end) === size': 'this.#items.count(start, end) >= size',
   }),
   one('keys end half a second early', `${kv}/apply-command.ts`, {
     'if (Math.min(keyMs, leaseMs) > 0) return undefined;':

@@ -1,7 +1,6 @@
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, SetWrite } from '../../kv/command.ts';
-import { rangeOfKey } from '../../kv/key-range.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';
@@ -83,9 +82,8 @@ export class LeaseRights {
 }
 
 /** Whether one rule allows every possible key from the first to the last. */
-function mayWriteSpan(policy: Policy, user: string, { first, last }: Lease['keys']): boolean {
-  if (first === undefined || last === undefined) return true;
-  return policy.mayRange(user, 'produce', { start: first, end: rangeOfKey(last).end });
+function mayWriteSpan(policy: Policy, user: string, { span }: Lease['keys']): boolean {
+  return span === undefined || policy.mayRange(user, 'produce', span);
 }
 
 function mayWriteFew(policy: Policy, user: string, keys: Lease['keys']): boolean {

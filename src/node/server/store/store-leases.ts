@@ -3,7 +3,6 @@ import { type ByteString, byteStringOfText } from '../../../shared/byte-string.t
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import type { CommandOutcome } from '../../kv/command.ts';
 import type { Lease, LeaseName } from '../../kv/leases.ts';
-import { byteOrder } from '../../kv/ordered-map.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import { type Ending, recordUses } from './key-audit.ts';
@@ -98,14 +97,13 @@ export class StoreLeases {
   }
 
   /** The keys of the lease that the caller may read, in byte order. */
-  async keysOf(
+  keysOf(
     { user }: Caller,
     { keys }: Lease,
     limit = Number.POSITIVE_INFINITY,
   ): Promise<ByteString[]> {
     const { node, rights } = this.#parts;
-    const readable = await node.pacer.run(first(keys, (key) => rights.maySeeKey(user, key), limit));
-    return readable.sort(byteOrder);
+    return node.pacer.run(first(keys, (key) => rights.maySeeKey(user, key), limit));
   }
 
   remainingMs({ expiresAtMs }: Lease): number {
