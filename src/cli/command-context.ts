@@ -1,5 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
-import type { Argument, Command, Option, OptionValueSource } from 'commander';
+import type { Argument, Option, OptionValueSource } from 'commander';
 import type { ZodType } from 'zod';
 import type { AddressOptions } from '../client/contexts/resolve-connection.ts';
 import type { Line } from '../terminal/styled-text.ts';
@@ -88,17 +88,10 @@ export interface CommandEntry {
   readonly readOnly?: true | readonly string[];
   /** The command needs the terminal or the process for itself, so that it cannot run inside of a shell. */
   readonly ownsTerminal?: true;
-  readonly load: () => Promise<CommandModule>;
+  readonly load: () => Promise<{ readonly command: Declaration | GroupDeclaration }>;
 }
 
-/** What the file of a command exports. */
-interface CommandModule {
-  readonly command?: Declaration | GroupDeclaration;
-  readonly register?: (program: Command, context: CommandContext) => void;
-  readonly schemas?: SchemasOf;
-}
-
-/** A command or a subcommand. program.ts hands it to commander. */
+/** A command or a subcommand. declare.ts hands it to commander. */
 export interface Declaration {
   readonly sentence: string;
   readonly examples: readonly string[];
@@ -131,15 +124,6 @@ export interface GroupDeclaration {
   readonly examples: readonly string[];
   readonly subcommands: Readonly<Record<string, Declaration | GroupDeclaration>>;
 }
-
-/**
- * Describes what the command and its subcommands print under `-o json`. It receives zod and the shared parts, because
- * loading them takes time that only `mokv schema` and the tests need.
- */
-export type SchemasOf = (parts: SchemaParts) => OutputSchemas;
-
-/** The schemas by the path of the command, such as `member list`. */
-export type OutputSchemas = Readonly<Record<string, OutputSchema>>;
 
 /** What a command prints for programs. Later versions may add fields, but neither change nor remove any. */
 export interface OutputSchema {

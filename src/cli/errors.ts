@@ -1,4 +1,23 @@
 import { type ErrorCode, MokvError, messageOf } from '../shared/errors.ts';
+
+/** The codes of a call that found nobody to answer it. A later one may. */
+export const unreachableCodes: readonly ErrorCode[] = [
+  'UNAVAILABLE',
+  'NO_LEADER',
+  'DEADLINE_EXCEEDED',
+];
+
+/** Resolves with the error of mokv in place of the result. Bugs still reject, and so do other codes than those given. */
+export function orFailure<Result>(
+  work: Promise<Result>,
+  codes?: readonly ErrorCode[],
+): Promise<Result | MokvError> {
+  return work.catch((error: unknown) => {
+    if (error instanceof MokvError && (codes?.includes(error.code) ?? true)) return error;
+    throw error;
+  });
+}
+
 /** Whether a caught value is an error of mokv with this code. */
 export function hasCode(error: unknown, code: ErrorCode): error is MokvError {
   return error instanceof MokvError && error.code === code;

@@ -42,9 +42,8 @@ export async function loadProgram(
 ): Promise<Command> {
   const program = createProgram(context);
   for (const { name, load } of entries) {
-    const { command, register } = await load();
-    register?.(program, context);
-    if (command) declare(program.command(name), command, context);
+    const { command } = await load();
+    declare(program.command(name), command, context);
   }
   refuseRepeatedFlags(program);
   return program;

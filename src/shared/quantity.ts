@@ -109,3 +109,8 @@ export function millisecondsOf(text: string): number {
   const { count, unit } = /^(?<count>\d+(\.\d+)?)(?<unit>ms|s|m|h|d)$/.exec(text)?.groups ?? {};
   return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);
 }
+
+/** The day in UTC, for example "2026-01-31". */
+export function formatDate(time: number | Date): string {
+  return new Date(time).toISOString().slice(0, 10);
+}

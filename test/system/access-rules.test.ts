@@ -110,7 +110,7 @@ describe('a write that is denied', () => {
     for (const user of ['nobody', 'some']) {
       const { code, stdout, stderr } = await run(line, { user, stdin });
       expect({ user, code }).toEqual({ user, code: 5 });
-      expect(stdout + stderr).not.toMatch(/may have been applied|stay behind/);
+      expect(stdout + stderr).not.toMatch(/may have been applied|were not deleted/);
     }
     expect(await run('count b/')).toMatchObject({ stdout: '0\n' });
   });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { schemas } from '../../src/cli/cluster/top.ts';
+import { dashboardSchema } from '../../src/cli/cluster/top-schema.ts';
 import { schemaParts } from '../../src/cli/output/schema-parts.ts';
 import { until } from '../support/poll.ts';
 import type { NodeProcess } from '../support/processes/mokv-process.ts';
@@ -90,7 +90,7 @@ it('programs get a document that its schema describes, one for each line of a ba
     .map((line) => JSON.parse(line));
   expect(documents.length).toBe(2);
   for (const document of documents) {
-    expect(schemas(schemaParts).top?.json.parse(document)).toEqual(document);
+    expect(dashboardSchema(schemaParts).parse(document)).toEqual(document);
     expect(document).toMatchObject({ connection: 'live', cluster: { quorum: { healthy: 3 } } });
   }
 });

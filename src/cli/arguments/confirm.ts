@@ -1,16 +1,10 @@
 import { createInterface } from 'node:readline';
-import type { Command } from 'commander';
 import {
   type AddressOptions,
   resolveConnection,
 } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
-import {
-  type CommandContext,
-  type LocalRun,
-  type OutputOptions,
-  withOptions,
-} from '../command-context.ts';
+import type { CommandContext, LocalRun } from '../command-context.ts';
 import { colorLevel, paintFor } from '../output/color.ts';
 import { flag } from './flags.ts';
 
@@ -25,14 +19,8 @@ export const confirmFlags = [
   flag('--no-input', 'fail where a question would be asked'),
 ];
 
-// old way {
-export function addConfirmOptions(command: Command): void {
-  for (const one of confirmFlags) command.addOption(one);
-}
-// } old way
-
 /** Throws USAGE if the command would have to ask and nobody could answer. Call it before anything else. */
-function requireAnswerOfRun({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {
+export function requireAnswer({ stdin, options }: LocalRun<ConfirmOptions>, what: string): void {
   const { yes, input } = options;
   if (yes || (stdin.isTTY && input)) return;
   const why = input ? 'stdin is no terminal' : '--no-input is given';
@@ -45,7 +33,7 @@ function requireAnswerOfRun({ stdin, options }: LocalRun<ConfirmOptions>, what: 
  * Asks on stderr, unless `-y` is given. The answer must be y or yes or, on a production cluster, the name of its
  * context. Rejects with DECLINED after any other answer and at the end of the input.
  */
-async function confirmOfRun(
+export async function confirm(
   run: LocalRun<ConfirmOptions & AddressOptions>,
   question: string,
 ): Promise<void> {
@@ -82,38 +70,3 @@ async function ask(context: CommandContext, prompt: string): Promise<string> {
     lines.close();
   }
 }
-
-// old way {
-export function requireAnswer(run: LocalRun<ConfirmOptions>, what: string): void;
-export function requireAnswer(context: CommandContext, options: ConfirmOptions, what: string): void;
-export function requireAnswer(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    requireAnswerOfRun,
-    undefined,
-    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
-  );
-}
-// } old way
-
-// old way {
-export function confirm(
-  run: LocalRun<ConfirmOptions & AddressOptions>,
-  question: string,
-): Promise<void>;
-export function confirm(
-  context: CommandContext,
-  options: ConfirmOptions & OutputOptions & AddressOptions,
-  question: string,
-): Promise<void>;
-export function confirm(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    confirmOfRun,
-    undefined,
-    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
-  );
-}
-// } old way

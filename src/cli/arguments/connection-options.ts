@@ -13,31 +13,9 @@ import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { formatRtt } from '../../shared/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import {
-  type CommandContext,
-  type ConnectionOptions,
-  type Declaration,
-  type LocalRun,
-  type OutputOptions,
-  type Run,
-  withOptions,
-} from '../command-context.ts';
+import type { Declaration, Run } from '../command-context.ts';
 import { reworded } from '../errors.ts';
 import { durationOption } from './flags.ts';
-
-// old way {
-export type { ConnectionOptions };
-export interface ClientCommandOptions extends ConnectionOptions, OutputOptions {}
-
-export function addConnectionOptions(command: Command, timeout = '5s'): Command {
-  addConnectionFlags(command, { timeout });
-  return command;
-}
-
-export function addTransferOptions(command: Command): void {
-  addConnectionFlags(command, { connection: 'transfer' });
-}
-// } old way
 
 /** Adds the flags of ConnectionOptions. */
 export function addConnectionFlags(
@@ -76,7 +54,7 @@ flags: 'mokv help environment'.`;
  * Runs `use` with a client of the cluster that the options name. It closes the client afterwards, unless the client
  * comes from the pool of a shell.
  */
-function withClientOfRun<Result>(
+export function withClient<Result>(
   run: Run,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
@@ -85,7 +63,7 @@ function withClientOfRun<Result>(
 }
 
 /** Like withClient, but --timeout only limits the time without progress. A large transfer may take longer. */
-function withTransferClientOfRun<Result>(
+export function withTransferClient<Result>(
   run: Run,
   use: (client: KvClient, call: CallOptions) => Promise<Result>,
 ): Promise<Result> {
@@ -165,45 +143,3 @@ function traceLine({ server, ms, failure }: AttemptTrace): string {
   const answer = failure === undefined ? 'OK' : `${failure.code} ${failure.message}`;
   return `${escapeLine(`${server}: ${answer}`)} (${formatRtt(ms)})\n`;
 }
-
-// old way {
-export function withClient<Result>(
-  run: LocalRun<ConnectionOptions>,
-  use: (client: KvClient, call: CallLimits) => Promise<Result>,
-): Promise<Result>;
-export function withClient<Result>(
-  context: CommandContext,
-  options: ConnectionOptions,
-  use: (client: KvClient, call: CallLimits) => Promise<Result>,
-): Promise<Result>;
-export function withClient(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    withClientOfRun,
-    undefined,
-    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
-  );
-}
-// } old way
-
-// old way {
-export function withTransferClient<Result>(
-  run: LocalRun<ConnectionOptions>,
-  use: (client: KvClient, call: CallOptions) => Promise<Result>,
-): Promise<Result>;
-export function withTransferClient<Result>(
-  context: CommandContext,
-  options: ConnectionOptions,
-  use: (client: KvClient, call: CallOptions) => Promise<Result>,
-): Promise<Result>;
-export function withTransferClient(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    withTransferClientOfRun,
-    undefined,
-    isOld ? [withOptions(context, first as object), ...rest.slice(1)] : [context, ...rest],
-  );
-}
-// } old way

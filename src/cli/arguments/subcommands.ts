@@ -1,21 +1,7 @@
 import type { Command } from 'commander';
 import { closest, distance } from 'fastest-levenshtein';
 import { quoted } from '../../shared/quoted.ts';
-import type { CommandContext } from '../command-context.ts';
-import { shownCommands } from '../command-context.ts';
-import { addHelp, type HelpTopic } from '../help/command-help.ts';
-
-/** Creates a command that only has subcommands. Call refuseUnknownSubcommand after adding them. */
-export function createGroup(program: Command, name: string, topic: HelpTopic): Command {
-  const group = program.command(name).helpCommand(false).optionsGroup('Command:');
-  return addHelp(group, topic);
-}
-
-/** Adds a subcommand. The help of the group lists it with the sentence of its own help. */
-export function addSubcommand(group: Command, name: string, topic: HelpTopic): Command {
-  const command = group.command(name).optionsGroup('Command:');
-  return addHelp(command, topic).summary(topic.sentence);
-}
+import { type CommandContext, shownCommands } from '../command-context.ts';
 
 /** Makes a missing or unknown subcommand an error that names the existing ones. */
 export function refuseUnknownSubcommand(group: Command): void {

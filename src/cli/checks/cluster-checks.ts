@@ -24,7 +24,7 @@ import {
 import { agreementOnRules, refusedRules } from '../../client/administration/trust-findings.ts';
 import { endsSoon } from '../../shared/certificate-validity.ts';
 import { count, entriesText, formatContact } from '../../shared/quantity.ts';
-import { backupCheck } from './backup-check.ts';
+import { backupCheck } from '../cluster/backup-check.ts';
 
 /** From best to worst; the index is the exit code of a Nagios plugin. */
 export const checkStates = ['ok', 'warning', 'critical'] as const;
@@ -44,19 +44,7 @@ export interface Thresholds {
 }
 
 /** The result of one check. */
-export interface Check {
-  readonly name:
-    | 'leader'
-    | 'quorum'
-    | 'voters'
-    | 'lag'
-    | 'contact'
-    | 'certificate'
-    | 'ready'
-    | 'access'
-    | 'audit'
-    | 'alarms'
-    | 'backup';
+interface Verdict {
   readonly state: CheckState;
   /** One line for people. */
   readonly text: string;
@@ -64,22 +52,39 @@ export interface Check {
   readonly value: number;
 }
 
+export interface Check extends Verdict {
+  readonly name: string;
+}
+
+/** What the checks examine. The members are those of the Raft configuration. */
+interface Facts extends ClusterView, Thresholds {
+  readonly members: readonly MemberRecord[];
+}
+
+/** The checks by name, in the order in which they are printed. One that does not apply returns undefined. */
+const checksByName = {
+  leader: leaderCheck,
+  quorum: quorumCheck,
+  voters: votersCheck,
+  lag: lagCheck,
+  contact: contactCheck,
+  certificate: certificateCheck,
+  ready: readyCheck,
+  access: accessCheck,
+  audit: auditCheck,
+  alarms: alarmsCheck,
+  backup: backupCheck,
+};
+
+export const checkNames = Object.keys(checksByName);
+
 export function clusterChecks(view: ClusterView, thresholds: Thresholds): Check[] {
   const members = memberRecords(view).filter(({ raft }) => raft !== null);
-  const backup = backupCheck(view);
-  return [
-    leaderCheck(view),
-    quorumCheck(view, members),
-    votersCheck(view, thresholds),
-    lagCheck(members, thresholds),
-    contactCheck(members, thresholds),
-    certificateCheck(view, members, thresholds),
-    readyCheck(view),
-    accessCheck(view),
-    auditCheck(view),
-    alarmsCheck(view),
-    ...(backup === undefined ? [] : [{ name: 'backup', ...backup } as const]),
-  ];
+  const facts = { ...thresholds, ...view, members };
+  return Object.entries(checksByName).flatMap(([name, check]) => {
+    const verdict = check(facts);
+    return verdict ? [{ name, ...verdict }] : [];
+  });
 }
 
 export function worstOf(checks: readonly Check[]): CheckState {
@@ -87,18 +92,19 @@ export function worstOf(checks: readonly Check[]): CheckState {
   return checkStates[worst] ?? 'ok';
 }
 
-function leaderCheck(view: ClusterView): Check {
+function leaderCheck(view: ClusterView): Verdict {
   const { status } = view;
   if (isLeaderOutOfReach(view)) {
     const text = `${status.leaderId} leads, but does not answer here`;
-    return { name: 'leader', state: 'warning', text, value: 1 };
+    return { state: 'warning', text, value: 1 };
   }
   const leads = status.role === 'leader';
   const text = leads ? `${status.leaderId} leads term ${status.term}` : 'there is no leader';
-  return { name: 'leader', state: leads ? 'ok' : 'critical', text, value: leads ? 1 : 0 };
+  return { state: leads ? 'ok' : 'critical', text, value: leads ? 1 : 0 };
 }
 
-function quorumCheck(view: ClusterView, members: readonly MemberRecord[]): Check {
+function quorumCheck(view: Facts): Verdict {
+  const { members } = view;
   const { voters, needed } = quorumRecord(countVoters(view.status.servers));
   const voting = members.filter((one) => canVote(view, one));
   const up = voting.filter(({ behind }) => !behind).length;
@@ -106,24 +112,23 @@ function quorumCheck(view: ClusterView, members: readonly MemberRecord[]): Check
   const attendance = { inContact, voting: voting.length, current: up };
   const text = `${attendanceText(voters, attendance)}, ${needed} needed`;
   if (isLeaderOutOfReach(view)) {
-    return { name: 'quorum', state: 'warning', text: 'the quorum is not known', value: up };
+    return { state: 'warning', text: 'the quorum is not known', value: up };
   }
   const spare = up - needed;
-  if (spare < 0) return { name: 'quorum', state: 'critical', text, value: up };
+  if (spare < 0) return { state: 'critical', text, value: up };
   // One or two voters have no spare one even when all are up: that is no warning.
   const state = spare === 0 && up < voters ? 'warning' : 'ok';
-  return { name: 'quorum', state, text, value: up };
+  return { state, text, value: up };
 }
 
-function votersCheck({ status }: ClusterView, { voters: wanted }: Thresholds): Check {
+function votersCheck({ status, voters: wanted }: Facts): Verdict {
   const voters = countVoters(status.servers);
   const state = wanted === undefined || voters >= wanted ? 'ok' : 'critical';
   const text = count(voters, 'voter') + (state === 'ok' ? '' : `, ${wanted} wanted`);
-  return { name: 'voters', state, text, value: voters };
+  return { state, text, value: voters };
 }
 
-function lagCheck(members: readonly MemberRecord[], thresholds: Thresholds): Check {
-  const { maxLag = Number.POSITIVE_INFINITY } = thresholds;
+function lagCheck({ members, maxLag = Number.POSITIVE_INFINITY }: Facts): Verdict {
   const byLag = members
     .map((member) => ({ ...member, lag: member.lag ?? 0 }))
     .toSorted((a, b) => b.lag - a.lag);
@@ -132,37 +137,27 @@ function lagCheck(members: readonly MemberRecord[], thresholds: Thresholds): Che
   const worst = byLag.find(
     (one) => one.lag > maxLag || (one.behind && (one.lag > 0 || !isSilent(one))),
   );
-  if (worst === undefined) return { name: 'lag', state: 'ok', text: `lag ${value}`, value };
+  if (worst === undefined) return { state: 'ok', text: `lag ${value}`, value };
   const entries = worst.lag === 0 ? '' : `${entriesText(worst.lag)} `;
-  return { name: 'lag', state: 'warning', text: `${worst.id} is ${entries}behind`, value };
+  return { state: 'warning', text: `${worst.id} is ${entries}behind`, value };
 }
 
-function contactCheck(members: readonly MemberRecord[], { maxContact }: Thresholds): Check {
+function contactCheck({ members, maxContact }: Facts): Verdict {
   const never = members.find((member) => isSilent(member) && member.contact_ms === null);
   const [worst] = members.toSorted((a, b) => (b.contact_ms ?? 0) - (a.contact_ms ?? 0));
   const contact = worst?.contact_ms ?? 0;
-  const name = 'contact';
   if (never !== undefined) {
-    return { name, state: 'warning', text: `${never.id} never answered`, value: contact };
+    return { state: 'warning', text: `${never.id} never answered`, value: contact };
   }
   if (contact <= maxContact) {
-    return {
-      name,
-      state: 'ok',
-      text: `last contact ${formatContact(contact)} ago`,
-      value: contact,
-    };
+    return { state: 'ok', text: `last contact ${formatContact(contact)} ago`, value: contact };
   }
   const text = `${worst?.id} is silent for ${formatContact(contact)}`;
-  return { name, state: 'warning', text, value: contact };
+  return { state: 'warning', text, value: contact };
 }
 
-/** Of all certificates and CAs of the members, names the first that needs attention, or else the first to end. */
-function certificateCheck(
-  { nodes, now }: ClusterView,
-  members: readonly MemberRecord[],
-  { certWarn }: Thresholds,
-): Check {
+/** Names the first certificate or CA of the members that needs attention, or else the first to end. */
+function certificateCheck({ nodes, now, members, certWarn }: Facts): Verdict {
   const reporting = members.map(({ id }) => ({ id, status: nodes.get(id) ?? {} }));
   const all = reporting
     .flatMap(({ id, status }) => certificatesInForce(status).map((one) => ({ id, ...one })))
@@ -171,62 +166,60 @@ function certificateCheck(
     certWarn === undefined ? endsSoon(one, now) : one.expiryMs - now < certWarn,
   );
   const first = ending ?? all[0];
-  const name = 'certificate';
-  if (first === undefined) return { name, state: 'ok', text: 'no certificate is known', value: 0 };
+  if (first === undefined) return { state: 'ok', text: 'no certificate is known', value: 0 };
   const leftMs = first.expiryMs - now;
   const value = Math.floor(leftMs / 86_400_000);
   const what = first.use === 'server' ? 'certificate' : nameOfUse(first.use);
   if (leftMs <= 0) {
-    return { name, state: 'critical', text: `the ${what} of ${first.id} has ended`, value };
+    return { state: 'critical', text: `the ${what} of ${first.id} has ended`, value };
   }
   const text = `the first ${what}, of ${first.id}, ends in ${formatLeft(leftMs)}`;
   const refusing = reporting.filter(({ status }) => refusedFiles(status).length > 0);
-  if (refusing.length === 0) return { name, state: ending ? 'warning' : 'ok', text, value };
+  if (refusing.length === 0) return { state: ending ? 'warning' : 'ok', text, value };
   const refused = `new certificate files are refused on ${refusing.map(({ id }) => id).join(', ')}`;
-  return { name, state: 'warning', text: `${text}; ${refused}`, value };
+  return { state: 'warning', text: `${text}; ${refused}`, value };
 }
 
 /** Counts only nodes that answer; the contact check reports the others. */
-function readyCheck(view: ClusterView): Check {
+function readyCheck(view: ClusterView): Verdict {
   const { nodes } = view;
   const unready = [...nodes].filter(([, { ready }]) => !ready).map(([id]) => id);
   const value = nodes.size - unready.length;
   if (unready.length === 0) {
     const others = outOfReach(view).join(', ');
     const text = `${count(value, 'node')} ready${others && `; not checked from here: ${others}`}`;
-    return { name: 'ready', state: 'ok', text, value };
+    return { state: 'ok', text, value };
   }
-  return { name: 'ready', state: 'warning', text: `not ready: ${unready.join(', ')}`, value };
+  return { state: 'warning', text: `not ready: ${unready.join(', ')}`, value };
 }
 
 /** Whether every member gives a user the same rights, now and after a restart. */
-function accessCheck(view: ClusterView): Check {
+function accessCheck(view: ClusterView): Verdict {
   const { groups, majority } = agreementOnRules(view);
   const value = groups.length;
-  const name = 'access';
   if (value > 1) {
     const others = groups.filter((group) => group !== majority).flatMap(({ ids }) => ids);
     const text = `${majority ? 'other' : 'different'} access rules on ${others.join(', ')}`;
-    return { name, state: 'warning', text, value };
+    return { state: 'warning', text, value };
   }
   const refusing = [...refusedRules(view).values()].flat();
-  if (refusing.length === 0) return { name, state: 'ok', text: 'the same access rules', value };
+  if (refusing.length === 0) return { state: 'ok', text: 'the same access rules', value };
   const text = `changed access rules are refused on ${refusing.join(', ')}`;
-  return { name, state: 'warning', text, value };
+  return { state: 'warning', text, value };
 }
 
-function auditCheck({ nodes }: ClusterView): Check {
+function auditCheck({ nodes }: ClusterView): Verdict {
   const silent = [...nodes].filter(([, { auditFailure }]) => auditFailure !== '');
   const value = silent.length;
-  if (value === 0) return { name: 'audit', state: 'ok', text: 'audit logs are written', value };
+  if (value === 0) return { state: 'ok', text: 'audit logs are written', value };
   const names = silent.map(([id]) => id).join(', ');
-  return { name: 'audit', state: 'warning', text: `no audit log is written by ${names}`, value };
+  return { state: 'warning', text: `no audit log is written by ${names}`, value };
 }
 
-function alarmsCheck(view: ClusterView): Check {
+function alarmsCheck(view: ClusterView): Verdict {
   const alarms = alarmFindings(view);
   const value = alarms.length;
-  if (value === 0) return { name: 'alarms', state: 'ok', text: 'no alarms', value };
+  if (value === 0) return { state: 'ok', text: 'no alarms', value };
   const state = alarms.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning';
-  return { name: 'alarms', state, text: alarms.map(({ what }) => what).join('; '), value };
+  return { state, text: alarms.map(({ what }) => what).join('; '), value };
 }

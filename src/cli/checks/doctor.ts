@@ -1,59 +1,50 @@
-import type { Command } from 'commander';
+import { renewalOf } from '../../client/administration/certificates-in-force.ts';
+import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import {
   contentsFindings,
   findings,
   isHealthy,
 } from '../../client/administration/cluster-findings.ts';
-import { gatherHashes, gatherView } from '../../client/administration/cluster-view.ts';
+import {
+  type ClusterView,
+  gatherHashes,
+  gatherView,
+} from '../../client/administration/cluster-view.ts';
 import type { Finding } from '../../client/administration/finding.ts';
 import { reachFindings } from '../../client/administration/member-findings.ts';
+import { isOfWrongTime, isVerificationError } from '../../shared/certificate-validity.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { errnoCodeOf } from '../../shared/file-error.ts';
 import { count } from '../../shared/quantity.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { failuresOf, outcomeOf } from '../cluster/call-nodes.ts';
 import { membersSummary } from '../cluster/member/member-table.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
-import { isJson, write } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
-import { handshakeFindings } from './handshake-findings.ts';
+import type { Declaration, Run } from '../command-context.ts';
+import { printResult } from '../output/output.ts';
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('doctor').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Look for what is wrong with the cluster, worst first, and say what mends it.',
-    examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-somebody'],
-    exitCodes: [0, 2, 5, 6, 8],
-  });
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((options: ClientCommandOptions) => examine(context, options));
-}
+const limits = { handshakeMs: 1000 } as const;
 
-export const schemas: SchemasOf = ({ z }) => {
-  const finding = z.object({
-    severity: z.enum(['critical', 'warning', 'notice']),
-    what: z.string(),
-    evidence: z.string(),
-    remedy: z.string(),
-  });
-
-  return {
-    doctor: {
-      json: z.object({
-        healthy: z.boolean(),
-        findings: z.array(finding).describe('worst first'),
-      }),
-    },
-  };
+export const command: Declaration = {
+  sentence: 'Look for what is wrong with the cluster, worst first, and say how to fix it.',
+  examples: ['mokv doctor', 'mokv doctor -j', 'mokv doctor -q || page-somebody'],
+  exitCodes: [0, 2, 5, 6, 8],
+  schema: ({ z }) => {
+    const finding = z.object({
+      severity: z.enum(['critical', 'warning', 'notice']),
+      what: z.string(),
+      evidence: z.string(),
+      remedy: z.string(),
+    });
+    return z.object({
+      healthy: z.boolean(),
+      findings: z.array(finding).describe('worst first'),
+    });
+  },
+  action: examine,
 };
 
-async function examine(context: CommandContext, options: ClientCommandOptions): Promise<void> {
-  const { view, hashes, refused } = await withClient(context, options, async (client, call) => {
+async function examine(run: Run): Promise<void> {
+  const { view, hashes, refused } = await withClient(run, async (client, call) => {
     const view = await gatherView(client, call);
     const [hashes, refused] = await Promise.all([
       gatherHashes(client, view, call),
@@ -68,18 +59,41 @@ async function examine(context: CommandContext, options: ClientCommandOptions): 
     ...reachFindings(view),
   ];
   const healthy = isHealthy(found);
-  if (isJson(options.output)) {
-    await write(context.stdout, `${JSON.stringify({ healthy, findings: found })}\n`);
-  } else if (!options.quiet) {
-    const head = healthy ? `healthy: ${membersSummary(view)}\n` : '';
-    await write(context.stdout, head + found.map(findingText).join(''));
-  }
+  const head = healthy ? [`healthy: ${membersSummary(view)}`] : [];
+  await printResult(run, {
+    lines: [...head, ...found.flatMap(findingLines)],
+    record: { healthy, findings: found },
+  });
   if (healthy) return;
   const [worst] = found;
   throw new MokvError('UNHEALTHY', `${count(found.length, 'finding')}: ${worst?.what}`);
 }
 
-function findingText({ severity, what, evidence, remedy }: Finding): string {
-  const lines = [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${remedy}`];
-  return lines.map((line) => `${escapeLine(line)}\n`).join('');
+/** A member whose certificate has expired cannot report that, and looks like one that is down. Its handshake tells. */
+async function handshakeFindings(
+  cluster: ClusterClient,
+  { status, nodes }: ClusterView,
+  signal: AbortSignal | undefined,
+): Promise<Finding[]> {
+  const call = { deadline: Date.now() + limits.handshakeMs, signal };
+  const silent = status.servers.filter(({ id }) => !nodes.has(id ?? ''));
+  const calls = silent.map(({ id, addr }) =>
+    outcomeOf(id ?? '', cluster.statusAt(addr ?? '', call)),
+  );
+  return failuresOf(await Promise.all(calls)).flatMap(({ id, failure }) => {
+    const code = errnoCodeOf(failure.cause) ?? '';
+    if (!isVerificationError(code)) return [];
+    return {
+      severity: 'critical',
+      what: `${id} runs, but its certificate is refused`,
+      evidence: failure.message,
+      remedy: isOfWrongTime(code)
+        ? renewalOf({ use: 'server' }, id)
+        : `give ${id} the files of this cluster's CA, or this client the newest ca.pem`,
+    };
+  });
+}
+
+function findingLines({ severity, what, evidence, remedy }: Finding): string[] {
+  return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${remedy}`];
 }

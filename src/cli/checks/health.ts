@@ -1,6 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { type Command, Option } from 'commander';
+import type { output } from 'zod';
 import type { mokv } from '../../api/gen/messages.js';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import type { KvClient } from '../../client/kv-client.ts';
@@ -8,50 +8,43 @@ import { MokvError, messageOf } from '../../shared/errors.ts';
 import { formatHostPort, parseHostPort } from '../../shared/host-port.ts';
 import { count } from '../../shared/quantity.ts';
 import { quoted } from '../../shared/quoted.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import { everyNode, type NodeTarget } from '../arguments/node-targets.ts';
-import { callEach, type NodeOutcome } from '../cluster/call-nodes.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag } from '../arguments/flags.ts';
+import { everyNode, type NodeTarget } from '../cluster/call-nodes.ts';
+import type { Declaration, Run } from '../command-context.ts';
+import { orFailure } from '../errors.ts';
 import { listFormats, printListing } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
+import type { SchemaParts } from '../output/schema-parts.ts';
 
 const limits = { nodeMs: 2000 } as const;
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('health').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Tell whether each endpoint, or with --all each node, is ready; exit code 8 if not.',
-    examples: [
-      'mokv health',
-      'mokv health --all',
-      'mokv -e 127.0.0.1:8400 health --live -q',
-      'mokv health --all -o json',
-      'mokv health --http 127.0.0.1:4000',
-    ],
-    exitCodes: [0, 2, 5, 6, 8],
-  });
-  command.option('--all', 'every node of the cluster, not only the endpoints');
-  command.addOption(new Option('--live', 'it answers, ready or not').conflicts('ready'));
-  command.addOption(
-    new Option('--ready', 'it has caught up, knows a leader, is not drained (default)'),
-  );
-  command.addOption(
-    new Option('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts(
-      'all',
-    ),
-  );
-  addOutputOptions(command, listFormats);
-  addConnectionOptions(command);
-  command.action((options: HealthOptions) => printHealth(context, options));
-}
+export const command: Declaration = {
+  sentence: 'Tell whether each endpoint, or with --all each node, is ready; exit code 8 if not.',
+  examples: [
+    'mokv health',
+    'mokv health --all',
+    'mokv -e 127.0.0.1:8400 health --live -q',
+    'mokv health --all -o json',
+    'mokv health --http 127.0.0.1:4000',
+  ],
+  exitCodes: [0, 2, 5, 6, 8],
+  flags: [
+    flag('--all', 'every node of the cluster, not only the endpoints'),
+    flag('--live', 'it answers, ready or not').conflicts('ready'),
+    flag('--ready', 'it has caught up, knows a leader, is not drained (default)'),
+    flag('--http <addr>', 'ask this metrics port, which needs no certificate').conflicts('all'),
+  ],
+  formats: listFormats,
+  schema: (parts) => {
+    const { z } = parts;
+    const node = healthSchema(parts);
+    return { json: z.object({ healthy: z.boolean(), nodes: z.array(node) }), ndjson: node };
+  },
+  action: printHealth,
+};
 
-export const schemas: SchemasOf = ({ z }) => {
-  const node = z.object({
+function healthSchema({ z }: SchemaParts) {
+  return z.object({
     id: z.string().describe('of the node, or of the endpoint while it does not answer'),
     addr: z.string(),
     live: z.boolean(),
@@ -60,43 +53,30 @@ export const schemas: SchemasOf = ({ z }) => {
     role: z.string().nullable(),
     problem: z.string().nullable().describe('why it is not ready; null when it is'),
   });
+}
 
-  return {
-    health: { json: z.object({ healthy: z.boolean(), nodes: z.array(node) }), ndjson: node },
-  };
-};
+type NodeHealth = output<ReturnType<typeof healthSchema>>;
 
-interface HealthOptions extends ClientCommandOptions {
+interface HealthOptions {
   readonly all?: boolean;
   readonly live?: boolean;
   readonly http?: string;
-}
-
-interface NodeHealth {
-  /** The name of the node, or the endpoint while the node does not answer. */
-  readonly id: string;
-  readonly addr: string;
-  readonly live: boolean;
-  readonly ready: boolean;
-  readonly drained: boolean | null;
-  readonly role: string | null;
-  /** Why the node is not ready; null when it is. */
-  readonly problem: string | null;
 }
 
 /**
  * Throws UNHEALTHY when a node is not ready, or with --live does not answer. A node that refuses
  * the caller is an error, not an unhealthy node.
  */
-async function printHealth(context: CommandContext, options: HealthOptions): Promise<void> {
+async function printHealth(run: Run<HealthOptions>): Promise<void> {
+  const { options } = run;
   const healths =
     options.http === undefined
-      ? await withClient(context, options, (client, call) => healthOfEach(client, options, call))
+      ? await withClient(run, (client, call) => healthOfEach(client, options, call))
       : [await healthOverHttp(options.http, Math.min(options.timeout, limits.nodeMs))];
   const isWell = ({ live, ready }: NodeHealth): boolean => (options.live ? live : ready);
   const unwell = healths.filter((health) => !isWell(health));
   if (!options.quiet) {
-    await printListing(context, options, {
+    await printListing(run, {
       items: healths,
       columns: ['NODE', 'ADDR', 'STATE', 'ROLE', ''],
       cells: (health) => [
@@ -111,8 +91,7 @@ async function printHealth(context: CommandContext, options: HealthOptions): Pro
       document: (nodes) => ({ healthy: unwell.length === 0, nodes }),
     });
   }
-  const [first] = unwell;
-  if (first === undefined) return;
+  if (unwell.length === 0) return;
   const what = options.live ? 'not live' : 'not ready';
   const names = unwell.map(({ id }) => id).join(', ');
   throw new MokvError('UNHEALTHY', `${count(unwell.length, 'node')} ${what}: ${names}`, {
@@ -155,33 +134,25 @@ async function healthOfEach(
     ? await everyNode(cluster, call)
     : cluster.endpoints.map((at): NodeTarget => ({ id: formatHostPort(at), at }));
   const deadline = Math.min(call.deadline, Date.now() + limits.nodeMs);
-  const outcomes = await callEach(targets, ({ at }) => cluster.status({ ...call, deadline, at }));
-  return outcomes.map((outcome, index) => healthOf(outcome, targets[index]));
+  const healths = targets.map(async (target) =>
+    healthOf(target, await orFailure(cluster.status({ ...call, deadline, at: target.at }))),
+  );
+  return Promise.all(healths);
 }
 
-function healthOf(
-  outcome: NodeOutcome<mokv.v1.StatusResponse>,
-  target: NodeTarget | undefined,
-): NodeHealth {
-  const addr = target === undefined ? '' : formatHostPort(target.at);
-  if (outcome.type === 'failure') {
-    const { code, message } = outcome.failure;
-    if (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED') throw outcome.failure;
-    const unknown = { drained: null, role: null };
-    return { id: outcome.id, addr, live: false, ready: false, ...unknown, problem: message };
+function healthOf({ id, at }: NodeTarget, status: mokv.v1.StatusResponse | MokvError): NodeHealth {
+  const addr = formatHostPort(at);
+  if (status instanceof MokvError) {
+    const { code, message: problem } = status;
+    if (code === 'PERMISSION_DENIED' || code === 'UNAUTHENTICATED') throw status;
+    return { id, addr, live: false, ready: false, drained: null, role: null, problem };
   }
-  const { nodeId, ready, drained, role, leaderId } = outcome.answer;
-  const problem = ready ? null : problemOf({ drained, leaderId });
-  return { id: nodeId, addr, live: true, ready, drained, role, problem };
+  const { nodeId, ready, drained, role } = status;
+  return { id: nodeId, addr, live: true, ready, drained, role, problem: problemOf(status) };
 }
 
-function problemOf({
-  drained,
-  leaderId,
-}: {
-  readonly drained: boolean;
-  readonly leaderId: string;
-}): string {
+function problemOf({ ready, drained, leaderId }: mokv.v1.StatusResponse): string | null {
+  if (ready) return null;
   if (drained) return 'it is drained';
   return leaderId === '' ? 'it knows no leader' : 'it is behind its leader';
 }

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../errors.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 
 const limits = {
@@ -68,12 +69,11 @@ export async function runLoad(
     const key = keyOf(load, Math.floor(Math.random() * load.keys));
     const isRead = Math.random() < load.readShare;
     const startedMs = performance.now();
-    const failure = await failureOf(
-      isRead ? client.get(key, { signal }) : client.set(key, value, { signal }),
-    );
+    const call = isRead ? client.get(key, { signal }) : client.set(key, value, { signal });
+    const answer = await orFailure<unknown>(call);
     const took = (performance.now() - startedMs) * 1000;
-    if (failure === undefined) (isRead ? reads : writes).record(took);
-    else if (!signal.aborted) errors.set(failure, (errors.get(failure) ?? 0) + 1);
+    if (!(answer instanceof MokvError)) (isRead ? reads : writes).record(took);
+    else if (!signal.aborted) errors.set(answer.code, (errors.get(answer.code) ?? 0) + 1);
     onOperation();
   };
   const loop = async (): Promise<void> => {
@@ -81,16 +81,6 @@ export async function runLoad(
   };
   await Promise.all(Array.from({ length: load.clients }, loop));
   return { elapsedMs: performance.now() - begunMs, reads, writes, errors };
-}
-
-async function failureOf(call: Promise<unknown>): Promise<ErrorCode | undefined> {
-  try {
-    await call;
-    return undefined;
-  } catch (error) {
-    if (error instanceof MokvError) return error.code;
-    throw error;
-  }
 }
 
 export function keyOf({ prefix }: Load, number: number): string {

@@ -1,28 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatBytes } from '../../shared/quantity.ts';
 import { shellWord } from '../../shared/shell-word.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
-import {
-  addConfirmOptions,
-  type ConfirmOptions,
-  confirm,
-  requireAnswer,
-} from '../arguments/confirm.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import { durationOption } from '../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
+import { type ConfirmOptions, confirm, confirmFlags, requireAnswer } from '../arguments/confirm.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { durationOption, flag } from '../arguments/flags.ts';
+import type { Declaration, Run } from '../command-context.ts';
+import { orFailure } from '../errors.ts';
 import { formatTable } from '../output/format-table.ts';
-import { printResult, write } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
+import { printResult, writeLines } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import { keyOf, type Load, type LoadResult, prepareKeys, runLoad } from './bench-load.ts';
 import type { LatencyHistogram } from './latency-histogram.ts';
@@ -34,56 +23,47 @@ const limits = {
   cleanUpMs: 30_000,
 } as const;
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('bench').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Measure a live cluster under load, on keys of its own that are gone afterwards.',
-    examples: [
-      'mokv bench',
-      'mokv bench --duration 30s --clients 64 --read 50%',
-      'mokv bench --value-size 4096 --keys 10000 -j',
-    ],
-    exitCodes: [0, 2, 5, 6, 7, 9],
-  });
-  command.addOption(durationOption('--duration', 'how long to measure', '10s'));
-  command.option('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax), 16);
-  command.option('--value-size <bytes>', 'of each value', numberUpTo(limits.valueBytesMax), 128);
-  command.addOption(
-    new Option('--read <percent>', 'share of reads').argParser(parsePercent).default(0.8, '80%'),
-  );
-  command.option('--keys <n>', 'how many keys', numberUpTo(limits.keysMax), 1000);
-  command.option('--prefix <prefix>', 'of its keys', 'mokv-bench/');
-  addConfirmOptions(command);
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((options: BenchOptions) => bench(context, options));
-}
-
-export const schemas: SchemasOf = ({ z }) => {
-  const operations = z.object({
-    kind: z.enum(['get', 'set']),
-    count: z.number(),
-    per_second: z.number(),
-    p50_us: z.number(),
-    p90_us: z.number(),
-    p99_us: z.number(),
-    p999_us: z.number(),
-    max_us: z.number(),
-  });
-
-  return {
-    bench: {
-      json: z.object({
-        clients: z.number(),
-        keys: z.number(),
-        value_bytes: z.number(),
-        read_share: z.number().describe('0 to 1'),
-        elapsed_ms: z.number(),
-        operations: z.array(operations),
-        errors: z.record(z.string(), z.number()).describe('how often, by code'),
-      }),
-    },
-  };
+export const command: Declaration = {
+  sentence: 'Measure a live cluster under load, on keys of its own that are gone afterwards.',
+  examples: [
+    'mokv bench',
+    'mokv bench --duration 30s --clients 64 --read 50%',
+    'mokv bench --value-size 4096 --keys 10000 -j',
+  ],
+  exitCodes: [0, 2, 5, 6, 7, 9],
+  flags: [
+    durationOption('--duration', 'how long to measure', '10s'),
+    flag('--clients <n>', 'callers at a time', numberUpTo(limits.clientsMax)).default(16),
+    flag('--value-size <bytes>', 'size of each value', numberUpTo(limits.valueBytesMax)).default(
+      128,
+    ),
+    flag('--read <percent>', 'share of reads', parsePercent).default(0.8, '80%'),
+    flag('--keys <n>', 'how many keys', numberUpTo(limits.keysMax)).default(1000),
+    flag('--prefix <prefix>', 'what its keys start with').default('mokv-bench/'),
+    ...confirmFlags,
+  ],
+  schema: ({ z }) => {
+    const operations = z.object({
+      kind: z.enum(['get', 'set']),
+      count: z.number(),
+      per_second: z.number(),
+      p50_us: z.number(),
+      p90_us: z.number(),
+      p99_us: z.number(),
+      p999_us: z.number(),
+      max_us: z.number(),
+    });
+    return z.object({
+      clients: z.number(),
+      keys: z.number(),
+      value_bytes: z.number(),
+      read_share: z.number().describe('0 to 1'),
+      elapsed_ms: z.number(),
+      operations: z.array(operations),
+      errors: z.record(z.string(), z.number()).describe('how often, by code'),
+    });
+  },
+  action: bench,
 };
 
 function numberUpTo(max: number): (text: string) => number {
@@ -101,7 +81,7 @@ function parsePercent(text: string): number {
   throw new InvalidArgumentError('It must be a share from 0% to 100%.');
 }
 
-interface BenchOptions extends ClientCommandOptions, ConfirmOptions {
+interface BenchOptions extends ConfirmOptions {
   /** Milliseconds. */
   readonly duration: number;
   readonly clients: number;
@@ -113,24 +93,25 @@ interface BenchOptions extends ClientCommandOptions, ConfirmOptions {
 }
 
 /** Puts load on a live cluster. Its keys are deleted afterwards, also after an interruption. */
-async function bench(context: CommandContext, options: BenchOptions): Promise<void> {
-  const { production } = await resolveConnection(context.environment, options);
+async function bench(run: Run<BenchOptions>): Promise<void> {
+  const { options } = run;
+  const { production } = await resolveConnection(run.environment, options);
   if (production) {
-    requireAnswer(context, options, 'load on a production cluster');
+    requireAnswer(run, 'load on a production cluster');
     const seconds = options.duration / 1000;
-    await confirm(context, options, `Put load on this cluster for ${seconds}s?`);
+    await confirm(run, `Put load on this cluster for ${seconds}s?`);
   }
   const load = loadOf(options);
-  const result = await withClient(context, options, async (client) => {
+  const result = await withClient(run, async (client) => {
     // If nothing can be written, there is nothing to clean up.
-    await client.set(keyOf(load, 0), '', { signal: context.signal }).catch(throwUnlessUnknown);
+    await orFailure(client.set(keyOf(load, 0), '', { signal: run.signal }), ['OUTCOME_UNKNOWN']);
     try {
-      return await measure(context, options, { client, load });
+      return await measure(run, client, load);
     } finally {
-      await cleanUp(context, client, load, options.timeout);
+      await cleanUp(run, client, load);
     }
   });
-  if (context.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   const { reads, writes, errors } = result;
   if (reads.count + writes.count === 0) {
     const codes = [...errors.keys()];
@@ -142,45 +123,28 @@ async function bench(context: CommandContext, options: BenchOptions): Promise<vo
       },
     );
   }
-  await printResult(context, options, {
+  await printResult(run, {
     text: benchText(load, result),
     record: benchRecord(load, result),
   });
 }
 
-/** After any error but OUTCOME_UNKNOWN, nothing was written. */
-function throwUnlessUnknown(error: unknown): void {
-  if (!(error instanceof MokvError) || error.code !== 'OUTCOME_UNKNOWN') throw error;
-}
-
-async function measure(
-  context: CommandContext,
-  options: BenchOptions,
-  { client, load }: { readonly client: KvClient; readonly load: Load },
-): Promise<LoadResult> {
-  const { signal } = context;
+async function measure(run: Run<BenchOptions>, client: KvClient, load: Load): Promise<LoadResult> {
+  const { signal } = run;
   const task = { label: 'preparing', unit: 'keys', total: load.keys } as const;
-  const preparing = createProgress(context, options, task);
+  const preparing = createProgress(run, task);
   await prepareKeys(client, load, signal, () => preparing.add(1)).finally(() => preparing.end());
-  const running = createProgress(context, options, { label: 'measuring', unit: 'requests' });
+  const running = createProgress(run, { label: 'measuring', unit: 'requests' });
   return runLoad(client, load, signal, () => running.add(1)).finally(() => running.end());
 }
 
 /** Goes on after an interruption, but gives up when there is no leader. */
-async function cleanUp(
-  { stderr }: CommandContext,
-  client: KvClient,
-  { prefix }: Load,
-  patienceMs: number,
-): Promise<void> {
-  try {
-    const call = { deadline: Date.now() + limits.cleanUpMs, patienceMs };
-    await client.deleteRange({ prefix }, call);
-  } catch (error) {
-    if (!(error instanceof MokvError)) throw error;
-    const remedy = `mokv delete --prefix ${shellWord(prefix)}`;
-    await write(stderr, `${escapeLine(`keys stay behind: ${error.message}; ${remedy}`)}\n`);
-  }
+async function cleanUp(run: Run, client: KvClient, { prefix }: Load): Promise<void> {
+  const call = { deadline: Date.now() + limits.cleanUpMs, patienceMs: run.options.timeout };
+  const answer = await orFailure(client.deleteRange({ prefix }, call));
+  if (!(answer instanceof MokvError)) return;
+  const remedy = `mokv delete --prefix ${shellWord(prefix)}`;
+  await writeLines(run.stderr, [`the keys were not deleted: ${answer.message}; ${remedy}`]);
 }
 
 function loadOf({ prefix, keys, valueSize, read, clients, duration }: BenchOptions): Load {
@@ -218,7 +182,6 @@ export function benchText(load: Load, result: LoadResult): string {
   return `${title}\n${formatTable(head, rows)}errors: ${errors === '' ? 'none' : errors}`;
 }
 
-/** The result as JSON. */
 function benchRecord(load: Load, result: LoadResult): object {
   return {
     clients: load.clients,

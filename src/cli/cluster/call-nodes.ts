@@ -1,86 +1,158 @@
+import type { ClusterClient } from '../../client/administration/cluster-client.ts';
+import { memberNotFound } from '../../client/administration/member-records.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
+import type { NodeCallOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { jsonText } from '../../shared/quoted.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
-import type { NodeTarget } from '../arguments/node-targets.ts';
-import type { CommandContext } from '../command-context.ts';
-import { type OutputOptions, write } from '../output/output.ts';
+import { type HostPort, parseEndpoint } from '../../shared/host-port.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag } from '../arguments/flags.ts';
+import type { LocalRun, Run } from '../command-context.ts';
+import { orFailure, reworded } from '../errors.ts';
+import { isJson, printJsonList, writeLines } from '../output/output.ts';
+
+/** A node that a command addresses. */
+export interface NodeTarget {
+  readonly id: string;
+  readonly at: HostPort;
+}
 
 /** The result of a call to one of several nodes. */
 export type NodeOutcome<Answer> =
   | { readonly type: 'answer'; readonly id: string; readonly answer: Answer }
   | { readonly type: 'failure'; readonly id: string; readonly failure: MokvError };
 
-/** Asks all nodes at the same time and waits for all answers. */
-export function callEach<Answer>(
-  targets: readonly NodeTarget[],
-  call: (target: NodeTarget) => Promise<Answer>,
-): Promise<NodeOutcome<Answer>[]> {
-  return Promise.all(targets.map((target) => outcomeOf(target, call)));
+/** Makes a call to the node that `call` names. */
+type Ask<Answer> = (client: KvClient, call: CallLimits & Pick<NodeTarget, 'at'>) => Promise<Answer>;
+
+/** What one node did: the words after its name, and its fields in JSON. */
+export interface NodeReport {
+  readonly text: string;
+  readonly record: object;
 }
 
-/** Only a MokvError becomes an outcome; any other error is a bug and is thrown. */
-export async function outcomeOf<Answer>(
-  target: NodeTarget,
-  call: (target: NodeTarget) => Promise<Answer>,
-): Promise<NodeOutcome<Answer>> {
-  const { id } = target;
-  try {
-    return { type: 'answer', id, answer: await call(target) };
-  } catch (error) {
-    if (error instanceof MokvError) return { type: 'failure', id, failure: error };
-    throw error;
+export interface TargetOptions {
+  readonly all?: boolean;
+}
+
+export const allFlag = flag('--all', 'every node of the cluster');
+
+/** Asks the node with this name, or else the one that answers. */
+export function askNode<Answer>(
+  run: Run,
+  id: string | undefined,
+  ask: (client: KvClient, call: NodeCallOptions) => Promise<Answer>,
+): Promise<Answer> {
+  return withClient(run, async (client, call) => {
+    const node = id === undefined ? undefined : await nodeNamed(client.cluster, id, call);
+    return ask(client, { ...call, at: node?.at });
+  });
+}
+
+export function askEveryNode<Answer>(run: Run, ask: Ask<Answer>): Promise<NodeOutcome<Answer>[]> {
+  return withClient(run, async (client, call) =>
+    callEach(await everyNode(client.cluster, call), ({ at }) => ask(client, { ...call, at })),
+  );
+}
+
+/** Acts on the node with this name, on all under --all, or else on the only endpoint, and prints what each one did. */
+export async function actOnNodes(
+  run: Run<TargetOptions>,
+  id: string | undefined,
+  act: Ask<NodeReport>,
+): Promise<void> {
+  if (run.options.all) {
+    if (id === undefined) return printOutcomes(run, await askEveryNode(run, act));
+    throw new MokvError('USAGE', `${id} is named, and --all is given`, {
+      hint: 'give one of them',
+    });
   }
+  const outcome = await withClient(run, async (client, call) => {
+    const { cluster } = client;
+    const node = await (id === undefined ? onlyNode(cluster, call) : nodeNamed(cluster, id, call));
+    return outcomeOf(node.id, act(client, { ...call, at: node.at }));
+  });
+  await printOutcomes(run, [outcome]);
+}
+
+/** Returns all nodes of the Raft configuration. */
+export async function everyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeTarget[]> {
+  const { servers } = await cluster.status(call);
+  return servers.map(({ id, addr }) => ({ id: id ?? '', at: parseEndpoint(addr ?? '') }));
+}
+
+/** Throws NOT_FOUND if the Raft configuration has no node with this name. */
+export async function nodeNamed(
+  cluster: ClusterClient,
+  id: string,
+  call: CallLimits,
+): Promise<NodeTarget> {
+  const { servers } = await cluster.status(call);
+  return { id, at: parseEndpoint(memberNamed(id, servers).addr ?? '') };
+}
+
+/** Throws NOT_FOUND, with the names that exist, if none has this one. */
+export function memberNamed<Member extends { readonly id?: string | null }>(
+  id: string,
+  members: readonly Member[],
+): Member {
+  const member = members.find((one) => one.id === id);
+  if (member === undefined) throw memberNotFound(id, members);
+  return member;
+}
+
+async function onlyNode(cluster: ClusterClient, call: CallLimits): Promise<NodeTarget> {
+  return { at: cluster.only, id: (await cluster.statusOfOnly(call)).nodeId };
+}
+
+/** Asks all nodes at the same time and waits for all answers. */
+export function callEach<Target extends NodeTarget, Answer>(
+  targets: readonly Target[],
+  call: (target: Target) => Promise<Answer>,
+): Promise<NodeOutcome<Answer>[]> {
+  return Promise.all(targets.map((target) => outcomeOf(target.id, call(target))));
+}
+
+export async function outcomeOf<Answer>(
+  id: string,
+  call: Promise<Answer>,
+): Promise<NodeOutcome<Answer>> {
+  const answer = await orFailure(call);
+  return answer instanceof MokvError
+    ? { type: 'failure', id, failure: answer }
+    : { type: 'answer', id, answer };
 }
 
 export function answersOf<Answer>(outcomes: readonly NodeOutcome<Answer>[]) {
   return outcomes.filter((outcome) => outcome.type === 'answer');
 }
 
-export function failuresOf<Answer>(outcomes: readonly NodeOutcome<Answer>[]) {
+export function failuresOf(outcomes: readonly NodeOutcome<unknown>[]) {
   return outcomes.filter((outcome) => outcome.type === 'failure');
 }
 
-/**
- * Prints a line for each node that succeeded, or a JSON record for every node. Then throws the
- * first failure, if there is one, with the name of its node.
- */
-export async function printOutcomes<Answer>(
-  { stdout }: CommandContext,
-  { output, quiet }: OutputOptions,
-  outcomes: readonly NodeOutcome<Answer>[],
-  view: { text(answer: Answer): string; record(answer: Answer): object },
+/** Prints a line for each node that succeeded, or a JSON record for every node. Then throws the first failure. */
+export async function printOutcomes(
+  run: LocalRun,
+  outcomes: readonly NodeOutcome<NodeReport>[],
 ): Promise<void> {
-  const records = outcomes.map((outcome) =>
-    outcome.type === 'answer'
-      ? { id: outcome.id, error: null, ...view.record(outcome.answer) }
-      : { id: outcome.id, error: errorRecord(outcome.failure) },
-  );
-  if (output === 'json') await write(stdout, `${jsonText({ nodes: records })}\n`);
-  else if (output === 'ndjson') {
-    await write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
-  } else if (!quiet) {
-    const lines = answersOf(outcomes).map(
-      ({ id, answer }) => `${escapeLine(`${id}: ${view.text(answer)}`)}\n`,
-    );
-    await write(stdout, lines.join(''));
-  }
+  const lines = answersOf(outcomes).map(({ id, answer }) => `${id}: ${answer.text}`);
+  if (isJson(run.options.output)) await printJsonList(run, 'nodes', outcomes.map(outcomeRecord));
+  else if (!run.options.quiet) await writeLines(run.stdout, lines);
   throwFailure(outcomes);
 }
 
-/** Throws the first failure, if there is one, with the name of its node. */
-export function throwFailure<Answer>(outcomes: readonly NodeOutcome<Answer>[]): void {
-  const [first, ...others] = failuresOf(outcomes);
-  if (first === undefined) return;
-  const { id, failure } = first;
-  const rest =
-    others.length === 0 ? '' : `; and ${others.map((other) => other.id).join(', ')} failed, too`;
-  throw new MokvError(failure.code, `${id}: ${failure.message}${rest}`, {
-    hint: failure.hint,
-    metadata: failure.metadata,
-    cause: failure,
-  });
+function outcomeRecord(outcome: NodeOutcome<NodeReport>): object {
+  if (outcome.type === 'answer') return { id: outcome.id, error: null, ...outcome.answer.record };
+  const { code, message } = outcome.failure;
+  return { id: outcome.id, error: { code, message } };
 }
 
-function errorRecord({ code, message }: MokvError): object {
-  return { code, message };
+/** Throws the first failure, if there is one, with the name of its node. */
+export function throwFailure(outcomes: readonly NodeOutcome<unknown>[]): void {
+  const [first, ...others] = failuresOf(outcomes);
+  if (first === undefined) return;
+  const names = others.map(({ id }) => id).join(', ');
+  const rest = names && `; and ${names} failed, too`;
+  throw reworded(first.failure, { message: `${first.id}: ${first.failure.message}${rest}` });
 }

@@ -1,20 +1,19 @@
-import type { Command } from 'commander';
 import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import { parseWholeNumber } from '../arguments/flags.ts';
-import { everyNode } from '../arguments/node-targets.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag, parseWholeNumber } from '../arguments/flags.ts';
+import type { Declaration, Run } from '../command-context.ts';
 import { listFormats, printListing } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
-import { answersOf, callEach, failuresOf, type NodeOutcome, throwFailure } from './call-nodes.ts';
+import {
+  answersOf,
+  callEach,
+  everyNode,
+  failuresOf,
+  type NodeOutcome,
+  throwFailure,
+} from './call-nodes.ts';
 
 const limits = {
   /**
@@ -24,52 +23,47 @@ const limits = {
   contentsAttempts: 3,
 } as const;
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('hash').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Show the hash of everything applied; with --all compare all nodes at one index.',
-    examples: [
-      'mokv hash',
-      'mokv hash --all',
-      'mokv hash --all --contents --timeout 1m',
-      'mokv hash --all --at-index 48213 -j',
-    ],
-    exitCodes: [0, 2, 4, 5, 6, 8],
-  });
-  command.option('--all', 'ask every node at one index; exit code 8 when they differ');
-  command.option(
-    '--at-index <index>',
-    'after this entry of the log (by default what is committed now)',
-    parseWholeNumber,
-  );
-  command.option('--contents', 'over keys and values themselves, too, which takes a while');
-  addOutputOptions(command, listFormats);
-  addConnectionOptions(command, '15s');
-  command.action((options: HashOptions) => printHashes(context, options));
-}
-
-export const schemas: SchemasOf = ({ z, revisionSchema }) => {
-  const node = z.object({
-    id: z.string(),
-    index: z.number().describe('of the log'),
-    rev: revisionSchema,
-    applied_hash: z.string().describe('of everything applied up to the index'),
-    contents_hash: z.string().nullable().describe('SHA-256 of keys and values under --contents'),
-    contents_index: z.number().nullable().describe('at which the contents were hashed'),
-  });
-
-  return {
-    hash: {
+export const command: Declaration = {
+  sentence: 'Show the hash of everything applied; with --all compare all nodes at one index.',
+  examples: [
+    'mokv hash',
+    'mokv hash --all',
+    'mokv hash --all --contents --timeout 1m',
+    'mokv hash --all --at-index 48213 -j',
+  ],
+  exitCodes: [0, 2, 4, 5, 6, 8],
+  flags: [
+    flag('--all', 'ask every node at one index; exit code 8 when they differ'),
+    flag(
+      '--at-index <index>',
+      'after this entry of the log (by default what is committed now)',
+      parseWholeNumber,
+    ),
+    flag('--contents', 'also hash the keys and values, which takes a while'),
+  ],
+  formats: listFormats,
+  timeout: '15s',
+  schema: ({ z, revisionSchema }) => {
+    const node = z.object({
+      id: z.string(),
+      index: z.number().describe('of the log'),
+      rev: revisionSchema,
+      applied_hash: z.string().describe('of everything applied up to the index'),
+      contents_hash: z.string().nullable().describe('SHA-256 of keys and values under --contents'),
+      contents_index: z.number().nullable().describe('at which the contents were hashed'),
+    });
+    return {
       json: z.object({
         equal: z.boolean().describe('all that answered are the same'),
         nodes: z.array(node),
       }),
       ndjson: node,
-    },
-  };
+    };
+  },
+  action: printHashes,
 };
 
-interface HashOptions extends ClientCommandOptions {
+interface HashOptions {
   readonly all?: boolean;
   readonly atIndex?: number;
   readonly contents?: boolean;
@@ -78,19 +72,24 @@ interface HashOptions extends ClientCommandOptions {
 type Hash = mokv.v1.HashResponse;
 
 /** Throws UNHEALTHY when the hashes differ or a node does not answer. */
-async function printHashes(context: CommandContext, options: HashOptions): Promise<void> {
-  const outcomes = await withClient(context, options, ({ cluster }, call) =>
+async function printHashes(run: Run<HashOptions>): Promise<void> {
+  const { options } = run;
+  const outcomes = await withClient(run, ({ cluster }, call) =>
     options.all ? hashOfAll(cluster, options, call) : hashOfOne(cluster, options, call),
   );
   const hashes = answersOf(outcomes).map(({ answer }) => answer);
   if (hashes.length === 0) throwFailure(outcomes);
   const verdict = verdictOf(hashes);
   if (!options.quiet) {
-    await printListing(context, options, {
+    await printListing(run, {
       items: hashes,
       columns: ['NODE', 'INDEX', 'REVISION', 'HASH', 'CONTENTS'],
-      cells: ({ nodeId, index, revision, appliedHash, contentsHash }) => [
-        ...[nodeId, `${index}`, `${revision}`, appliedHash, contentsHash || '-'],
+      cells: (hash) => [
+        hash.nodeId,
+        `${hash.index}`,
+        `${hash.revision}`,
+        hash.appliedHash,
+        hash.contentsHash || '-',
       ],
       name: ({ nodeId }) => nodeId,
       record: hashRecord,

@@ -1,72 +1,53 @@
-import { access } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import { type SnapshotParts, snapshotBytes, writeSnapshotFile } from '../../api/snapshot-file.ts';
 import { originRecord, type SnapshotOrigin } from '../../api/snapshot-head.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { count, formatBytes } from '../../shared/quantity.ts';
-import { escapeLine } from '../../terminal/escape-control.ts';
-import { type ConnectionOptions, withTransferClient } from '../arguments/connection-options.ts';
-import type { CommandContext } from '../command-context.ts';
-import { type OutputOptions, printResult, write } from '../output/output.ts';
+import type { LocalRun } from '../command-context.ts';
+import { printResult, write } from '../output/output.ts';
 import { createProgress, type Progress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 
-export interface SaveFileOptions extends OutputOptions {
+export interface SaveFileOptions {
   readonly force?: boolean;
 }
-
-export interface SaveOptions extends ConnectionOptions, SaveFileOptions {}
 
 /** Opens a snapshot, passes its parts to `take`, and returns the result of `take`. */
 type SnapshotSource = <Result>(take: (parts: SnapshotParts) => Promise<Result>) => Promise<Result>;
 
-export function saveSnapshot(
-  context: CommandContext,
-  file: string,
-  options: SaveOptions,
-): Promise<void> {
-  return saveParts(context, file, options, (take) =>
-    withTransferClient(context, options, ({ cluster }, call) => take(cluster.saveSnapshot(call))),
-  );
-}
-
 export async function saveParts(
-  context: CommandContext,
+  run: LocalRun<SaveFileOptions>,
   file: string,
-  options: SaveFileOptions,
   source: SnapshotSource,
 ): Promise<void> {
-  const saver: Saver = (take) => saveWithProgress(context, options, source, take);
-  if (file === '-') return saveToStdout(context, saver);
-  if (!options.force && (await exists(file))) {
+  if (file === '-') return saveToStdout(run, source);
+  if (!run.options.force && existsSync(file)) {
     throw new MokvError('ALREADY_EXISTS', `${file} exists already`, {
       hint: 'give another name, or --force to replace it',
     });
   }
-  const { origin, result: fileBytes } = await saver((pieces) => writeSnapshotFile(file, pieces));
-  const text = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
+  const { origin, result: fileBytes } = await saveWithProgress(run, source, (pieces) =>
+    writeSnapshotFile(file, pieces),
+  );
+  const line = `saved ${count(origin.keys, 'key')} of revision ${origin.revision} from ${origin.nodeId} to ${file}, ${formatBytes(fileBytes)}`;
   const record = { file, ...originRecord(origin), file_bytes: fileBytes };
-  await printResult(context, options, { text: escapeLine(text), record });
+  await printResult(run, { lines: [line], record });
 }
 
-type Saver = <Result>(
-  take: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
-) => Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }>;
-
-async function saveToStdout({ stdout }: CommandContext, saver: Saver): Promise<void> {
-  if (stdout.isTTY) {
+async function saveToStdout(run: LocalRun, source: SnapshotSource): Promise<void> {
+  if (run.stdout.isTTY) {
     throw new MokvError('USAGE', 'a snapshot is not for a terminal', {
       hint: "as in 'mokv snapshot save - > backup.snap', or name a file",
     });
   }
-  await saver(async (pieces) => {
-    for await (const piece of pieces) await write(stdout, piece);
+  await saveWithProgress(run, source, async (pieces) => {
+    for await (const piece of pieces) await write(run.stdout, piece);
   });
 }
 
 async function saveWithProgress<Result>(
-  context: CommandContext,
-  options: OutputOptions,
+  run: LocalRun,
   source: SnapshotSource,
   take: (pieces: AsyncIterable<Uint8Array>) => Promise<Result>,
 ): Promise<{ readonly origin: SnapshotOrigin; readonly result: Result }> {
@@ -74,7 +55,7 @@ async function saveWithProgress<Result>(
   let known = 0;
   const onRecords = (origin: SnapshotOrigin, records: number): void => {
     const task = { label: 'saving', unit: 'keys', total: origin.keys } as const;
-    started ??= { origin, progress: createProgress(context, options, task) };
+    started ??= { origin, progress: createProgress(run, task) };
     started.progress.add(records - known);
     known = records;
   };
@@ -85,13 +66,6 @@ async function saveWithProgress<Result>(
   } finally {
     started?.progress.end();
   }
-}
-
-async function exists(file: string): Promise<boolean> {
-  return access(file).then(
-    () => true,
-    () => false,
-  );
 }
 
 export function savedSnapshotSchema(parts: SchemaParts) {

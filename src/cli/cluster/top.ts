@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
@@ -14,66 +14,48 @@ import {
   type TextOptions,
   whenAnswered,
 } from '../../tui/text/run-text.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import { parseDuration } from '../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag, parseDuration } from '../arguments/flags.ts';
+import type { Declaration, Run } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
-import { addHelp } from '../help/command-help.ts';
 import { colorLevel } from '../output/color.ts';
 import { isJson, write } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
 import { environmentFor, shownContext } from '../repl/shell-environment.ts';
 import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
 
-/** `mokv top`: shows the live state of a cluster on a screen or as text. */
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('top').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Watch the cluster live and work with its keys: search, edit, watch, any command.',
-    examples: [
-      'mokv top',
-      'mokv top --once',
-      'mokv top -b -n 10 -d 5',
-      'mokv top -o json | jq .nodes',
-      'mokv top --check || page-somebody',
-    ],
-    exitCodes: [0, 2, 5, 6, 8],
-  });
-  command.addHelpText(
-    'after',
-    '\nWithout a terminal it prints a line for each interval, as with -b. On the\nscreen ? is help.',
-  );
-  command.addOption(new Option('--once', 'print one page and end').conflicts(['batch', 'count']));
-  command.option('-b, --batch', 'print a line for each interval');
-  command.addOption(
-    new Option('-n, --count <number>', 'end after so many lines').argParser(countOf),
-  );
-  command.addOption(
-    new Option('-d, --interval <seconds>', 'how often to ask, also with a unit')
-      .argParser(intervalOf)
-      .default(2000, '2s'),
-  );
-  command.addOption(
-    new Option('--check', 'as --once, and exit with 8 when the cluster is unhealthy').conflicts([
+export const command: Declaration = {
+  sentence: 'Watch the cluster live and work with its keys: search, edit, watch, any command.',
+  examples: [
+    'mokv top',
+    'mokv top --once',
+    'mokv top -b -n 10 -d 5',
+    'mokv top -o json | jq .nodes',
+    'mokv top --check || page-somebody',
+  ],
+  exitCodes: [0, 2, 5, 6, 8],
+  notes:
+    'Without a terminal it prints a line for each interval, as with -b. On the\nscreen ? is help.',
+  flags: [
+    flag('--once', 'print one page and end').conflicts(['batch', 'count']),
+    flag('-b, --batch', 'print a line for each interval'),
+    flag('-n, --count <number>', 'end after so many lines', countOf),
+    flag('-d, --interval <seconds>', 'how often to ask, also with a unit', intervalOf).default(
+      2000,
+      '2s',
+    ),
+    flag('--check', 'as --once, and exit with 8 when the cluster is unhealthy').conflicts([
       'batch',
       'count',
     ]),
-  );
-  command.option('--write', 'start as after W: single keys may change something');
-  command.addOption(new Option('--read-only', 'allow no changes, typed or not').conflicts('write'));
-  command.option('--ascii', 'draw with ASCII only');
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((options: TopOptions) => runTop(context, options));
-}
-
-export const schemas: SchemasOf = (parts) => ({ top: { json: dashboardSchema(parts) } });
+    flag('--write', 'start as after W: single keys may change something'),
+    flag('--read-only', 'allow no changes, typed or not').conflicts('write'),
+    flag('--ascii', 'draw with ASCII only'),
+  ],
+  schema: dashboardSchema,
+  action: runTop,
+};
 
 function countOf(text: string): number {
   const count = Number(text);
@@ -88,7 +70,7 @@ function intervalOf(text: string): number {
   throw new InvalidArgumentError('It must be from 0.5 seconds to an hour, such as 2 or 500ms.');
 }
 
-interface TopOptions extends ClientCommandOptions, Omit<TopModeOptions, 'output'> {
+interface TopOptions extends Omit<TopModeOptions, 'output'> {
   /** Milliseconds. */
   readonly interval: number;
   readonly ascii?: boolean;
@@ -100,22 +82,22 @@ interface TopOptions extends ClientCommandOptions, Omit<TopModeOptions, 'output'
  * Shows the cluster until the output ends or the user quits. Throws CANCELLED when a signal ends
  * it.
  */
-async function runTop(context: CommandContext, options: TopOptions): Promise<void> {
-  const mode = topMode(options, {
-    environment: context.environment,
-    isTerminal: () => Boolean(context.stdout.isTTY && context.stdin.isTTY),
+async function runTop(run: Run<TopOptions>): Promise<void> {
+  const mode = topMode(run.options, {
+    environment: run.environment,
+    isTerminal: () => Boolean(run.stdout.isTTY && run.stdin.isTTY),
   });
-  const store = await createStore(context, options);
-  await withClient(context, options, async (client) => {
+  const store = await createStore(run);
+  await withClient(run, async (client) => {
     const ending = new AbortController();
-    const signal = AbortSignal.any([context.signal, ending.signal]);
+    const signal = AbortSignal.any([run.signal, ending.signal]);
     const source = new LiveSource({
       client,
       store,
       subscriptionsOf: mode === 'screen' ? subscriptionsOf : () => noSubscriptions,
     });
     const filling = source.run(signal);
-    const showing = show(context, options, { mode, store, source, signal });
+    const showing = show(run, mode, { store, source, signal });
     try {
       await Promise.race([filling, showing]);
     } finally {
@@ -125,17 +107,16 @@ async function runTop(context: CommandContext, options: TopOptions): Promise<voi
       await filling;
     }
   });
-  if (context.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-  const reason = options.check ? unhealthyReason(store.getState()) : undefined;
-  if (reason !== undefined) throw new MokvError('UNHEALTHY', escapeLine(reason), { hint });
+  if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  const reason = run.options.check ? unhealthyReason(store.getState()) : undefined;
+  if (reason === undefined) return;
+  throw new MokvError('UNHEALTHY', escapeLine(reason), {
+    hint: "'mokv doctor' says how to fix it",
+  });
 }
 
-const hint = "'mokv doctor' says what mends it";
-
-async function createStore(
-  { environment }: CommandContext,
-  options: TopOptions,
-): Promise<DashboardStore> {
+async function createStore(run: Run<TopOptions>): Promise<DashboardStore> {
+  const { environment, options } = run;
   const connection = await resolveConnection(environment, options);
   return createDashboardStore(
     initialState({
@@ -151,40 +132,30 @@ async function createStore(
   );
 }
 
-interface Show {
-  readonly mode: TopMode;
+interface Dashboard {
   readonly store: DashboardStore;
   readonly source: LiveSource;
   readonly signal: AbortSignal;
 }
 
-async function show(context: CommandContext, options: TopOptions, shown: Show): Promise<void> {
-  const { mode, store, signal } = shown;
+async function show(run: Run<TopOptions>, mode: TopMode, dashboard: Dashboard): Promise<void> {
+  if (mode === 'screen') return showScreen(run, dashboard);
+  const { count = Number.POSITIVE_INFINITY, quiet, output, timeout } = run.options;
   const text: TextOptions = {
-    store,
-    signal,
-    format: isJson(options.output) ? 'json' : 'plain',
-    print: (chunk) => write(context.stdout, chunk),
+    store: dashboard.store,
+    signal: dashboard.signal,
+    format: isJson(output) ? 'json' : 'plain',
+    print: (chunk) => write(run.stdout, chunk),
   };
-  const { count = Number.POSITIVE_INFINITY, quiet } = options;
-  switch (mode) {
-    case 'screen':
-      return showScreen(context, options, shown);
-    case 'once':
-      await firstAnswer(text, options);
-      return printOnce(text, context.stdout.columns ?? defaultColumns);
-    case 'batch':
-      await firstAnswer(text, options);
-      return printBatch(text, { count, header: quiet ? 'hidden' : 'shown' });
-    case 'changes':
-      await firstAnswer(text, options);
-      return printChanges(text);
-  }
+  await firstAnswer(text, timeout);
+  if (mode === 'once') return printOnce(text, run.stdout.columns ?? defaultColumns);
+  if (mode === 'changes') return printChanges(text);
+  return printBatch(text, { count, header: quiet ? 'hidden' : 'shown' });
 }
 
 /** Waits for the first answer. Rejects when none arrives in time, or when the user may not ask. */
-async function firstAnswer(text: TextOptions, { timeout }: TopOptions): Promise<void> {
-  if (!(await whenAnswered(text, timeout))) throw unreachable(text.store);
+async function firstAnswer(text: TextOptions, timeoutMs: number): Promise<void> {
+  if (!(await whenAnswered(text, timeoutMs))) throw unreachable(text.store);
   const { failure, latest } = text.store.getState().cluster;
   if (failure?.type === 'denied' && latest === undefined) {
     throw new MokvError('PERMISSION_DENIED', failure.message);
@@ -204,26 +175,24 @@ function unreachable(store: DashboardStore): MokvError {
 
 /** Only this function loads React and Ink. */
 async function showScreen(
-  context: CommandContext,
-  options: TopOptions,
-  { store, source, signal }: Show,
+  run: Run<TopOptions>,
+  { store, source, signal }: Dashboard,
 ): Promise<void> {
   const [{ runScreen }, { openCommandShell }] = await Promise.all([
     import('../../tui/run-screen.tsx'),
     import('../repl/run-line.ts'),
   ]);
-  const environment = environmentFor(context.environment, options);
-  const shell = await openCommandShell({ ...context, environment, signal });
+  const environment = environmentFor(run.environment, run.options);
+  const shell = await openCommandShell({ ...run, environment, signal });
   try {
     await runScreen({
       store,
       source,
       stdin: process.stdin,
       stdout: process.stdout,
-      colors: colorLevel(options, environment, context.stdout) === 0 ? 'off' : 'on',
+      colors: colorLevel(run.options, environment, run.stdout) === 0 ? 'off' : 'on',
       signal,
       shell,
-
       saveDirectory: process.cwd(),
     });
   } finally {

@@ -1,6 +1,5 @@
 import { accessSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Command, Option } from 'commander';
 import { memberRecords } from '../../client/administration/member-records.ts';
 import { canVote } from '../../client/administration/quorum.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
@@ -11,16 +10,11 @@ import {
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { errnoCodeOf } from '../../shared/file-error.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import { parseWholeNumber } from '../arguments/flags.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag, parseWholeNumber } from '../arguments/flags.ts';
+import type { Declaration, Run } from '../command-context.ts';
+import { orFailure, reworded, unreachableCodes } from '../errors.ts';
 import { printResult } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
 
 const limits = {
   pollMs: 200,
@@ -29,7 +23,7 @@ const limits = {
   attemptMsMax: 8000,
 } as const;
 
-interface WaitOptions extends ClientCommandOptions {
+interface WaitOptions {
   readonly leader?: boolean;
   readonly ready?: boolean;
   readonly nodes?: number;
@@ -37,82 +31,56 @@ interface WaitOptions extends ClientCommandOptions {
   readonly exists?: string;
 }
 
-interface Condition {
-  readonly name: 'leader' | 'ready' | 'nodes' | 'applied' | 'exists';
-  readonly argument?: string;
-  readonly text: string;
-  readonly parse?: (text: string) => number;
-}
+const conditions = ['leader', 'ready', 'nodes', 'applied', 'exists'] as const;
 
-const conditions: readonly Condition[] = [
-  { name: 'leader', text: 'a leader answers' },
-  { name: 'ready', text: 'each endpoint knows a leader and has caught up with it' },
-  {
-    name: 'nodes',
-    argument: 'n',
-    text: 'n voters can vote, are current, and are alive in gossip',
-    parse: parseWholeNumber,
-  },
-  {
-    name: 'applied',
-    argument: 'revision',
-    text: 'each endpoint has applied this revision',
-    parse: parseWholeNumber,
-  },
-  { name: 'exists', argument: 'key', text: 'the key exists' },
-];
+export const command: Declaration = {
+  sentence: 'Wait for a leader, so many voters, a key, or until every endpoint is ready.',
+  examples: [
+    'mokv wait --leader',
+    'mokv wait --nodes 3',
+    'mokv wait --ready --timeout 2m',
+    'mokv wait --applied 48213',
+    'mokv wait --exists deploy/done --timeout 10m',
+    'mokv -e 10.0.0.1:8400,10.0.0.2:8400 wait --ready',
+  ],
+  exitCodes: [0, 2, 5, 8],
+  flags: [
+    flag('--leader', 'a leader answers'),
+    flag('--ready', 'each endpoint knows a leader and has caught up with it'),
+    flag(
+      '--nodes <n>',
+      'n voters can vote, are current, and are alive in gossip',
+      parseWholeNumber,
+    ),
+    flag('--applied <revision>', 'each endpoint has applied this revision', parseWholeNumber),
+    flag('--exists <key>', 'the key exists'),
+  ].map((one) => one.conflicts(conditions.filter((name) => name !== one.name()))),
+  timeout: '60s',
+  schema: ({ z }) => z.object({ waited_ms: z.number() }),
+  action: wait,
+};
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('wait').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Wait for a leader, so many voters, a key, or until every endpoint is ready.',
-    examples: [
-      'mokv wait --leader',
-      'mokv wait --nodes 3',
-      'mokv wait --ready --timeout 2m',
-      'mokv wait --applied 48213',
-      'mokv wait --exists deploy/done --timeout 10m',
-      'mokv -e 10.0.0.1:8400,10.0.0.2:8400 wait --ready',
-    ],
-    exitCodes: [0, 2, 5, 8],
-  });
-  for (const condition of conditions) command.addOption(conflictingOption(condition));
-  addOutputOptions(command);
-  addConnectionOptions(command, '60s');
-  command.action((options: WaitOptions) => wait(context, options));
-}
-
-export const schemas: SchemasOf = ({ z }) => ({
-  wait: { json: z.object({ waited_ms: z.number() }) },
-});
-
-function conflictingOption({ name, argument, text, parse }: Condition): Option {
-  const flag = argument === undefined ? `--${name}` : `--${name} <${argument}>`;
-  const others = conditions.map((other) => other.name).filter((other) => other !== name);
-  const option = new Option(flag, text).conflicts(others);
-  return parse === undefined ? option : option.argParser(parse);
-}
-
-async function wait(context: CommandContext, options: WaitOptions): Promise<void> {
-  const condition = conditions.find(({ name }) => options[name] !== undefined);
+async function wait(run: Run<WaitOptions>): Promise<void> {
+  const { options } = run;
+  const condition = conditions.find((name) => options[name] !== undefined);
   if (condition === undefined) {
-    const names = conditions.map(({ name }) => `--${name}`).join(', ');
+    const names = conditions.map((name) => `--${name}`).join(', ');
     throw new MokvError('USAGE', `wait needs one of ${names}`, { hint: "run 'mokv wait --help'" });
   }
-  const probe = probeOf(options);
   const startedAt = Date.now();
-  const given = condition.argument === undefined ? '' : ` ${options[condition.name]}`;
+  const given = options[condition] === true ? '' : ` ${options[condition]}`;
   const waiting: Waiting = {
-    ...{ deadline: startedAt + options.timeout, signal: context.signal },
-    text: `${options.timeout / 1000}s of waiting for --${condition.name}${given}`,
+    deadline: startedAt + options.timeout,
+    signal: run.signal,
+    text: `${options.timeout / 1000}s of waiting for --${condition}${given}`,
   };
-  const { security } = await resolveConnection(context.environment, options);
+  const { security } = await resolveConnection(run.environment, options);
   await repeat(waiting, ['CONFIG'], async () => checkDefaultFiles(security));
-  await withClient(context, options, (client) =>
-    repeat(waiting, transient, (call) => probe(client, call)),
+  await withClient(run, (client) =>
+    repeat(waiting, unreachableCodes, (call) => checkCondition(client, options, call)),
   );
   const waitedMs = Date.now() - startedAt;
-  await printResult(context, options, { text: 'OK', record: { waited_ms: waitedMs } });
+  await printResult(run, { text: 'OK', record: { waited_ms: waitedMs } });
 }
 
 /**
@@ -140,15 +108,16 @@ function isMissing(path: string): boolean {
   }
 }
 
-type Probe = (client: KvClient, call: CallLimits) => Promise<unknown>;
-
-/** Returns a call that rejects until the condition is met. */
-function probeOf({ nodes, applied, exists, ready }: WaitOptions): Probe {
-  if (nodes !== undefined) return (client, call) => checkNodes(client, nodes, call);
-  if (applied !== undefined) return (client, call) => checkApplied(client, applied, call);
-  if (exists !== undefined) return (client, call) => checkKey(client, exists, call);
-  if (ready) return (client, call) => client.cluster.checkReady(call);
-  return (client, call) => client.cluster.leaderStatus(call);
+/** Rejects until the condition is met. */
+function checkCondition(
+  client: KvClient,
+  { nodes, applied, exists, ready }: WaitOptions,
+  call: CallLimits,
+): Promise<unknown> {
+  if (nodes !== undefined) return checkNodes(client, nodes, call);
+  if (applied !== undefined) return checkApplied(client, applied, call);
+  if (exists !== undefined) return checkKey(client, exists, call);
+  return ready ? client.cluster.checkReady(call) : client.cluster.leaderStatus(call);
 }
 
 async function checkApplied(
@@ -165,9 +134,8 @@ async function checkApplied(
 }
 
 async function checkKey(client: KvClient, key: string, call: CallLimits): Promise<void> {
-  const failure = await failureOf(client.get(key, call), ['NOT_FOUND']);
-  if (failure === undefined) return;
-  throw new MokvError('UNAVAILABLE', failure.message, { hint: failure.hint, cause: failure });
+  const answer = await orFailure(client.get(key, call), ['NOT_FOUND']);
+  if (answer instanceof MokvError) throw reworded(answer, { code: 'UNAVAILABLE' });
 }
 
 /**
@@ -206,8 +174,8 @@ async function repeat(
   let attemptMs: number = limits.attemptMsMin;
   for (;;) {
     const attempt = { deadline: Math.min(deadline, Date.now() + attemptMs), signal };
-    const failure = await failureOf(probe(attempt), passing);
-    if (failure === undefined) return;
+    const failure = await orFailure(probe(attempt), passing);
+    if (!(failure instanceof MokvError)) return;
     const isLate = failure.code === 'DEADLINE_EXCEEDED';
     if (isLate) attemptMs = Math.min(2 * attemptMs, limits.attemptMsMax);
     if (Date.now() + limits.pollMs >= deadline) {
@@ -217,21 +185,5 @@ async function repeat(
       });
     }
     await delay(limits.pollMs, undefined, { signal });
-  }
-}
-
-const transient: readonly ErrorCode[] = ['UNAVAILABLE', 'NO_LEADER', 'DEADLINE_EXCEEDED'];
-
-/** Returns a failure that may pass; any other error ends the waiting. */
-async function failureOf(
-  probing: Promise<unknown>,
-  passing: readonly ErrorCode[],
-): Promise<MokvError | undefined> {
-  try {
-    await probing;
-    return undefined;
-  } catch (error) {
-    if (error instanceof MokvError && passing.includes(error.code)) return error;
-    throw error;
   }
 }

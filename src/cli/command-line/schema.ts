@@ -9,7 +9,6 @@ import {
   type GroupDeclaration,
   type LocalRun,
   type OutputSchema,
-  type OutputSchemas,
 } from '../command-context.ts';
 import { write } from '../output/output.ts';
 import { schemaParts } from '../output/schema-parts.ts';
@@ -51,7 +50,7 @@ async function printSchema(
 
 async function commandsWithSchema({ commands }: CommandContext): Promise<string[]> {
   const all = await Promise.all(commands.map(schemasOf));
-  return all.flatMap((schemas) => Object.keys(schemas));
+  return all.flat().map(({ path }) => path);
 }
 
 async function noSchema(context: CommandContext, words: readonly string[]): Promise<MokvError> {
@@ -77,23 +76,19 @@ export async function findSchema(
   const entry = findCommand(context, name);
   if (entry === undefined) return undefined;
   const line = [entry.name, ...rest, ''].join(' ');
-  const matches = Object.entries(await schemasOf(entry)).filter(([path]) =>
-    line.startsWith(`${path} `),
-  );
-  const [path, schema] = matches.toSorted(([a], [b]) => b.length - a.length)[0] ?? [];
-  return path === undefined || schema === undefined ? undefined : { path, schema };
+  return (await schemasOf(entry)).find(({ path }) => line.startsWith(`${path} `));
 }
 
 /** Returns the schemas of a command and its subcommands. */
-async function schemasOf({ name, load }: CommandEntry): Promise<OutputSchemas> {
-  const { command, schemas } = await load();
-  const below = (path: string, one: Declaration | GroupDeclaration): [string, OutputSchema][] => {
-    if ('subcommands' in one)
-      return Object.entries(one.subcommands).flatMap(([word, next]) =>
-        below(`${path} ${word}`, next),
-      );
-    const schema = one.schema?.(schemaParts);
-    return schema ? [[path, 'json' in schema ? schema : { json: schema }]] : [];
-  };
-  return command ? Object.fromEntries(below(name, command)) : (schemas?.(schemaParts) ?? {});
+async function schemasOf({ name, load }: CommandEntry): Promise<NamedSchema[]> {
+  return schemasIn(name, (await load()).command);
+}
+
+function schemasIn(path: string, command: Declaration | GroupDeclaration): NamedSchema[] {
+  if ('subcommands' in command) {
+    const subcommands = Object.entries(command.subcommands);
+    return subcommands.flatMap(([name, one]) => schemasIn(`${path} ${name}`, one));
+  }
+  const schema = command.schema?.(schemaParts);
+  return schema ? [{ path, schema: 'json' in schema ? schema : { json: schema } }] : [];
 }

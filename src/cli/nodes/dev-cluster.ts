@@ -105,7 +105,7 @@ function refuseAnotherShape(request: DevClusterRequest, nodes: readonly DevNode[
   if (sameCount && samePort) return;
   const held = `${nodes.length} nodes from port ${nodes[0]?.rpcPort}`;
   throw new MokvError('CONFIG', `${directory} holds a cluster of ${held}, and that stays`, {
-    hint: 'leave --nodes and --port away, or give another directory',
+    hint: 'leave out --nodes and --port, or give another directory',
   });
 }
 

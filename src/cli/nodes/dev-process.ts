@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { isSea } from 'node:sea';
+import { messageOf } from '../../shared/errors.ts';
 import { fileErrorOf } from '../../shared/file-error.ts';
 import { readSmallText } from '../../shared/small-file.ts';
 import { nodeFlags } from './node-flags.ts';
@@ -53,7 +54,7 @@ export class DevProcess {
     clearTimeout(deadline);
   }
 
-  /** Does not wait for the end. */
+  /** Returns before the process has ended. */
   kill(): void {
     this.#child.kill('SIGKILL');
   }
@@ -80,6 +81,6 @@ async function endOf(child: ChildProcess): Promise<string> {
     const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
     return code === null ? `was killed by ${signal}` : `ended with exit code ${code}`;
   } catch (error) {
-    return `could not be started: ${error instanceof Error ? error.message : String(error)}`;
+    return `could not be started: ${messageOf(error)}`;
   }
 }

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Command, InvalidArgumentError } from 'commander';
+import { InvalidArgumentError } from 'commander';
 import { readCredentials } from '../../client/connection/credentials.ts';
 import {
   type DevCluster,
@@ -18,17 +18,16 @@ import { makePrivateDirectory, writeNewFile } from '../../pki/private-file.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/host-port.ts';
 import { shellWord } from '../../shared/shell-word.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
+import { flag } from '../arguments/flags.ts';
+import type { CommandContext, Declaration, LocalRun } from '../command-context.ts';
 import { configVariables } from '../environment.ts';
-import { addHelp } from '../help/command-help.ts';
-import { type OutputOptions, printResult, write } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
+import { printData, write } from '../output/output.ts';
 import { configFileOf, type DevNode, portsPerNode, prepareDevCluster } from './dev-cluster.ts';
 import { DevProcess } from './dev-process.ts';
 
 const limits = { nodesMax: 7, readyMs: 60_000, attemptMs: 2000, pollMs: 200 } as const;
 
-interface DevOptions extends OutputOptions {
+interface DevOptions {
   readonly nodes?: number;
   readonly port?: number;
   readonly keep?: string;
@@ -47,52 +46,40 @@ interface RunningCluster {
   readonly isFound: boolean;
 }
 
-/** `mokv dev`: runs a cluster on this machine until a signal ends it. */
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('dev').optionsGroup('Command:');
-  addHelp(command, {
-    sentence:
-      'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
-    examples: [
-      'mokv dev                  # in another terminal: mokv status',
-      'mokv dev > dev.env        # if you have another cluster, too: . ./dev.env',
-      'mokv dev --nodes 5 --port 9000',
-      'mokv dev --keep ~/dev-cluster',
-    ],
-    exitCodes: [0, 2, 6, 8],
-  });
-  command.option('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount);
-  command.option(
-    '--port <port>',
-    'first port, of ten for each node (by default, free ones)',
-    parsePort,
-  );
-  command.option('--keep <directory>', 'keep the data here; the next run goes on with it');
-  addOutputOptions(command, ['plain', 'json']);
-  command.action((options: DevOptions) => dev(context, options));
-}
-
-export const schemas: SchemasOf = ({ z }) => {
-  const node = z.object({
-    name: z.string(),
-    rpcPort: z.int(),
-    gossipPort: z.int(),
-    metricsPort: z.int(),
-    pid: z.int().optional(),
-  });
-
-  return {
-    dev: {
-      json: z.object({
-        directory: z.string(),
-        endpoints: z.string(),
-        cacert: z.string(),
-        cert: z.string(),
-        key: z.string(),
-        nodes: z.array(node),
-      }),
-    },
-  };
+export const command: Declaration = {
+  sentence: 'Run a throw-away cluster on this machine, with TLS and access control, until Ctrl-C.',
+  examples: [
+    'mokv dev                  # in another terminal: mokv status',
+    'mokv dev > dev.env        # if you have another cluster, too: . ./dev.env',
+    'mokv dev --nodes 5 --port 9000',
+    'mokv dev --keep ~/dev-cluster',
+  ],
+  exitCodes: [0, 2, 6, 8],
+  flags: [
+    flag('--nodes <count>', 'how many nodes, 1 to 7 (default: 3)', parseCount),
+    flag('--port <port>', 'first port, of ten for each node (by default, free ones)', parsePort),
+    flag('--keep <directory>', 'keep the data here; the next run goes on with it'),
+  ],
+  formats: ['plain', 'json'],
+  connection: 'none',
+  schema: ({ z }) => {
+    const node = z.object({
+      name: z.string(),
+      rpcPort: z.int(),
+      gossipPort: z.int(),
+      metricsPort: z.int(),
+      pid: z.int().optional(),
+    });
+    return z.object({
+      directory: z.string(),
+      endpoints: z.string(),
+      cacert: z.string(),
+      cert: z.string(),
+      key: z.string(),
+      nodes: z.array(node),
+    });
+  },
+  action: dev,
 };
 
 function parseCount(text: string): number {
@@ -107,33 +94,33 @@ function parsePort(text: string): number {
   throw new InvalidArgumentError(`It must be a port from 1 to ${max}.`);
 }
 
-async function dev(context: CommandContext, options: DevOptions): Promise<void> {
-  const place = await placeOf(options);
+async function dev(run: LocalRun<DevOptions>): Promise<void> {
+  const place = await placeOf(run.options);
   const processes: DevProcess[] = [];
   // After a second Ctrl-C, or when stdout is closed, this process exits without the code below.
   const endAtOnce = (): void => {
     for (const one of processes) one.kill();
-    withdraw(context);
+    withdraw(run);
     removeIfTemporary(place);
   };
   process.once('exit', endAtOnce);
   let ready: readonly DevNode[] = [];
   try {
     const { directory } = place;
-    const { nodes: count, port: basePort } = options;
+    const { nodes: count, port: basePort } = run.options;
     const nodes = await prepareDevCluster({ directory, count, basePort });
     for (const { name } of nodes) processes.push(startNode(directory, name));
-    await whileAllRun(processes, untilReady(context, directory, nodes));
+    await whileAllRun(processes, untilReady(run, directory, nodes));
     ready = nodes;
-    const isFound = await announce(context, directory, nodes);
-    await printCluster(context, options, { place, nodes, processes, isFound });
-    await untilOver(context, directory, processes);
+    const isFound = await announce(run, directory, nodes);
+    await printCluster(run, { place, nodes, processes, isFound });
+    await untilOver(run, directory, processes);
   } finally {
-    withdraw(context);
+    withdraw(run);
     await Promise.all(processes.map((one) => one.stop()));
     // The user may have started a node again by hand, which still uses the data.
     if (!place.isTemporary || !(await isAnyServed(ready))) removeIfTemporary(place);
-    else await write(context.stderr, `a node still runs, its data stays in ${place.directory}\n`);
+    else await write(run.stderr, `a node still runs, its data stays in ${place.directory}\n`);
     process.off('exit', endAtOnce);
   }
 }
@@ -244,8 +231,7 @@ function withdraw({ environment }: CommandContext): void {
 }
 
 async function printCluster(
-  context: CommandContext,
-  options: DevOptions,
+  run: LocalRun<DevOptions>,
   { place, nodes, processes, isFound }: RunningCluster,
 ): Promise<void> {
   const { directory, isTemporary } = place;
@@ -260,13 +246,13 @@ async function printCluster(
   const text = variables.map(([name, value]) => `export ${name}=${shellWord(value)}`).join('\n');
   const started = nodes.map((node, index) => ({ ...node, pid: processes[index]?.pid }));
   const record = { directory, endpoints, cacert, cert, key, nodes: started };
-  await printResult(context, { ...options, quiet: false }, { text, record });
-  if (options.quiet) return;
+  await printData(run, { text, record });
+  if (run.options.quiet) return;
   const names = started.map(({ name, pid }) => `${name} (pid ${pid})`).join(', ');
   const end = isTemporary ? 'ends and removes everything' : 'ends them, the data stays';
   const next = isFound ? "try 'mokv status'" : 'commands reach it once you set its variables';
   await write(
-    context.stderr,
+    run.stderr,
     `ready: ${names}; logs in ${directory}; Ctrl-C ${end}\nin another terminal, ${next}\n`,
   );
 }
@@ -277,10 +263,7 @@ async function untilOver(
   directory: string,
   processes: readonly DevProcess[],
 ): Promise<void> {
-  const signalled = new Promise<void>((done) => {
-    if (signal.aborted) done();
-    signal.addEventListener('abort', () => done(), { once: true });
-  });
+  const signalled = signal.aborted ? undefined : once(signal, 'abort');
   const reports = processes.map(async (one) => {
     const how = await one.ended;
     if (signal.aborted) return;
@@ -310,11 +293,7 @@ function endpointsOf(nodes: readonly DevNode[]): readonly string[] {
   return nodes.map(({ rpcPort }) => `127.0.0.1:${rpcPort}`);
 }
 
-function credentialFiles(directory: string): {
-  readonly cacert: string;
-  readonly cert: string;
-  readonly key: string;
-} {
+function credentialFiles(directory: string): Pick<DevCluster, 'cacert' | 'cert' | 'key'> {
   const file = (name: string): string => join(directory, name);
   return {
     cacert: file('ca.pem'),

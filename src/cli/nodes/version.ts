@@ -1,56 +1,41 @@
-import type { Command } from 'commander';
 import { buildText, commit, version } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../arguments/connection-options.ts';
-import type { CommandContext, SchemasOf } from '../command-context.ts';
-import { addHelp } from '../help/command-help.ts';
+import { withClient } from '../arguments/connection-options.ts';
+import { flag } from '../arguments/flags.ts';
+import type { Declaration, Run } from '../command-context.ts';
 import { printResult } from '../output/output.ts';
-import { addOutputOptions } from '../output/output-options.ts';
 
-interface VersionOptions extends ClientCommandOptions {
+interface VersionOptions {
   readonly server?: boolean;
 }
 
-export function register(program: Command, context: CommandContext): void {
-  const command = program.command('version').optionsGroup('Command:');
-  addHelp(command, {
-    sentence: 'Show the version and the commit of this program, and of a server.',
-    examples: ['mokv version', 'mokv version --server'],
-    exitCodes: [0, 2, 5, 6],
-  });
-  command.option('--server', 'ask the server for its version too');
-  addOutputOptions(command);
-  addConnectionOptions(command);
-  command.action((options: VersionOptions) => printVersion(context, options));
-}
-
-export const schemas: SchemasOf = ({ z, commitSchema }) => {
-  const output = z.object({
-    version: z.string(),
-    commit: commitSchema,
-    node: z.string().describe('version of Node'),
-    server: z
-      .object({ id: z.string(), version: z.string(), commit: commitSchema })
-      .optional()
-      .describe('under --server'),
-  });
-
-  return { version: { json: output } };
+export const command: Declaration = {
+  sentence: 'Show the version and the commit of this program, and of a server.',
+  examples: ['mokv version', 'mokv version --server'],
+  exitCodes: [0, 2, 5, 6],
+  flags: [flag('--server', 'ask the server for its version too')],
+  schema: ({ z, commitSchema }) =>
+    z.object({
+      version: z.string(),
+      commit: commitSchema,
+      node: z.string().describe('version of Node'),
+      server: z
+        .object({ id: z.string(), version: z.string(), commit: commitSchema })
+        .optional()
+        .describe('under --server'),
+    }),
+  action: printVersion,
 };
 
-async function printVersion(context: CommandContext, options: VersionOptions): Promise<void> {
+async function printVersion(run: Run<VersionOptions>): Promise<void> {
   const own = { version, commit: commit || null, node: process.versions.node };
   const text = `mokv ${version} (${commit && `${commit}, `}node ${own.node})`;
-  if (!options.server) {
-    await printResult(context, options, { text, record: own });
+  if (!run.options.server) {
+    await printResult(run, { text, record: own });
     return;
   }
-  const status = await withClient(context, options, (client, call) => client.cluster.status(call));
-  await printResult(context, options, {
+  const status = await withClient(run, (client, call) => client.cluster.status(call));
+  await printResult(run, {
     text: `${text}\n${escapeLine(`server ${status.nodeId}: mokv ${buildText(status)}`)}`,
     record: {
       ...own,

@@ -6,10 +6,7 @@ import { isOutputFormat } from './output.ts';
  * Adds `-o/--output`, `-j`, `-q/--quiet` and `--color`, the flags of OutputOptions. `formats` are the formats that
  * the command supports.
  */
-export function addOutputOptions(
-  command: Command,
-  formats: readonly OutputFormat[] = ['plain', 'json', 'ndjson'],
-): Command {
+export function addOutputOptions(command: Command, formats: readonly OutputFormat[]): Command {
   const parse = formatParser(formats);
   const writeOut = new Option('-w, --write-out <format>', "etcdctl's name for -o").argParser(parse);
   return command

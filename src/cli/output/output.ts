@@ -1,19 +1,8 @@
 import { jsonText } from '../../shared/quoted.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import {
-  type CommandContext,
-  type LocalRun,
-  type OutputFormat,
-  type OutputOptions,
-  type OutputStream,
-  withOptions,
-} from '../command-context.ts';
+import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
-
-// old way {
-export type { OutputFormat, OutputOptions };
-// } old way
 
 /** Resolves when the stream accepts more data, so that a slow reader slows the command down. */
 export async function write(stream: OutputStream, chunk: string | Uint8Array): Promise<void> {
@@ -31,20 +20,35 @@ export async function write(stream: OutputStream, chunk: string | Uint8Array): P
   });
 }
 
-/** An answer for people, and the same for programs. */
-export interface Result {
-  readonly text: string;
-  readonly record: object;
+/** Writes lines that may hold what came from outside. */
+export function writeLines(stream: OutputStream, lines: readonly string[]): Promise<void> {
+  return write(stream, lines.map((line) => `${escapeLine(line)}\n`).join(''));
+}
+
+/** An answer for people, and the same for programs. `text` is printed as it is, and `lines` are escaped. */
+export type Result =
+  | { readonly text: string; readonly record: object }
+  | { readonly lines: readonly string[]; readonly record: object };
+
+/** Makes lines of "name: value" with the values in one column. A list gives a line for each of its values. */
+export function fieldLines(fields: Readonly<Record<string, string | readonly string[]>>): string[] {
+  const width = Math.max(...Object.keys(fields).map((name) => `${name}: `.length));
+  return Object.entries(fields).flatMap(([name, values]) =>
+    [values].flat().map((value) => `${name}:`.padEnd(width) + value),
+  );
 }
 
 /** Prints what a command did. --quiet hides the text, but not the JSON. */
-async function printResultOfRun(run: LocalRun, result: Result): Promise<void> {
+export async function printResult(run: LocalRun, result: Result): Promise<void> {
   if (!run.options.quiet || isJson(run.options.output)) await printData(run, result);
 }
 
 /** Prints what a command was asked for, which --quiet does not hide. */
-export function printData(run: LocalRun, { text, record }: Result): Promise<void> {
-  return isJson(run.options.output) ? printJson(run, [record]) : write(run.stdout, `${text}\n`);
+export function printData(run: LocalRun, result: Result): Promise<void> {
+  if (isJson(run.options.output)) return printJson(run, [result.record]);
+  return 'lines' in result
+    ? writeLines(run.stdout, result.lines)
+    : write(run.stdout, `${result.text}\n`);
 }
 
 /** Prints each record as a line of JSON. */
@@ -52,8 +56,17 @@ export function printJson({ stdout }: CommandContext, records: readonly object[]
   return write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
 }
 
+/** Prints records as one document that has them under this name, or under `-o ndjson` as a line each. */
+export function printJsonList(
+  run: LocalRun,
+  name: string,
+  records: readonly object[],
+): Promise<void> {
+  return printJson(run, run.options.output === 'json' ? [{ [name]: records }] : records);
+}
+
 /** Tells a person on stderr what the result does not. There are no notes under --quiet, and none beside JSON. */
-async function printNoteOfRun(run: LocalRun, note: string, hint?: string): Promise<void> {
+export async function printNote(run: LocalRun, note: string, hint?: string): Promise<void> {
   if (!isJson(run.options.output)) await printWarning(run, note, hint);
 }
 
@@ -96,7 +109,7 @@ interface Listing<Item> {
 }
 
 /** Prints the list in the format of `-o`. The default is a table on a terminal and tab-separated lines elsewhere. */
-async function printListingOfRun<Item>(
+export async function printListing<Item>(
   { stdout, options }: LocalRun,
   listing: Listing<Item>,
 ): Promise<void> {
@@ -152,64 +165,3 @@ export class BufferedOutput {
     await write(this.#stream, bytes);
   }
 }
-
-// old way {
-export function printResult(run: LocalRun, result: Result): Promise<void>;
-export function printResult(
-  context: CommandContext,
-  options: OutputOptions,
-  result: Result,
-): Promise<void>;
-export function printResult(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    printResultOfRun,
-    undefined,
-    isOld
-      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
-      : [context, ...rest],
-  );
-}
-// } old way
-
-// old way {
-export function printNote(run: LocalRun, note: string, hint?: string): Promise<void>;
-export function printNote(
-  context: Pick<CommandContext, 'stderr'>,
-  options: OutputOptions,
-  note: string,
-  hint?: string,
-): Promise<void>;
-export function printNote(context: Pick<CommandContext, 'stderr'>, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = typeof first === 'object';
-  return Reflect.apply(
-    printNoteOfRun,
-    undefined,
-    isOld
-      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
-      : [context, ...rest],
-  );
-}
-// } old way
-
-// old way {
-export function printListing<Item>(run: LocalRun, listing: Listing<Item>): Promise<void>;
-export function printListing<Item>(
-  context: CommandContext,
-  options: OutputOptions,
-  listing: Listing<Item>,
-): Promise<void>;
-export function printListing(context: CommandContext, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    printListingOfRun,
-    undefined,
-    isOld
-      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
-      : [context, ...rest],
-  );
-}
-// } old way

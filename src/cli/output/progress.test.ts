@@ -1,7 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import type { OutputStream } from '../command-context.ts';
-import type { OutputOptions } from './output.ts';
+import type { OutputOptions, OutputStream } from '../command-context.ts';
 import { clearLine, createProgress, progressText, showsProgress } from './progress.ts';
 
 it.each<[boolean, string | undefined, OutputOptions, boolean]>([
@@ -36,7 +35,7 @@ it.each([
 
 it('writes nothing where nobody looks', () => {
   const stderr = terminal(false);
-  const progress = createProgress({ environment: { term: undefined }, stderr }, {}, task);
+  const progress = createProgress({ environment: { term: undefined }, stderr, options: {} }, task);
   progress.add(1);
   progress.end();
   expect(stderr.readableLength).toBe(0);
@@ -44,7 +43,7 @@ it('writes nothing where nobody looks', () => {
 
 it('draws on one line of the terminal and removes it', async () => {
   const stderr = terminal(true);
-  const progress = createProgress({ environment: { term: 'xterm' }, stderr }, {}, task);
+  const progress = createProgress({ environment: { term: 'xterm' }, stderr, options: {} }, task);
   await expect
     .poll(() => {
       progress.add(1);

@@ -1,11 +1,5 @@
 import { formatAge, formatBytes } from '../../shared/quantity.ts';
-import {
-  type CommandContext,
-  type LocalRun,
-  type OutputOptions,
-  type OutputStream,
-  withOptions,
-} from '../command-context.ts';
+import type { OutputOptions, OutputStream } from '../command-context.ts';
 import type { Environment } from '../environment.ts';
 
 const limits = { redrawMs: 200 } as const;
@@ -42,7 +36,7 @@ export function showsProgress(
 }
 
 /** Shows the progress, speed and remaining time of a task if stderr is a terminal. */
-function createProgressOfRun(
+export function createProgress(
   screen: ProgressScreen & { readonly options: OutputOptions },
   task: ProgressTask,
 ): Progress {
@@ -82,23 +76,3 @@ export function progressText(
   if (perSecond === 0) return head;
   return `${head}, ${formatAge((Math.max(total - done, 0) / perSecond) * 1000)} left`;
 }
-
-// old way {
-export function createProgress(run: LocalRun, task: ProgressTask): Progress;
-export function createProgress(
-  context: ProgressScreen,
-  options: OutputOptions,
-  task: ProgressTask,
-): Progress;
-export function createProgress(context: ProgressScreen, ...rest: unknown[]): unknown {
-  const [first] = rest;
-  const isOld = rest.length > 1;
-  return Reflect.apply(
-    createProgressOfRun,
-    undefined,
-    isOld
-      ? [withOptions(context as CommandContext, first as object), ...rest.slice(1)]
-      : [context, ...rest],
-  );
-}
-// } old way

@@ -88,7 +88,7 @@ async function namesAfter(
   }
   const entry = findCommand(context, first);
   if (entry === undefined) return foreignNamesAfter(words).length > 0 ? [] : undefined;
-  const below = (await subcommandsOf(context, entry)).filter(
+  const below = subcommandsOf((await entry.load()).command).filter(
     (path) => path.slice(0, -1).join(' ') === rest.join(' '),
   );
   return below.length > 0 ? below.flatMap((path) => path.slice(-1)) : undefined;

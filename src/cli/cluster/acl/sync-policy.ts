@@ -1,26 +1,25 @@
 import { agreementOf } from '../../../client/administration/agreement.ts';
-import { memberNotFound } from '../../../client/administration/member-records.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
-import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
-import type { CommandContext } from '../../command-context.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import type { CommandContext, Run } from '../../command-context.ts';
 import { lineDifferences } from '../../keys/files/line-differences.ts';
-import { isJson, write } from '../../output/output.ts';
-import { answersOf, type NodeOutcome, printOutcomes, throwFailure } from '../call-nodes.ts';
+import { isJson, writeLines } from '../../output/output.ts';
+import { answersOf, callEach, memberNamed, printOutcomes, throwFailure } from '../call-nodes.ts';
 import {
-  differenceText,
+  differenceLines,
   type NodePolicy,
   type PolicyChange,
   readPolicies,
   refusalLines,
   type SilenceOptions,
-  setOnEach,
-  validateOnEach,
+  setAt,
+  writeInTurn,
 } from './node-policies.ts';
 
-export interface SyncPolicyOptions extends ClientCommandOptions, SilenceOptions, ConfirmOptions {
+interface SyncPolicyOptions extends SilenceOptions, ConfirmOptions {
   readonly from?: string;
   readonly dryRun?: boolean;
 }
@@ -29,61 +28,58 @@ export interface SyncPolicyOptions extends ClientCommandOptions, SilenceOptions,
  * Copies the rules of one node to all nodes with different ones. Without --from it proposes the
  * rules of the majority and asks, because these may be the wrong ones.
  */
-export async function syncPolicy(
-  context: CommandContext,
-  options: SyncPolicyOptions,
-): Promise<void> {
+export async function syncPolicy(run: Run<SyncPolicyOptions>): Promise<void> {
+  const { options } = run;
   const { from, dryRun = false } = options;
   const isGuess = from === undefined && !dryRun;
-  if (isGuess) requireAnswer(context, options, 'taking the policy that most nodes have');
-  const { source, steps } = await withClient(context, options, (client, call) =>
-    planOf(context, client, options, call),
-  );
-  const preview = differenceText(steps);
+  if (isGuess) requireAnswer(run, 'taking the policy that most nodes have');
+  const { source, steps } = await withClient(run, (client, call) => planOf(run, client, call));
+  const preview = differenceLines(steps);
   if (dryRun && !isJson(options.output)) {
-    if (!options.quiet) await write(context.stdout, preview);
+    if (!options.quiet) await writeLines(run.stdout, preview);
     return;
   }
   const differing = steps.filter(differs);
   if (isGuess && !options.yes && differing.length > 0) {
-    await write(context.stderr, preview);
+    await writeLines(run.stderr, preview);
     const names = differing.map(({ id }) => id).join(', ');
-    await confirm(context, options, `Put the policy of ${source} on ${names}?`);
+    await confirm(run, `Put the policy of ${source} on ${names}?`);
   }
-  const outcomes = dryRun ? steps.map(unchangedOutcome) : await carryOut(context, steps, options);
-  await printOutcomes(context, options, outcomes, {
-    text: ({ changed }) => (changed ? `set as on ${source}` : 'unchanged'),
-    record: (answer) => ({ from: source, ...answer, ...(dryRun ? { dry_run: true } : {}) }),
-  });
+  // This has a deadline of its own, because the user may have thought about the question for long.
+  const outcomes = await withClient(run, ({ access }, call) =>
+    writeInTurn(steps, async (step) => {
+      const changed = differs(step) && !dryRun;
+      if (changed) await setAt(access, step, call);
+      return {
+        text: changed ? `set as on ${source}` : 'unchanged',
+        record: { from: source, changed, lines: step.lines, dry_run: dryRun || undefined },
+      };
+    }),
+  );
+  await printOutcomes(run, outcomes);
 }
 
 /** What the command does on one node. */
-interface Step extends Pick<PolicyChange, 'wanted'>, NodePolicy {
-  readonly id: string;
+interface Step extends PolicyChange {
   /** The lines that the node loses and gets. Empty: its rules already mean the same. */
-  readonly lines: readonly string[];
-}
-
-interface Synced {
-  readonly changed: boolean;
   readonly lines: readonly string[];
 }
 
 /** Rejects unless every node accepts its new policy. */
 async function planOf(
-  context: CommandContext,
+  run: Run<SyncPolicyOptions>,
   client: KvClient,
-  options: SyncPolicyOptions,
   call: CallLimits,
 ): Promise<{ readonly source: string; readonly steps: readonly Step[] }> {
-  const nodes = await readPolicies(context, client, options, call);
-  const source = await sourceOf(context, nodes, options.from);
+  const nodes = await readPolicies(run, client, call);
+  const source = await sourceOf(run, nodes, run.options.from);
   const steps = nodes.map((node) => stepOf(node, source));
-  const outcomes = await validateOnEach(
-    client,
-    steps.map((step) => (differs(step) ? step : { ...step, has: undefined })),
-    call,
-  );
+  const outcomes = await callEach(steps, (step) => {
+    // With a digest, the node also checks that it could write the file.
+    const expectedDigest = differs(step) ? step.has.digest : '';
+    const request = { ...step.wanted, expectedDigest, validateOnly: true };
+    return client.access.setPolicy(request, { ...call, at: step.at });
+  });
   throwFailure(outcomes);
   const old = answersOf(outcomes).find(
     ({ answer }, index) => steps[index]?.wanted.model !== undefined && !answer.modelTaken,
@@ -93,11 +89,11 @@ async function planOf(
       'UNIMPLEMENTED',
       `${old.id} has another model, and its program takes none`,
       {
-        hint: `copy the model file of ${source.target.id} there, or start the newer release on it first`,
+        hint: `copy the model file of ${source.id} there, or start the newer release on it first`,
       },
     );
   }
-  return { source: source.target.id, steps };
+  return { source: source.id, steps };
 }
 
 async function sourceOf(
@@ -105,22 +101,14 @@ async function sourceOf(
   nodes: readonly NodePolicy[],
   from: string | undefined,
 ): Promise<NodePolicy> {
-  const named = (id: string | undefined) => nodes.find(({ target }) => target.id === id);
-  if (from !== undefined) {
-    const source = named(from);
-    if (source !== undefined) return source;
-    throw memberNotFound(
-      from,
-      nodes.map(({ target }) => target),
-    );
-  }
-  const rules = nodes.map(({ target, has }) => [target.id, meaningOf(has)] as const);
+  if (from !== undefined) return memberNamed(from, nodes);
+  const rules = nodes.map(({ id, has }) => [id, meaningOf(has)] as const);
   const { groups, majority } = agreementOf(new Map(rules));
-  const source = named((majority ?? groups[0])?.ids[0]);
+  const source = nodes.find(({ id }) => id === groups[0]?.ids[0]);
   if (source !== undefined && majority !== undefined) return source;
   if (source !== undefined) {
     const steps = nodes.map((node) => stepOf(node, source));
-    await write(stderr, differenceText(steps));
+    await writeLines(stderr, differenceLines(steps));
   }
   const ids = groups.map((group) => group.ids.join(', ')).join(' and ');
   throw new MokvError('USAGE', `most nodes have no rules in common: ${ids} differ`, {
@@ -134,7 +122,6 @@ function stepOf(node: NodePolicy, source: NodePolicy): Step {
   const isOtherPolicy = rulesIn(has.policy) !== rulesIn(wanted.policy);
   return {
     ...node,
-    id: node.target.id,
     wanted: {
       policy: wanted.policy,
       model: isOtherModel || has.refusal ? wanted.model : undefined,
@@ -157,27 +144,6 @@ function rulesIn(text: string): string {
   // Inside quotes, a blank after a comma is part of a key.
   const bare = lines.map((line) => (line.includes('"') ? line : line.replace(/\s*,\s*/g, ',')));
   return [...new Set(bare)].filter(Boolean).sort().join('\n');
-}
-
-async function carryOut(
-  context: CommandContext,
-  steps: readonly Step[],
-  options: SyncPolicyOptions,
-): Promise<NodeOutcome<Synced>[]> {
-  // Has a deadline of its own, because the user may have thought about the question for long.
-  const set = await withClient(context, options, (client, call) =>
-    setOnEach(client, steps.filter(differs), call),
-  );
-  return steps.map((step) => {
-    const outcome = set.find(({ id }) => id === step.id);
-    if (outcome === undefined || outcome.type === 'failure')
-      return outcome ?? unchangedOutcome(step);
-    return { ...outcome, answer: { changed: true, lines: step.lines } };
-  });
-}
-
-function unchangedOutcome({ id, lines }: Step): NodeOutcome<Synced> {
-  return { type: 'answer', id, answer: { changed: false, lines } };
 }
 
 function differs({ lines }: Step): boolean {

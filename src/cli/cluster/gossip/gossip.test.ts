@@ -149,7 +149,7 @@ describe('gossip keys', () => {
       stdout: 'n1: OK\nn2: no answer in time\n',
       stderr:
         'mokv: 1 of 2 members failed: n2\n' +
-        'hint: mend what they say and repeat the command: on the others it changes nothing\n',
+        'hint: fix what they report and repeat the command: on the others it changes nothing\n',
     };
     expect(await mokv(`gossip keys ${operation} ${key}`)).toEqual(result);
     expect(await mokv(`gossip keys ${operation} -`, { stdin: `${key}\n` })).toEqual(result);

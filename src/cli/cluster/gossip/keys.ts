@@ -1,127 +1,77 @@
-import type { Command } from 'commander';
 import type { mokv } from '../../../api/gen/messages.js';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import {
-  addSubcommand,
-  createGroup,
-  refuseUnknownSubcommand,
-} from '../../arguments/subcommands.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
-import type { HelpTopic } from '../../help/command-help.ts';
-import { printResult, write } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import type { CommandContext, Declaration, GroupDeclaration, Run } from '../../command-context.ts';
+import { printResult, writeLines } from '../../output/output.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
 
-export function registerKeys(gossip: Command, context: CommandContext): void {
-  const keys = createGroup(gossip, 'keys', {
-    sentence: 'Change the keys that gossip is encrypted with, on all members at once.',
-    examples: [
-      'NEW=$(openssl rand -base64 32)',
-      'echo $NEW | mokv gossip keys install -',
-      'echo $NEW | mokv gossip keys use -',
-      'mokv gossip keys remove OLD',
-    ],
-    exitCodes: [0, 2, 4, 5, 6, 7, 8],
-  }).summary('Change the keys that gossip is encrypted with.');
-  const list = addKeysCommand(keys, 'list', {
-    sentence: 'List the keys and how many members have each of them.',
-    examples: ['mokv gossip keys list', 'mokv gossip keys list -j'],
-  });
-  list.action((options: ClientCommandOptions) => listKeys(context, options));
-  const changes = {
-    install: 'Add a key, which from then on is understood.',
-    use: 'Encrypt with an installed key from now on.',
-    remove: 'Remove a key that is not in use.',
-  } as const;
-  for (const operation of ['install', 'use', 'remove'] as const) {
-    const command = addKeysCommand(keys, operation, {
-      sentence: changes[operation],
-      examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} KEY`],
-    });
-    command.argument('<key>', 'in Base64, 16, 24 or 32 bytes; - reads it from stdin');
-    command.action((key: string, options: ClientCommandOptions) =>
-      changeKey(context, { operation, key }, options),
-    );
-  }
-  refuseUnknownSubcommand(keys);
-}
-
-export const keysSchemas: SchemasOf = ({ z }) => {
-  const keys = z.object({
-    keys: z.array(
-      z.object({
-        key: z.string(),
-        members: z.int().describe('how many have it'),
-        primary: z.int().describe('how many encrypt with it'),
-      }),
-    ),
-    members: z.array(
-      z.object({
-        name: z.string(),
-        ok: z.boolean(),
-        message: z.string(),
-        keys: z.array(z.string()),
-        primary_key: z.string().nullable(),
-      }),
-    ),
-  });
-
-  return {
-    'gossip keys list': { json: keys },
-    'gossip keys install': { json: keys },
-    'gossip keys use': { json: keys },
-    'gossip keys remove': { json: keys },
-  };
+export const keysCommand: GroupDeclaration = {
+  sentence: 'Change the keys that gossip is encrypted with, on all members at once.',
+  examples: [
+    'NEW=$(openssl rand -base64 32)',
+    'echo $NEW | mokv gossip keys install -',
+    'echo $NEW | mokv gossip keys use -',
+    'mokv gossip keys remove OLD',
+  ],
+  subcommands: {
+    list: {
+      sentence: 'List the keys and how many members have each of them.',
+      examples: ['mokv gossip keys list', 'mokv gossip keys list -j'],
+      exitCodes: [0, 2, 4, 5, 6, 7, 8],
+      timeout: '20s',
+      schema: keysSchema,
+      action: listKeys,
+    },
+    install: changeCommand('install', 'Add a key that the members can decrypt with.'),
+    use: changeCommand('use', 'Encrypt with an installed key from now on.'),
+    remove: changeCommand('remove', 'Remove a key that is not in use.'),
+  },
 };
 
-function addKeysCommand(
-  keys: Command,
-  name: string,
-  topic: Pick<HelpTopic, 'sentence' | 'examples'>,
-): Command {
-  const command = addSubcommand(keys, name, { ...topic, exitCodes: [0, 2, 4, 5, 6, 7, 8] });
-  addOutputOptions(command);
-  return addConnectionOptions(command, '20s');
+type Operation = 'install' | 'use' | 'remove';
+
+function changeCommand(operation: Operation, sentence: string): Declaration {
+  return {
+    sentence,
+    examples: [`mokv gossip keys ${operation} -`, `mokv gossip keys ${operation} KEY`],
+    exitCodes: [0, 2, 4, 5, 6, 7, 8],
+    arguments: [argument('<key>', 'in Base64, 16, 24 or 32 bytes; - reads it from stdin')],
+    timeout: '20s',
+    schema: keysSchema,
+    action: async (run: Run, key: string) => changeKey(run, operation, await readKey(run, key)),
+  };
 }
 
 type Answers = readonly mokv.v1.IKeyAnswer[];
 
 /** Lists the keys with the number of members that have each, and that encrypt with it. */
-async function listKeys(context: CommandContext, options: ClientCommandOptions): Promise<void> {
-  const answers = await withClient(context, options, ({ gossip }, call) =>
+async function listKeys(run: Run): Promise<void> {
+  const answers = await withClient(run, ({ gossip }, call) =>
     gossip.keys('list', new Uint8Array(), call),
   );
   const lines = keyUses(answers).map(({ key, members, primary }) => {
     const uses = primary === 0 ? '' : `\tprimary on ${primary}`;
     return `${escapeLine(key)}\ton ${members} of ${count(answers.length, 'member')}${uses}`;
   });
-  await report(context, options, { answers, text: lines.join('\n') });
+  await report(run, answers, lines.join('\n'));
 }
 
-async function changeKey(
-  context: CommandContext,
-  change: { readonly operation: 'install' | 'use' | 'remove'; readonly key: string },
-  options: ClientCommandOptions,
-): Promise<void> {
-  const key = await readKey(context, change.key);
-  const answers = await withClient(context, options, async ({ cluster, gossip }, call) => {
-    if (change.operation === 'install') await warnOfNonMembers(context, { cluster, gossip }, call);
-    else refuseSplit(change.operation, key, await gossip.keys('list', new Uint8Array(), call));
-    return gossip.keys(change.operation, key, call);
+async function changeKey(run: Run, operation: Operation, key: Uint8Array): Promise<void> {
+  const answers = await withClient(run, async ({ cluster, gossip }, call) => {
+    if (operation === 'install') await warnOfNonMembers(run, { cluster, gossip }, call);
+    else refuseSplit(operation, key, await gossip.keys('list', new Uint8Array(), call));
+    return gossip.keys(operation, key, call);
   });
   const lines = answers.map(({ name, ok, message }) =>
     escapeLine(`${name}: ${ok ? 'OK' : message || 'failed'}`),
   );
-  await report(context, options, { answers, text: lines.join('\n') });
+  await report(run, answers, lines.join('\n'));
 }
 
 /**
@@ -131,11 +81,11 @@ async function changeKey(
 function refuseSplit(operation: 'use' | 'remove', key: Uint8Array, answers: Answers): void {
   const text = Buffer.from(key).toString('base64');
   const known = answers.filter(({ ok }) => ok);
-  const behind = known.filter(({ keys, primaryKey }) =>
+  const unready = known.filter(({ keys, primaryKey }) =>
     operation === 'use' ? !keys?.includes(text) : primaryKey === text,
   );
-  if (behind.length === 0 || behind.length === known.length) return;
-  const names = behind.map(({ name }) => name).join(', ');
+  if (unready.length === 0 || unready.length === known.length) return;
+  const names = unready.map(({ name }) => name).join(', ');
   const [state, first] =
     operation === 'use' ? ['not installed', 'install it'] : ['still in use', 'use another key'];
   throw new MokvError('UNHEALTHY', `the key is ${state} on ${names}; nothing was changed`, {
@@ -158,15 +108,11 @@ async function warnOfNonMembers(
   if (nonMembers.length === 0 || servers.length === 0) return;
   const names = nonMembers.map(({ name }) => name).join(', ');
   const warning = `${names} gets the key, too: in the gossip pool, and no member of the cluster`;
-  await write(stderr, `${escapeLine(`warning: ${warning}`)}\n`);
+  await writeLines(stderr, [`warning: ${warning}`]);
 }
 
 /** Prints all answers, then throws UNHEALTHY when a member failed. */
-async function report(
-  context: CommandContext,
-  options: ClientCommandOptions,
-  { answers, text }: { readonly answers: Answers; readonly text: string },
-): Promise<void> {
+async function report(run: Run, answers: Answers, text: string): Promise<void> {
   const members = answers.map(({ name, ok, message, keys, primaryKey }) => ({
     name,
     ok,
@@ -174,22 +120,16 @@ async function report(
     keys,
     primary_key: primaryKey || null,
   }));
-  await printResult(context, options, { text, record: { keys: keyUses(answers), members } });
+  await printResult(run, { text, record: { keys: keyUses(answers), members } });
   const failed = answers.filter(({ ok }) => !ok).map(({ name }) => name);
   if (failed.length === 0) return;
   const all = count(answers.length, 'member');
   throw new MokvError('UNHEALTHY', `${failed.length} of ${all} failed: ${failed.join(', ')}`, {
-    hint: 'mend what they say and repeat the command: on the others it changes nothing',
+    hint: 'fix what they report and repeat the command: on the others it changes nothing',
   });
 }
 
-interface KeyUse {
-  readonly key: string;
-  readonly members: number;
-  readonly primary: number;
-}
-
-function keyUses(answers: Answers): KeyUse[] {
+function keyUses(answers: Answers) {
   const keys = new Set(answers.flatMap((answer) => answer.keys ?? []));
   return Array.from(keys, (key) => ({
     key,
@@ -206,5 +146,26 @@ async function readKey(context: CommandContext, argument: string): Promise<Uint8
   if (isKey && [16, 24, 32].includes(key.length)) return key;
   throw new MokvError('USAGE', 'that is no gossip key: it must be 16, 24 or 32 bytes in Base64', {
     hint: 'make one with: openssl rand -base64 32',
+  });
+}
+
+function keysSchema({ z }: SchemaParts) {
+  return z.object({
+    keys: z.array(
+      z.object({
+        key: z.string(),
+        members: z.int().describe('how many have it'),
+        primary: z.int().describe('how many encrypt with it'),
+      }),
+    ),
+    members: z.array(
+      z.object({
+        name: z.string(),
+        ok: z.boolean(),
+        message: z.string(),
+        keys: z.array(z.string()),
+        primary_key: z.string().nullable(),
+      }),
+    ),
   });
 }

@@ -12,7 +12,6 @@ export function poolCells(member: mokv.v1.IPoolMember): string[] {
   return [name ?? '', status ?? '', addr ?? '', rtt, pairs.sort().join(',')].map(escapeLine);
 }
 
-/** The member as JSON. */
 export function poolRecord(member: mokv.v1.IPoolMember) {
   const { name, status, addr, rttMs, tags, incarnation } = member;
   return { name, status, addr, tags: { ...tags }, incarnation, rtt_ms: rttMs ?? null };

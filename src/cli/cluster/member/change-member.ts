@@ -1,114 +1,89 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type ConfirmOptions, confirm, requireAnswer } from '../../arguments/confirm.ts';
-import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { type OutputOptions, printNote, printResult, write } from '../../output/output.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
+import { printNote, printResult, write } from '../../output/output.ts';
 import { clearLine, showsProgress } from '../../output/progress.ts';
-import { type ChangeOptions, previewWith, previewWithout, printPreview } from './preview-change.ts';
+import { previewWith, previewWithout, printPreview } from './preview-change.ts';
 
 const limits = { pollMs: 500, statusMs: 2000 } as const;
 
-export interface AddOptions extends ChangeOptions {
+interface ChangeOptions {
+  readonly dryRun?: boolean;
+}
+
+interface AddOptions extends ChangeOptions {
   readonly nonVoter?: boolean;
 }
 
-export interface RemoveOptions extends ChangeOptions, ConfirmOptions {}
+interface RemoveOptions extends ChangeOptions, ConfirmOptions {}
 
-export async function addMember(
-  context: CommandContext,
-  member: { readonly id: string; readonly addr: string },
-  options: AddOptions,
-): Promise<void> {
-  const nonVoter = options.nonVoter ?? false;
-  const record = { ...member, voter: !nonVoter };
-  if (options.dryRun) return previewWith(context, options, record);
-  await withClient(context, options, (client, call) =>
-    addWithProgress(context, options, { client, member, nonVoter, call }),
+export async function addMember(run: Run<AddOptions>, id: string, addr: string): Promise<void> {
+  const { nonVoter = false, dryRun } = run.options;
+  const record = { id, addr, voter: !nonVoter };
+  if (dryRun) return previewWith(run, record);
+  await withClient(run, ({ cluster }, call) =>
+    addWithProgress(run, cluster, { id, addr, nonVoter }, call),
   );
-  await printResult(context, options, { text: 'OK', record });
+  await printResult(run, { text: 'OK', record });
 }
 
 /** Shows the progress of the new member while it catches up. */
 async function addWithProgress(
-  context: CommandContext,
-  options: ClientCommandOptions,
-  {
-    client: { cluster },
-    member,
-    nonVoter,
-    call,
-  }: {
-    readonly client: KvClient;
-    readonly member: { readonly id: string; readonly addr: string };
-    readonly nonVoter: boolean;
-    readonly call: CallLimits;
-  },
+  run: Run,
+  cluster: ClusterClient,
+  member: { readonly id: string; readonly addr: string; readonly nonVoter: boolean },
+  call: CallLimits,
 ): Promise<void> {
-  const progress = showCatchingUp(context, options, { cluster, id: member.id });
+  const added = new AbortController();
+  const shown = showCatchingUp(run, cluster, member.id, added.signal);
   let told: string | undefined;
   const tell = ({ message, hint }: MokvError): void => {
     if (message === told) return;
     told = message;
     const seconds = Math.round((call.deadline - Date.now()) / 1000);
-    void printNote(context, options, `${message}; waiting ${seconds} s for it to start`, hint);
+    void printNote(run, `${message}; waiting ${seconds} s for it to start`, hint);
   };
   try {
-    await cluster.addMember({ ...member, nonVoter }, call, tell);
+    await cluster.addMember(member, call, tell);
   } finally {
-    await progress.end();
+    added.abort();
+    await shown;
   }
 }
 
-export async function promoteMember(
-  context: CommandContext,
-  id: string,
-  options: ChangeOptions,
-): Promise<void> {
-  if (options.dryRun) return previewWith(context, options, { id, voter: true });
-  await withClient(context, options, (client, call) => client.cluster.promoteMember(id, call));
-  await printResult(context, options, { text: 'OK', record: { id, voter: true } });
+export async function promoteMember(run: Run<ChangeOptions>, id: string): Promise<void> {
+  if (run.options.dryRun) return previewWith(run, { id, voter: true });
+  await withClient(run, (client, call) => client.cluster.promoteMember(id, call));
+  await printResult(run, { text: 'OK', record: { id, voter: true } });
 }
 
-export async function demoteMember(
-  context: CommandContext,
-  id: string,
-  options: ChangeOptions,
-): Promise<void> {
-  if (options.dryRun) {
-    const preview = await previewWithout(context, options, { id, verb: 'demoting' });
-    return printPreview(context, options, { preview, record: { id, voter: false } });
+export async function demoteMember(run: Run<ChangeOptions>, id: string): Promise<void> {
+  if (run.options.dryRun) {
+    const preview = await previewWithout(run, id, 'demoting');
+    return printPreview(run, preview, { id, voter: false });
   }
-  await withClient(context, options, (client, call) => client.cluster.demoteMember(id, call));
-  await printResult(context, options, { text: 'OK', record: { id, voter: false } });
+  await withClient(run, (client, call) => client.cluster.demoteMember(id, call));
+  await printResult(run, { text: 'OK', record: { id, voter: false } });
 }
 
-export async function removeMember(
-  context: CommandContext,
-  id: string,
-  options: RemoveOptions,
-): Promise<void> {
-  if (!options.dryRun) requireAnswer(context, options, 'removing a member');
+export async function removeMember(run: Run<RemoveOptions>, id: string): Promise<void> {
+  const { options } = run;
+  if (!options.dryRun) requireAnswer(run, 'removing a member');
   if (!options.yes || options.dryRun) {
-    const preview = await previewWithout(context, options, { id, verb: 'removing' });
-    if (options.dryRun) return printPreview(context, options, { preview, record: { id } });
-    await confirm(context, options, `${preview.text}. Remove 1 member?`);
+    const preview = await previewWithout(run, id, 'removing');
+    if (options.dryRun) return printPreview(run, preview, { id });
+    await confirm(run, `${preview.text}. Remove 1 member?`);
   }
-  // Has a deadline of its own, because the user may have thought about the question for long.
-  await withClient(context, options, (client, call) => client.cluster.removeMember(id, call));
-  await printResult(context, options, { text: 'OK', record: { id } });
-}
-
-interface Replacement {
-  readonly old: string;
-  readonly new: string;
-  /** Address of the new member. Undefined: the address that it announces in the gossip pool. */
-  readonly addr: string | undefined;
+  // This has a deadline of its own, because the user may have thought about the question for long.
+  await withClient(run, (client, call) => client.cluster.removeMember(id, call));
+  await printResult(run, { text: 'OK', record: { id } });
 }
 
 /**
@@ -116,37 +91,30 @@ interface Replacement {
  * before.
  */
 export async function replaceMember(
-  context: CommandContext,
-  replacement: Replacement,
-  options: RemoveOptions,
+  run: Run<RemoveOptions>,
+  old: string,
+  id: string,
+  givenAddr?: string,
 ): Promise<void> {
-  const { old, new: id } = replacement;
+  const { options } = run;
   if (old === id) throw new MokvError('USAGE', `${quoted(old)} cannot replace itself`);
-  if (!options.dryRun) requireAnswer(context, options, 'removing a member');
-  const addr = await withClient(context, options, (client, call) =>
-    addressOf(client, replacement, call),
-  );
-  const member = { id, addr };
+  if (!options.dryRun) requireAnswer(run, 'removing a member');
+  const addr = givenAddr ?? (await announcedAddress(run, id));
   const record = { old, new: id, addr };
   if (options.dryRun || !options.yes) {
-    const preview = await previewWithout(context, options, { id: old, verb: 'removing' });
-    if (options.dryRun) return printPreview(context, options, { preview, record });
-    await confirm(context, options, `Add ${id} at ${addr}, then remove ${old}?`);
+    const preview = await previewWithout(run, old, 'removing');
+    if (options.dryRun) return printPreview(run, preview, record);
+    await confirm(run, `Add ${id} at ${addr}, then remove ${old}?`);
   }
-  await withClient(context, options, async (client, call) => {
-    await addWithProgress(context, options, { client, member, nonVoter: false, call });
+  await withClient(run, async (client, call) => {
+    await addWithProgress(run, client.cluster, { id, addr, nonVoter: false }, call);
     await client.cluster.removeMember(old, call);
   });
-  await printResult(context, options, { text: 'OK', record });
+  await printResult(run, { text: 'OK', record });
 }
 
-async function addressOf(
-  { cluster }: KvClient,
-  { new: id, addr }: Replacement,
-  call: CallLimits,
-): Promise<string> {
-  if (addr !== undefined) return addr;
-  const { members } = await cluster.members(call);
+async function announcedAddress(run: Run, id: string): Promise<string> {
+  const { members } = await withClient(run, ({ cluster }, call) => cluster.members(call));
   const announced = members.find((member) => member.id === id)?.addr;
   if (announced != null) return announced;
   throw new MokvError('NOT_FOUND', `nobody in the gossip pool is called ${quoted(id)}`, {
@@ -154,44 +122,24 @@ async function addressOf(
   });
 }
 
-/** Shows on a terminal how much of the log a new member has, until `end` is called. */
-function showCatchingUp(
-  context: CommandContext,
-  options: OutputOptions,
-  { cluster, id }: { readonly cluster: ClusterClient; readonly id: string },
-): { end(): Promise<void> } {
-  if (!showsProgress(context, options)) return { end: async () => undefined };
-  const { stderr } = context;
-  const ended = new AbortController();
-  const shown = (async () => {
-    while (!ended.signal.aborted) {
-      const text = await progressOf(cluster, id, ended.signal);
-      if (text !== undefined) await write(stderr, `${clearLine}${escapeLine(text)}`);
-      await delay(limits.pollMs, undefined, { signal: ended.signal }).catch(() => undefined);
-    }
-    await write(stderr, clearLine);
-  })();
-  return {
-    end: () => {
-      ended.abort();
-      return shown;
-    },
-  };
-}
-
-/** Undefined when the leader does not answer, or the user may not ask; then nothing is shown. */
-async function progressOf(
+/** Shows on a terminal how much of the log a new member has, until the signal comes. */
+async function showCatchingUp(
+  run: Run,
   cluster: ClusterClient,
   id: string,
   signal: AbortSignal,
-): Promise<string | undefined> {
-  try {
+): Promise<void> {
+  if (!showsProgress(run, run.options)) return;
+  while (!signal.aborted) {
     const deadline = Date.now() + limits.statusMs;
-    const { peers, commitIndex } = await cluster.leaderStatus({ deadline, signal });
-    const peer = peers.find((one) => one.id === id);
-    return peer && `${id} holds entry ${peer.matchIndex ?? 0} of ${commitIndex}`;
-  } catch (error) {
-    if (error instanceof MokvError) return undefined;
-    throw error;
+    const status = await orFailure(cluster.leaderStatus({ deadline, signal }));
+    // Nothing is shown while the leader does not answer, or if the user may not ask.
+    if (!(status instanceof MokvError)) {
+      const peer = status.peers.find((one) => one.id === id);
+      const text = `${id} holds entry ${peer?.matchIndex ?? 0} of ${status.commitIndex}`;
+      if (peer) await write(run.stderr, `${clearLine}${escapeLine(text)}`);
+    }
+    await delay(limits.pollMs, undefined, { signal }).catch(() => undefined);
   }
+  await write(run.stderr, clearLine);
 }

@@ -6,10 +6,18 @@ import {
 } from '../../../client/administration/member-records.ts';
 import { attendanceOf, countVoters, quorumText } from '../../../client/administration/quorum.ts';
 import { formatContact, formatDays, formatRtt } from '../../../shared/quantity.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
 
 export const memberColumns = [
-  ...['NODE', 'RAFT', 'GOSSIP', 'ADDR', 'MATCH', 'LAG', 'CONTACT', 'RTT', 'VERSION', 'CERT'],
+  'NODE',
+  'RAFT',
+  'GOSSIP',
+  'ADDR',
+  'MATCH',
+  'LAG',
+  'CONTACT',
+  'RTT',
+  'VERSION',
+  'CERT',
   '',
 ] as const;
 
@@ -22,21 +30,21 @@ export function memberCells(member: MemberRecord, now: number): string[] {
   return [
     nameText(member),
     raft ?? '-',
-    escapeLine(member.gossip ?? '-'),
-    escapeLine(member.addr ?? '-'),
+    member.gossip ?? '-',
+    member.addr ?? '-',
     `${match_index ?? '-'}`,
     `${lag ?? '-'}`,
     contactText(member),
     rtt_ms === null ? '-' : formatRtt(rtt_ms),
-    escapeLine(member.version ?? '-'),
+    member.version ?? '-',
     certificate_expiry_ms === null ? '-' : formatDays(certificate_expiry_ms - now),
-    problem === null ? '' : escapeLine(`! ${problem}`),
+    problem === null ? '' : `! ${problem}`,
   ];
 }
 
 function nameText({ id, raft }: MemberRecord): string {
-  if (raft === null) return `(${escapeLine(id)})`;
-  return raft === 'leader' ? `${escapeLine(id)}*` : escapeLine(id);
+  if (raft === null) return `(${id})`;
+  return raft === 'leader' ? `${id}*` : id;
 }
 
 function contactText({ raft, match_index, contact_ms }: MemberRecord): string {
@@ -53,7 +61,7 @@ export function membersFooter(view: ClusterView): string {
 export function membersSummary(view: ClusterView): string {
   const { status } = view;
   const members = memberRecords(view);
-  const silent = members.filter(isSilent).map(({ id }) => escapeLine(id));
+  const silent = members.filter(isSilent).map(({ id }) => id);
   return [
     quorumText(countVoters(status.servers), attendanceOf(status)),
     ...(status.leaderId === '' ? ['there is no leader'] : []),

@@ -1,54 +1,157 @@
-import type { Command } from 'commander';
 import { gatherView } from '../../../client/administration/cluster-view.ts';
 import { memberRecords } from '../../../client/administration/member-records.ts';
 import { countVoters, quorumRecord } from '../../../client/administration/quorum.ts';
-import { addConfirmOptions } from '../../arguments/confirm.ts';
-import {
-  addConnectionOptions,
-  type ClientCommandOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import {
-  addSubcommand,
-  createGroup,
-  refuseUnknownSubcommand,
-} from '../../arguments/subcommands.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { confirmFlags } from '../../arguments/confirm.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import type { GroupDeclaration, Run } from '../../command-context.ts';
 import { listFormats, printListing } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
 import {
-  type AddOptions,
   addMember,
   demoteMember,
   promoteMember,
-  type RemoveOptions,
   removeMember,
   replaceMember,
 } from './change-member.ts';
 import { memberCells, memberColumns, membersFooter } from './member-table.ts';
-import type { ChangeOptions } from './preview-change.ts';
 
-/** `mokv member`: shows and changes who belongs to the cluster. */
-export function register(program: Command, context: CommandContext): void {
-  const member = createGroup(program, 'member', {
-    sentence: 'Show and change who belongs to the cluster.',
-    examples: ['mokv member list', 'mokv member add n2 10.0.0.2:8400', 'mokv member remove n3'],
-    exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
+const dryRunFlag = flag('--dry-run', 'say what would come of it, and change nothing');
+
+export const command: GroupDeclaration = {
+  sentence: 'Show and change who belongs to the cluster.',
+  examples: ['mokv member list', 'mokv member add n2 10.0.0.2:8400', 'mokv member remove n3'],
+  subcommands: {
+    list: {
+      sentence: 'List the members and how far each one is.',
+      examples: ['mokv member list', 'mokv member list -o table', 'mokv member list -o json'],
+      exitCodes: [0, 2, 5, 6],
+      formats: listFormats,
+      schema: listSchema,
+      action: listMembers,
+    },
+    add: {
+      sentence: 'Add a node and wait until it has caught up and votes; repeat it to resume.',
+      examples: [
+        'mokv member add n2 10.0.0.2:8400',
+        'mokv member add n4 10.0.0.4:8400 --non-voter',
+      ],
+      exitCodes: [0, 2, 4, 5, 6, 7],
+      arguments: [
+        argument('<name>', 'the node-name that it runs with'),
+        argument('<addr>', 'host:port of its rpc-port, as the other nodes reach it'),
+      ],
+      flags: [
+        dryRunFlag,
+        flag('--non-voter', 'leave it a non-voter: it receives everything and does not vote'),
+      ],
+      timeout: '70s',
+      schema: (parts) => {
+        const { z, addressedSchema } = parts;
+        return addressedSchema.extend({ voter: z.boolean(), quorum: previewShape(parts).quorum });
+      },
+      action: addMember,
+    },
+    remove: {
+      sentence: 'Remove a member for good; refused when the cluster would stop without it.',
+      examples: [
+        'mokv member remove n3 --dry-run',
+        'mokv member remove n3',
+        'mokv member remove n3 -y',
+      ],
+      exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
+      arguments: [argument('<name>', 'name of the member')],
+      flags: [dryRunFlag, ...confirmFlags],
+      timeout: '20s',
+      schema: (parts) => parts.z.object({ id: parts.z.string(), ...previewShape(parts) }),
+      action: removeMember,
+    },
+    promote: {
+      sentence: 'Make a non-voter a voter as soon as it has caught up.',
+      examples: ['mokv member promote n4'],
+      exitCodes: [0, 2, 3, 5, 6, 7],
+      arguments: [argument('<name>', 'name of the member')],
+      flags: [dryRunFlag],
+      timeout: '70s',
+      schema: changedSchema,
+      action: promoteMember,
+    },
+    demote: {
+      sentence: 'Make a voter a non-voter; refused when the cluster would stop without its vote.',
+      examples: ['mokv member demote n3 --dry-run', 'mokv member demote n3'],
+      exitCodes: [0, 2, 3, 4, 5, 6, 7, 8],
+      arguments: [argument('<name>', 'name of the member')],
+      flags: [dryRunFlag],
+      timeout: '20s',
+      schema: changedSchema,
+      action: demoteMember,
+    },
+    replace: {
+      sentence: 'Add a node, wait until it votes, and then remove another one for good.',
+      examples: [
+        'mokv member replace n3 n4 --dry-run',
+        'mokv member replace n3 n4',
+        'mokv member replace n3 n4 10.0.0.4:8400 -y',
+      ],
+      exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
+      arguments: [
+        argument('<old>', 'name of the member that goes'),
+        argument('<new>', 'the node-name of the node that comes'),
+        argument('[addr]', 'host:port of its rpc-port (by default as it announces it)'),
+      ],
+      flags: [dryRunFlag, ...confirmFlags],
+      timeout: '90s',
+      schema: (parts) => {
+        const { z } = parts;
+        return z.object({
+          old: z.string(),
+          new: z.string(),
+          addr: z.string(),
+          ...previewShape(parts),
+        });
+      },
+      action: replaceMember,
+    },
+  },
+};
+
+async function listMembers(run: Run): Promise<void> {
+  const view = await withClient(run, gatherView);
+  const { servers, leaderId } = view.status;
+  await printListing(run, {
+    items: memberRecords(view),
+    columns: memberColumns,
+    cells: (member) => memberCells(member, view.now),
+    name: ({ id }) => id,
+    record: (member) => member,
+    document: (members) => ({
+      leader: leaderId || null,
+      quorum: quorumRecord(countVoters(servers)),
+      members,
+    }),
+    footer: membersFooter(view),
   });
-  registerList(member, context);
-  registerAdd(member, context);
-  registerRemove(member, context);
-  registerPromote(member, context);
-  registerDemote(member, context);
-  registerReplace(member, context);
-  refuseUnknownSubcommand(member);
 }
 
-export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSchema, unixMs }) => {
+function previewShape({ z, quorumSchema }: SchemaParts) {
+  return {
+    quorum: quorumSchema.optional().describe('under --dry-run: what would be left'),
+    ok: z.boolean().optional().describe('under --dry-run: the cluster would go on'),
+    healthy: z
+      .number()
+      .optional()
+      .describe('under --dry-run: voters that would be left and are up and caught up'),
+  };
+}
+
+function changedSchema(parts: SchemaParts) {
+  const { z } = parts;
+  return z.object({ id: z.string(), voter: z.boolean(), ...previewShape(parts) });
+}
+
+function listSchema({ z, commitSchema, quorumSchema, unixMs }: SchemaParts) {
   const text = z.string().nullable();
   const number = z.number().nullable();
-
-  /** A member as `member list` prints it; unknown values are null. */
   const memberSchema = z.object({
     id: z.string(),
     raft: z
@@ -76,153 +179,12 @@ export const schemas: SchemasOf = ({ z, addressedSchema, commitSchema, quorumSch
     rss_bytes: number,
     problem: text.describe('what is wrong with it, or where Raft and gossip disagree; else null'),
   });
-
-  /** Only with --dry-run. */
-  const preview = {
-    quorum: quorumSchema.optional().describe('under --dry-run: what would be left'),
-    ok: z.boolean().optional().describe('under --dry-run: the cluster would go on'),
-    healthy: z
-      .number()
-      .optional()
-      .describe('under --dry-run: voters that would be left and are up and caught up'),
-  };
-
-  const changed = z.object({ id: z.string(), voter: z.boolean(), ...preview });
-
   return {
-    'member list': {
-      json: z.object({
-        leader: z.string().nullable(),
-        quorum: quorumSchema,
-        members: z.array(memberSchema),
-      }),
-      ndjson: memberSchema,
-    },
-    'member add': { json: addressedSchema.extend({ voter: z.boolean(), quorum: preview.quorum }) },
-    'member remove': { json: z.object({ id: z.string(), ...preview }) },
-    'member promote': { json: changed },
-    'member demote': { json: changed },
-    'member replace': {
-      json: z.object({ old: z.string(), new: z.string(), addr: z.string(), ...preview }),
-    },
-  };
-};
-
-function registerList(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'list', {
-    sentence: 'List the members and how far each one is.',
-    examples: ['mokv member list', 'mokv member list -o table', 'mokv member list -o json'],
-    exitCodes: [0, 2, 5, 6],
-  });
-  addOutputOptions(command, listFormats);
-  addConnectionOptions(command);
-  command.action((options: ClientCommandOptions) => listMembers(context, options));
-}
-
-function registerAdd(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'add', {
-    sentence: 'Add a node and wait until it has caught up and votes; again, it goes on.',
-    examples: ['mokv member add n2 10.0.0.2:8400', 'mokv member add n4 10.0.0.4:8400 --non-voter'],
-    exitCodes: [0, 2, 4, 5, 6, 7],
-  });
-  command.argument('<name>', 'the node-name that it runs with');
-  command.argument('<addr>', 'host:port of its rpc-port, as the other nodes reach it');
-  addDryRun(command);
-  command.option('--non-voter', 'leave it a non-voter: it receives everything and does not vote');
-  addOutputOptions(command);
-  addConnectionOptions(command, '70s');
-  command.action((id: string, addr: string, options: AddOptions) =>
-    addMember(context, { id, addr }, options),
-  );
-}
-
-function registerRemove(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'remove', {
-    sentence: 'Remove a member for good; refused when the cluster would stop without it.',
-    examples: [
-      'mokv member remove n3 --dry-run',
-      'mokv member remove n3',
-      'mokv member remove n3 -y',
-    ],
-    exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
-  });
-  command.argument('<name>', 'name of the member');
-  addDryRun(command);
-  addConfirmOptions(command);
-  addOutputOptions(command);
-  addConnectionOptions(command, '20s');
-  command.action((id: string, options: RemoveOptions) => removeMember(context, id, options));
-}
-
-function registerPromote(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'promote', {
-    sentence: 'Make a non-voter a voter as soon as it has caught up.',
-    examples: ['mokv member promote n4'],
-    exitCodes: [0, 2, 3, 5, 6, 7],
-  });
-  command.argument('<name>', 'name of the member');
-  addDryRun(command);
-  addOutputOptions(command);
-  addConnectionOptions(command, '70s');
-  command.action((id: string, options: ChangeOptions) => promoteMember(context, id, options));
-}
-
-function registerDemote(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'demote', {
-    sentence: 'Make a voter a non-voter; refused when the cluster would stop without its vote.',
-    examples: ['mokv member demote n3 --dry-run', 'mokv member demote n3'],
-    exitCodes: [0, 2, 3, 4, 5, 6, 7, 8],
-  });
-  command.argument('<name>', 'name of the member');
-  addDryRun(command);
-  addOutputOptions(command);
-  addConnectionOptions(command, '20s');
-  command.action((id: string, options: ChangeOptions) => demoteMember(context, id, options));
-}
-
-function registerReplace(member: Command, context: CommandContext): void {
-  const command = addSubcommand(member, 'replace', {
-    sentence: 'Add a node, wait until it votes, and then remove another one for good.',
-    examples: [
-      'mokv member replace n3 n4 --dry-run',
-      'mokv member replace n3 n4',
-      'mokv member replace n3 n4 10.0.0.4:8400 -y',
-    ],
-    exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
-  });
-  command.argument('<old>', 'name of the member that goes');
-  command.argument('<new>', 'the node-name of the node that comes');
-  command.argument('[addr]', 'host:port of its rpc-port (by default as it announces it)');
-  addDryRun(command);
-  addConfirmOptions(command);
-  addOutputOptions(command);
-  addConnectionOptions(command, '90s');
-  command.action((old: string, id: string, addr: string | undefined, options: RemoveOptions) =>
-    replaceMember(context, { old, new: id, addr }, options),
-  );
-}
-
-function addDryRun(command: Command): void {
-  command.option('--dry-run', 'say what would come of it, and change nothing');
-}
-
-export async function listMembers(
-  context: CommandContext,
-  options: ClientCommandOptions,
-): Promise<void> {
-  const view = await withClient(context, options, gatherView);
-  const { servers, leaderId } = view.status;
-  await printListing(context, options, {
-    items: memberRecords(view),
-    columns: memberColumns,
-    cells: (member) => memberCells(member, view.now),
-    name: ({ id }) => id,
-    record: (member) => member,
-    document: (members) => ({
-      leader: leaderId || null,
-      quorum: quorumRecord(countVoters(servers)),
-      members,
+    json: z.object({
+      leader: z.string().nullable(),
+      quorum: quorumSchema,
+      members: z.array(memberSchema),
     }),
-    footer: membersFooter(view),
-  });
+    ndjson: memberSchema,
+  };
 }

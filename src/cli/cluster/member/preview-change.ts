@@ -1,5 +1,5 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { memberNotFound, raftMember } from '../../../client/administration/member-records.ts';
+import { raftMember } from '../../../client/administration/member-records.ts';
 import {
   attendanceOf,
   countVoters,
@@ -9,52 +9,55 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { type ClientCommandOptions, withClient } from '../../arguments/connection-options.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { type OutputOptions, printResult } from '../../output/output.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import type { LocalRun, Run } from '../../command-context.ts';
+import { printResult } from '../../output/output.ts';
+import { memberNamed } from '../call-nodes.ts';
 
 /** Prints the cluster as it would be with this server; changes nothing. */
 export async function previewWith(
-  context: CommandContext,
-  options: ChangeOptions,
+  run: Run,
   record: { readonly id: string; readonly addr?: string; readonly voter: boolean },
 ): Promise<void> {
-  const status = await withClient(context, options, ({ cluster }, call) =>
-    cluster.leaderStatus(call),
-  );
-  const isThere = status.servers.some(({ id }) => id === record.id);
-  if (record.addr === undefined && !isThere) throw memberNotFound(record.id, status.servers);
-  const { text, quorum } = withServer(status, record);
-  await printResult(context, options, { text, record: { ...record, quorum } });
+  const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
+  const { id, addr, voter } = record;
+  const { servers } = status;
+  // Only a server that comes with its address may be new.
+  const known =
+    addr === undefined ? memberNamed(id, servers) : servers.find((one) => one.id === id);
+  const voters = countVoters(servers) + (voter && !known?.voter ? 1 : 0);
+  const even = voters % 2 === 0 ? `; ${voters - 1} could lose as many` : '';
+  await printResult(run, {
+    lines: [`with ${id} as ${voter ? 'voter' : 'non-voter'}: ${quorumText(voters)}${even}`],
+    record: { ...record, quorum: quorumRecord(voters) },
+  });
 }
 
-/**
- * Previews the cluster without this server. The leader reports how many of the other voters are
- * healthy.
- */
-export async function previewWithout(
-  context: CommandContext,
-  options: ClientCommandOptions,
-  { id, verb }: { readonly id: string; readonly verb: 'removing' | 'demoting' },
-): Promise<ChangePreview> {
-  const [status, verdict] = await withClient(context, options, async ({ cluster }, call) => {
-    const seen = await cluster.leaderStatus(call);
-    const isThere = seen.servers.some((server) => server.id === id);
-    if (!isThere) throw memberNotFound(id, seen.servers);
-    return [seen, await cluster.okToStop([id], call)] as const;
+/** Previews the cluster without this server or without its vote. The leader reports how many others are healthy. */
+export function previewWithout(run: Run, id: string, verb: Leaving): Promise<ChangePreview> {
+  return withClient(run, async ({ cluster }, call) => {
+    const status = await cluster.leaderStatus(call);
+    const server = memberNamed(id, status.servers);
+    const { healthy } = await cluster.okToStop([id], call);
+    const others = status.servers.filter((one) => one !== server);
+    const quorum = quorumRecord(countVoters(others));
+    const text = removalText(status, server, verb);
+    if (quorum.voters === 0) return { text, ok: false, quorum, healthy };
+    const ok = attendanceOf({ ...status, servers: others }).voting >= quorum.needed;
+    const wait = ok && healthy < quorum.needed ? ': writes wait until another has caught up' : '';
+    const arithmetic = `${healthy} of them up and caught up, ${quorum.needed} needed${wait}`;
+    return { text: `${text}; ${arithmetic}`, ok, quorum, healthy };
   });
-  const server = status.servers.find((one) => one.id === id);
-  return withoutServer(status, server ?? { id }, [verb, verdict]);
 }
 
 /** Throws UNHEALTHY when the leader would refuse the change, because the remaining voters in contact are no quorum. */
 export async function printPreview(
-  context: CommandContext,
-  options: OutputOptions,
-  { preview, record }: { readonly preview: ChangePreview; readonly record: object },
+  run: LocalRun,
+  preview: ChangePreview,
+  record: object,
 ): Promise<void> {
   const { text, ok, quorum, healthy } = preview;
-  await printResult(context, options, { text, record: { ...record, ok, quorum, healthy } });
+  await printResult(run, { text, record: { ...record, ok, quorum, healthy } });
   if (ok) return;
   throw new MokvError('UNHEALTHY', 'the cluster would stop', {
     hint: 'bring a voter back or add one first',
@@ -81,7 +84,7 @@ export function removalText(
   verb: Leaving = 'removing',
 ): string {
   const { id, raft } = raftMember(status, server);
-  const left = votersWithout(status, server);
+  const left = countVoters(status.servers) - (server.voter ? 1 : 0);
   const what =
     raft === 'voter' ? id : `${id}, ${raft === 'leader' ? 'the leader' : 'a non-voter'},`;
   const rest =
@@ -89,51 +92,4 @@ export function removalText(
       ? 'no voter, which is no cluster'
       : `${count(left, 'voter')}, which can lose ${quorumRecord(left).can_lose}`;
   return escapeLine(`${verb} ${what} leaves ${rest}`);
-}
-
-/**
- * The cluster without this server or without its vote; `verdict` is the answer of the leader to
- * ok-to-stop.
- */
-function withoutServer(
-  status: mokv.v1.StatusResponse,
-  server: mokv.v1.IRaftServer,
-  [verb, verdict]: readonly [verb: Leaving, verdict: mokv.v1.OkToStopResponse],
-): ChangePreview {
-  const left = votersWithout(status, server);
-  const quorum = quorumRecord(left);
-  const { healthy } = verdict;
-  const others = status.servers.filter(({ id }) => id !== server.id);
-  const ok = left > 0 && attendanceOf({ ...status, servers: others }).voting >= quorum.needed;
-  const text = removalText(status, server, verb);
-  if (left === 0) return { text, ok, quorum, healthy };
-  const wait = ok && healthy < quorum.needed ? ': writes wait until another has caught up' : '';
-  const arithmetic = `${healthy} of them up and caught up, ${quorum.needed} needed${wait}`;
-  return { text: `${text}; ${arithmetic}`, ok, quorum, healthy };
-}
-
-function votersWithout(
-  { servers }: mokv.v1.StatusResponse,
-  { voter }: mokv.v1.IRaftServer,
-): number {
-  return countVoters(servers) - (voter ? 1 : 0);
-}
-
-/** The cluster with one more voter or non-voter. */
-function withServer(
-  status: mokv.v1.StatusResponse,
-  { id, voter }: { readonly id: string; readonly voter: boolean },
-): Pick<ChangePreview, 'text' | 'quorum'> {
-  const known = status.servers.find((server) => server.id === id);
-  const voters = countVoters(status.servers) + (voter && !known?.voter ? 1 : 0);
-  const even = voters % 2 === 0 ? `; ${voters - 1} could lose as many` : '';
-  const what = `with ${id} as ${voter ? 'voter' : 'non-voter'}`;
-  return {
-    text: escapeLine(`${what}: ${quorumText(voters)}${even}`),
-    quorum: quorumRecord(voters),
-  };
-}
-
-export interface ChangeOptions extends ClientCommandOptions {
-  readonly dryRun?: boolean;
 }

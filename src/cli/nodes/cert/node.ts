@@ -1,53 +1,41 @@
 import { basename, dirname, join } from 'node:path';
-import type { Command } from 'commander';
 import type { MadeFiles } from '../../../pki/identity-set.ts';
 import { makeNodeFolders, nodeFolder } from '../../../pki/node-folders.ts';
-import type { CommandContext } from '../../command-context.ts';
+import { argument } from '../../arguments/flags.ts';
+import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
 import {
-  addDaysOption,
-  addDirectoryCommand,
-  addHostOption,
-  addProfilesOption,
-  type DirectoryOptions,
-  dayMs,
+  type CertOptions,
+  daysFlag,
   directoryOf,
+  dirFlag,
+  filesSchema,
+  hostFlag,
+  profilesFlag,
   profilesOf,
+  validityMsOf,
 } from './directory.ts';
 
-export function registerNode(cert: Command, context: CommandContext): void {
-  const command = addDirectoryCommand(cert, 'node', {
-    sentence: 'Make a folder for each node with all that it needs, and the CA if there is none.',
-    examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
-    exitCodes: [0, 2],
-  });
-  command.argument('<nodes...>', 'names of the nodes, as their node-name has them');
-  addHostOption(command);
-  addDaysOption(command);
-  addProfilesOption(command);
-  addOutputOptions(command);
-  command.action((nodeIds: string[], options: NodeOptions) => makeNodes(context, nodeIds, options));
-}
+export const nodeCommand: Declaration = {
+  sentence: 'Make a folder for each node with all that it needs, and the CA if there is none.',
+  examples: ['mokv cert node n1 n2 n3', 'mokv cert node n4 --host kv.example.com --days 90'],
+  exitCodes: [0, 2],
+  arguments: [argument('<nodes...>', 'names of the nodes, as their node-name has them')],
+  flags: [dirFlag, hostFlag, daysFlag(), profilesFlag],
+  connection: 'none',
+  schema: filesSchema,
+  action: makeNodes,
+};
 
-interface NodeOptions extends DirectoryOptions {
-  readonly host?: readonly string[];
-  readonly days?: number;
-  readonly profiles?: string;
-}
-
-async function makeNodes(
-  context: CommandContext,
-  nodeIds: readonly string[],
-  options: NodeOptions,
-): Promise<void> {
-  const directory = directoryOf(context, options);
+async function makeNodes(run: LocalRun<CertOptions>, nodeIds: readonly string[]): Promise<void> {
+  const { options } = run;
+  const directory = directoryOf(run);
   const files = await makeNodeFolders({
     directory,
     nodeIds,
     hosts: options.host ?? [],
     profiles: await profilesOf(options),
-    validityMs: options.days === undefined ? undefined : options.days * dayMs,
+    validityMs: validityMsOf(options),
     now: new Date(),
   });
   const folders = [...new Set(nodeIds)].map((nodeId) => nodeFolder(directory, nodeId));
@@ -56,7 +44,7 @@ async function makeNodes(
     `next: copy the files of ${nodeFolder(directory, 'NAME')} to the cert-dir of that node; its node-name, by default its host name, must be NAME`,
     `      keep ${join(directory, 'ca-key.pem')} off the nodes; clients need ca.pem, root-client.pem and root-client-key.pem`,
   ];
-  await printResult(context, options, { text: lines.join('\n'), record: files });
+  await printResult(run, { text: lines.join('\n'), record: files });
 }
 
 function folderText(folder: string, { made }: MadeFiles): string {

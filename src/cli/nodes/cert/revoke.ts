@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { type Command, Option } from 'commander';
 import type { LoadedAuthority } from '../../../pki/authority.ts';
 import { isSameAuthority } from '../../../pki/certificate-chain.ts';
 import { isPresent, readAuthority } from '../../../pki/certificate-files.ts';
@@ -11,62 +10,45 @@ import { normalSerial } from '../../../pki/revocation-list.ts';
 import { notAfterOf } from '../../../shared/certificate-validity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { anyServerName } from '../../../shared/names.ts';
-import { count } from '../../../shared/quantity.ts';
+import { count, formatDate } from '../../../shared/quantity.ts';
 import { quoted } from '../../../shared/quoted.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-import {
-  addDirectoryCommand,
-  type DirectoryOptions,
-  dayMs,
-  directoryOf,
-  parseDays,
-} from './directory.ts';
+import { type CertOptions, dayMs, directoryOf, dirFlag, parseDays } from './directory.ts';
 
-export function registerRevoke(cert: Command, context: CommandContext): void {
-  const command = addDirectoryCommand(cert, 'revoke', {
-    sentence: 'Take certificates back: list them in crl.pem, for the tls-crl-file of the nodes.',
-    examples: [
-      'mokv cert revoke ~/.mokv/alice-client.pem',
-      'mokv cert revoke 5C1D09A3F2... --days 30',
-      'mokv cert revoke     # the same list anew, before the next one is due',
-    ],
-    exitCodes: [0, 2],
-  });
-  command.argument('[files...]', 'files of certificates, or serial numbers');
-  command.addOption(
-    new Option('--days <n>', 'until the next list is due').argParser(parseDays).default(365),
-  );
-  addOutputOptions(command);
-  command.action((words: string[], options: RevokeOptions) =>
-    revokeCertificates(context, words, options),
-  );
-}
-
-export const revokeSchemas: SchemasOf = ({ z }) => ({
-  'cert revoke': {
-    json: z.object({
+export const revokeCommand: Declaration = {
+  sentence: 'Take certificates back: list them in crl.pem, for the tls-crl-file of the nodes.',
+  examples: [
+    'mokv cert revoke ~/.mokv/alice-client.pem',
+    'mokv cert revoke 5C1D09A3F2... --days 30',
+    'mokv cert revoke     # the same list anew, before the next one is due',
+  ],
+  exitCodes: [0, 2],
+  arguments: [argument('[files...]', 'files of certificates, or serial numbers')],
+  flags: [dirFlag, flag('--days <n>', 'until the next list is due', parseDays).default(365)],
+  connection: 'none',
+  schema: ({ z }) =>
+    z.object({
       file: z.string(),
       number: z.int().describe('counts up from list to list'),
       next_update: z.iso.datetime(),
       revoked: z.array(z.string()).describe('serial numbers that are new on the list'),
       serials: z.array(z.string()).describe('all that are on it'),
     }),
-  },
-});
+  action: revokeCertificates,
+};
 
-interface RevokeOptions extends DirectoryOptions {
+interface RevokeOptions extends CertOptions {
   readonly days: number;
 }
 
 /** Writes a new revocation list of the CA, and of both while it is changed: the old entries and these certificates. */
 async function revokeCertificates(
-  context: CommandContext,
+  run: LocalRun<RevokeOptions>,
   words: readonly string[],
-  options: RevokeOptions,
 ): Promise<void> {
-  const directory = directoryOf(context, options);
+  const directory = directoryOf(run);
   const other = await readOtherAuthority(directory);
   const authorities = [await readAuthority(directory), ...(other === undefined ? [] : [other])];
   const old = await readLists(directory);
@@ -77,7 +59,7 @@ async function revokeCertificates(
     }
   }
   const madeAt = new Date();
-  const nextAt = new Date(madeAt.getTime() + options.days * dayMs);
+  const nextAt = new Date(madeAt.getTime() + run.options.days * dayMs);
   const signed = authorities.map((authority) => {
     const own = named.filter(({ issuers }) => issuers.includes(authority));
     return signNextList({ authority, serials: own.map(({ serial }) => serial) }, old, {
@@ -94,8 +76,8 @@ async function revokeCertificates(
   const revoked = new Set(signed.flatMap(({ serials }) => serials));
   const added = [...revoked].filter((serial) => !old.some((list) => list.revoked.has(serial)));
   const servers = named.filter(({ isOfServer }) => isOfServer).map(({ word }) => word);
-  const due = nextAt.toISOString().slice(0, 10);
-  await printResult(context, options, {
+  const due = formatDate(nextAt);
+  await printResult(run, {
     text: [
       ...added.map((serial) => `revoked ${serial}`),
       `made ${path}: list ${number} with ${count(revoked.size, 'certificate')}, the next one is due on ${due}`,

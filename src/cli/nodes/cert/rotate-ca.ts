@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { Argument, type Command } from 'commander';
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { certificatePaths, isPresent } from '../../../pki/certificate-files.ts';
 import { authorityPaths, type Rotation, readRotation } from '../../../pki/directory-authority.ts';
@@ -11,84 +10,60 @@ import {
   trustNewAuthority,
 } from '../../../pki/rotation.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
-import {
-  addConnectionOptions,
-  type ConnectionOptions,
-  withClient,
-} from '../../arguments/connection-options.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import { withClient } from '../../arguments/connection-options.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import { type Declaration, type Run, withOptions } from '../../command-context.ts';
+import { hasCode } from '../../errors.ts';
 import { printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
-import { addDirectoryCommand, type DirectoryOptions, directoryOf } from './directory.ts';
+import { type CertOptions, directoryOf, dirFlag } from './directory.ts';
 import { awaitProgress, type Goal, type NodeProgress } from './rotation-progress.ts';
 
 const steps = ['trust', 'issue', 'drop'] as const;
 
 type Step = (typeof steps)[number];
 
-export function registerRotateCa(cert: Command, context: CommandContext): void {
-  const command = addDirectoryCommand(cert, 'rotate-ca', {
-    sentence: 'Change to a new CA in three steps, or show which nodes have taken the last one.',
-    examples: [
-      'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
-      'mokv cert rotate-ca issue   # and again',
-      'mokv cert rotate-ca drop    # and again',
-      'mokv cert rotate-ca',
-    ],
-    exitCodes: [0, 2, 5, 6, 8],
-  });
-  command.addArgument(
-    new Argument('[step]', 'trust both CAs, issue from the new one, drop the old one').choices(
-      steps,
-    ),
-  );
-  command.option('--force', 'do not ask the nodes whether they have taken the step before');
-  addOutputOptions(command);
-  addConnectionOptions(command, '10s');
-  command.action((step: Step | undefined, options: RotateOptions) =>
-    step === undefined ? showProgress(context, options) : takeStep(context, step, options),
-  );
-}
-
-export const rotateCaSchemas: SchemasOf = ({ z }) => {
-  const node = z.object({
-    id: z.string(),
-    lacks: z.string().nullable().describe('why it has not taken the step; null: it has'),
-    old_connections: z
-      .array(z.string())
-      .describe('who is connected with a certificate of the old CA'),
-  });
-
-  return {
-    'cert rotate-ca': {
-      json: z.object({
-        step: z.enum([...steps, 'none']).describe('the last one that the directory has taken'),
-        made: z.array(z.string()),
-        nodes: z.array(node).describe('as they were before this step; none if they were not asked'),
-      }),
-    },
-  };
+export const rotateCaCommand: Declaration = {
+  sentence: 'Change to a new CA in three steps, or show which nodes have taken the last one.',
+  examples: [
+    'mokv cert rotate-ca trust   # then copy nodes/NAME/*.pem to each node',
+    'mokv cert rotate-ca issue   # and again',
+    'mokv cert rotate-ca drop    # and again',
+    'mokv cert rotate-ca',
+  ],
+  exitCodes: [0, 2, 5, 6, 8],
+  arguments: [
+    argument('[step]', 'trust both CAs, issue from the new one, drop the old one').choices(steps),
+  ],
+  flags: [dirFlag, flag('--force', 'do not ask the nodes whether they have taken the step before')],
+  timeout: '10s',
+  schema: ({ z }) => {
+    const node = z.object({
+      id: z.string(),
+      lacks: z.string().nullable().describe('why it has not taken the step; null: it has'),
+      old_connections: z
+        .array(z.string())
+        .describe('who is connected with a certificate of the old CA'),
+    });
+    return z.object({
+      step: z.enum([...steps, 'none']).describe('the last one that the directory has taken'),
+      made: z.array(z.string()),
+      nodes: z.array(node).describe('as they were before this step; none if they were not asked'),
+    });
+  },
+  action: (run: Run<CertOptions>, step: Step | undefined) =>
+    step === undefined ? showProgress(run) : takeStep(run, step),
 };
 
-interface RotateOptions extends DirectoryOptions, ConnectionOptions {
-  readonly force?: boolean;
-}
-
-async function takeStep(
-  context: CommandContext,
-  step: Step,
-  options: RotateOptions,
-): Promise<void> {
-  const directory = directoryOf(context, options);
+async function takeStep(run: Run<CertOptions>, step: Step): Promise<void> {
+  const directory = directoryOf(run);
   const rotation = await readRotation(directory);
   refuseOutOfOrder(step, rotation);
-  if (rotation === undefined && !options.force) await refuseWithoutKey(directory);
+  if (rotation === undefined && !run.options.force) await refuseWithoutKey(directory);
   const now = new Date();
   if (step === 'drop' && rotation) await refuseOldCertificates(directory, rotation, now);
   // To repeat a step is harmless, and completes one that was interrupted.
-  const mustAsk = rotation !== undefined && rotation.step !== step && !options.force;
-  const nodes = mustAsk ? await askNodes(context, options, rotation).catch(explainSilence) : [];
+  const mustAsk = rotation !== undefined && rotation.step !== step && !run.options.force;
+  const nodes = mustAsk ? await askNodes(run, rotation).catch(explainSilence) : [];
   refuseLaggards(nodes, directory, '; --force goes on without them, and cuts them off');
   const made = await writeStep(directory, step, rotation, now);
   const lines = [
@@ -97,10 +72,7 @@ async function takeStep(
     `next: copy ${join(directory, 'nodes/NAME/*.pem')} to each node, ${forClients[step]}`,
     `then: ${nextCommand[step]}`,
   ];
-  await printResult(context, options, {
-    text: lines.map(escapeLine).join('\n'),
-    record: { step, made, nodes },
-  });
+  await printResult(run, { lines, record: { step, made, nodes } });
 }
 
 /** A node or a user has a ca.pem, too, and must not get a CA of its own by mistake. */
@@ -113,7 +85,7 @@ async function refuseWithoutKey(directory: string): Promise<void> {
 }
 
 function explainSilence(error: unknown): never {
-  if (!(error instanceof MokvError) || error.code !== 'UNAVAILABLE') throw error;
+  if (!hasCode(error, 'UNAVAILABLE')) throw error;
   throw new MokvError(error.code, error.message, {
     hint: 'the nodes are asked whether they have taken the step before: name one with -e, or go on unchecked with --force',
     cause: error,
@@ -155,10 +127,10 @@ function refuseOutOfOrder(step: Step, rotation: Rotation | undefined): void {
   });
 }
 
-async function showProgress(context: CommandContext, options: RotateOptions): Promise<void> {
-  const directory = directoryOf(context, options);
+async function showProgress(run: Run<CertOptions>): Promise<void> {
+  const directory = directoryOf(run);
   const rotation = await readRotation(directory);
-  const nodes = await askNodes(context, options, rotation);
+  const nodes = await askNodes(run, rotation);
   const step = rotation?.step ?? 'none';
   const isTaken = nodes.every(({ lacks }) => lacks === null);
   const done = rotation === undefined ? 'has the CAs of ca.pem' : `has taken the step ${step}`;
@@ -171,10 +143,7 @@ async function showProgress(context: CommandContext, options: RotateOptions): Pr
     ...oldConnectionsText(nodes),
     ...(isTaken ? [next] : []),
   ];
-  await printResult(context, options, {
-    text: lines.map(escapeLine).join('\n'),
-    record: { step, made: [], nodes },
-  });
+  await printResult(run, { lines, record: { step, made: [], nodes } });
   refuseLaggards(nodes, directory, '');
 }
 
@@ -195,14 +164,13 @@ function refuseLaggards(nodes: readonly NodeProgress[], directory: string, orEls
 }
 
 async function askNodes(
-  context: CommandContext,
-  options: RotateOptions,
+  run: Run<CertOptions>,
   rotation: Rotation | undefined,
 ): Promise<NodeProgress[]> {
-  const directory = directoryOf(context, options);
+  const directory = directoryOf(run);
   const goal = await goalOf(directory, rotation);
-  const connection = { ...options, ...(await defaultIdentity(context, options, directory)) };
-  return withClient(context, connection, ({ cluster }, call) => awaitProgress(cluster, goal, call));
+  const asRoot = withOptions(run, { ...run.options, ...(await defaultIdentity(run, directory)) });
+  return withClient(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
 }
 
 async function goalOf(directory: string, rotation: Rotation | undefined): Promise<Goal> {
@@ -218,11 +186,8 @@ async function goalOf(directory: string, rotation: Rotation | undefined): Promis
 }
 
 /** Files that no flag, variable or context names are those of the CA's directory, which follow each step. */
-async function defaultIdentity(
-  { environment }: CommandContext,
-  options: RotateOptions,
-  directory: string,
-) {
+async function defaultIdentity(run: Run<CertOptions>, directory: string) {
+  const { environment, options } = run;
   const { security } = await resolveConnection(
     { ...environment, home: environment.home ?? directory },
     options,

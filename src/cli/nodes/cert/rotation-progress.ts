@@ -4,8 +4,7 @@ import { refusedFiles } from '../../../client/administration/certificates-in-for
 import type { ClusterClient } from '../../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { formatHostPort } from '../../../shared/host-port.ts';
-import { everyNode } from '../../arguments/node-targets.ts';
-import { callEach } from '../../cluster/call-nodes.ts';
+import { callEach, everyNode } from '../../cluster/call-nodes.ts';
 
 const limits = {
   pauseMs: 250,

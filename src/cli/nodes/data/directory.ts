@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { Command } from 'commander';
+import type { Option } from 'commander';
 import { loadConfig } from '../../../node/config/load-config.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import {
@@ -8,22 +8,22 @@ import {
   readOfflineData,
 } from '../../../node/offline/offline-data.ts';
 import type { ClusterIdentity } from '../../../shared/cluster-identity.ts';
-import type { CommandContext } from '../../command-context.ts';
+import { flag } from '../../arguments/flags.ts';
+import type { LocalRun } from '../../command-context.ts';
 import { configVariables, workingDirectory } from '../../environment.ts';
-import type { OutputOptions } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
 
 /** The configuration keys of `mokv serve` that locate the data and name their node. */
-export interface DataOptions extends OutputOptions {
+export interface DataOptions {
   readonly dataDir?: string;
   readonly nodeName?: string;
   readonly configFile?: string;
 }
 
-export async function dataOf(context: CommandContext, options: DataOptions): Promise<OfflineData> {
-  const place = await placeOf(context, options);
-  const progress = createProgress(context, options, { label: 'reading', unit: 'bytes' });
+export async function dataOf(run: LocalRun<DataOptions>): Promise<OfflineData> {
+  const place = await placeOf(run);
+  const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   let known = 0;
   try {
     return await readOfflineData(place, ({ bytes }) => {
@@ -40,13 +40,14 @@ export async function dataOf(context: CommandContext, options: DataOptions): Pro
  * accepted.
  */
 export async function placeOf(
-  { environment }: CommandContext,
-  { dataDir, nodeName, configFile }: DataOptions,
+  run: LocalRun<DataOptions>,
 ): Promise<DataPlace & { readonly config: NodeConfig }> {
+  const { dataDir, nodeName, configFile } = run.options;
+  const flags = { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile };
   const { config, sources } = await loadConfig({
-    flags: { 'data-dir': dataDir, 'node-name': nodeName, 'config-file': configFile },
+    flags,
     env: configVariables(),
-    home: environment.home,
+    home: run.environment.home,
     cwd: workingDirectory(),
     hostname: hostname(),
   });
@@ -58,62 +59,30 @@ export async function placeOf(
   };
 }
 
-export function addPlaceOptions(
-  command: Command,
-  nameHelp = 'refuse the data of any other node',
-): void {
-  command.optionsGroup("Place (also MOKV_* and keys in the file, as of 'mokv serve'):");
-  command.option(
-    '--data-dir <dir>',
-    'directory of the Raft log and the snapshots (default: ~/.mokv/data)',
-  );
-  command.option('--node-name <value>', nameHelp);
-  command.option('--config-file <file>', 'YAML file with these keys');
-}
-
-/** Schemas that several of these commands share. */
-export function dataSchemaParts({ z }: SchemaParts) {
-  const place = z.object({ term: z.number(), index: z.number() });
-
-  const cluster = z.object({
-    id: z.string(),
-    version: z.int().describe('which rules the log follows'),
-  });
-
-  return { place, cluster };
-}
-
-/** What the commands print of a data directory. */
-export interface DataSummary {
-  readonly nodeId: string;
-  readonly cluster: ClusterIdentity | undefined;
-  readonly last: LogPosition;
-  readonly commitIndex: number;
-  readonly durable: { readonly snapshot: LogPosition | undefined };
-  readonly servers: readonly Member[];
-  readonly store: {
-    readonly keys: number;
-    readonly bytes: number;
-    readonly revision: number;
-    readonly timeMs: number;
-  };
-}
-
-interface LogPosition {
-  readonly index: number;
-  readonly term: number;
-}
-
-interface Member {
-  readonly id: string;
-  readonly address: string;
-  readonly suffrage: 'voter' | 'nonvoter';
+export function placeFlags(nameHelp = 'refuse the data of any other node'): Option[] {
+  return [
+    flag('--data-dir <dir>', 'directory of the Raft log and the snapshots (default: ~/.mokv/data)'),
+    flag('--node-name <value>', nameHelp),
+    flag('--config-file <file>', 'YAML file with these keys'),
+  ].map((one) => one.helpGroup("Place (also MOKV_* and keys in the file, as for 'mokv serve'):"));
 }
 
 export function clusterRecord(cluster: ClusterIdentity | undefined): object | null {
   return cluster === undefined ? null : { id: cluster.id, version: cluster.version };
 }
 
-export function placeText({ index, term }: LogPosition): string {
+export function clusterSchema({ z }: SchemaParts) {
+  return z.object({ id: z.string(), version: z.int().describe('which rules the log follows') });
+}
+
+export function positionText({ term, index }: OfflineData['last']): string {
   return `entry ${index} of term ${term}`;
+}
+
+export function positionRecord({ term, index }: OfflineData['last']): object {
+  return { term, index };
+}
+
+export function positionSchema({ z }: SchemaParts) {
+  return z.object({ term: z.number(), index: z.number() });
 }

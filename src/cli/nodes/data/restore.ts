@@ -1,4 +1,3 @@
-import type { Command } from 'commander';
 import { snapshotData } from '../../../api/snapshot-file.ts';
 import type { NodeConfig } from '../../../node/config/node-config.ts';
 import {
@@ -6,59 +5,50 @@ import {
   refuseUsedDirectory,
   restoreData,
 } from '../../../node/offline/restore-data.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
-import { addSubcommand } from '../../arguments/subcommands.ts';
+import { argument } from '../../arguments/flags.ts';
 import { examined, summaryOf, withFile } from '../../cluster/snapshot.ts';
-import type { CommandContext, SchemasOf } from '../../command-context.ts';
+import type { Declaration, LocalRun } from '../../command-context.ts';
 import { printResult } from '../../output/output.ts';
-import { addOutputOptions } from '../../output/output-options.ts';
 import {
-  addPlaceOptions,
   clusterRecord,
+  clusterSchema,
   type DataOptions,
-  dataSchemaParts,
+  placeFlags,
   placeOf,
 } from './directory.ts';
 
-export function registerRestore(data: Command, context: CommandContext): void {
-  const command = addSubcommand(data, 'restore', {
-    sentence: 'Make a new cluster of this node alone from a backup, in an empty data directory.',
-    examples: [
-      'mokv data restore backup.snap --config-file /etc/mokv/mokv.yaml',
-      'zcat backup.snap.gz | mokv data restore - --node-name n1',
-    ],
-    exitCodes: [0, 1, 2, 4, 8],
-  });
-  command.addHelpText('after', `\n${restoreHelp}`);
-  command.argument('<file>', 'what to restore; - reads it from stdin');
-  addPlaceOptions(command, 'name of the node that will run on it (by default the host name)');
-  addOutputOptions(command);
-  command.action((file: string, options: DataOptions) => restore(context, file, options));
-}
-
-export const restoreSchemas: SchemasOf = (parts) => {
-  const { z, revisionSchema } = parts;
-  const restored = z.object({
-    node: z.string(),
-    cluster: dataSchemaParts(parts).cluster,
-    keys: z.number(),
-    rev: revisionSchema,
-    rev_before: revisionSchema.describe('of the backup'),
-    data_dir: z.string(),
-  });
-
-  return { 'data restore': { json: restored } };
+export const restoreCommand: Declaration = {
+  sentence: 'Make a new cluster of this node alone from a backup, in an empty data directory.',
+  examples: [
+    'mokv data restore backup.snap --config-file /etc/mokv/mokv.yaml',
+    'zcat backup.snap.gz | mokv data restore - --node-name n1',
+  ],
+  exitCodes: [0, 1, 2, 4, 8],
+  notes: `Restore on one node only, and start it first. When it is ready, start the others with empty data directories:
+they join it. Revisions go on far above those of the backup.`,
+  arguments: [argument('<file>', 'what to restore; - reads it from stdin')],
+  flags: placeFlags('name of the node that will run on it (by default the host name)'),
+  connection: 'none',
+  schema: (parts) => {
+    const { z, revisionSchema } = parts;
+    return z.object({
+      node: z.string(),
+      cluster: clusterSchema(parts),
+      keys: z.number(),
+      rev: revisionSchema,
+      rev_before: revisionSchema.describe('of the backup'),
+      data_dir: z.string(),
+    });
+  },
+  action: restore,
 };
 
-const restoreHelp = `Restore on one node only, and start it first. When it is ready, start the others with empty data directories:
-they join it. Revisions go on far above those of the backup.`;
-
-async function restore(context: CommandContext, file: string, options: DataOptions): Promise<void> {
-  const { config } = await placeOf(context, options);
+async function restore(run: LocalRun<DataOptions>, file: string): Promise<void> {
+  const { config } = await placeOf(run);
   const { nodeName, dataDir } = config;
   await refuseUsedDirectory(config);
-  const { contents, plan } = await withFile(context, file, async (path) => ({
-    contents: await examined(context, options, path),
+  const { contents, plan } = await withFile(run, file, async (path) => ({
+    contents: await examined(run, path),
     plan: await planRestore(config, snapshotData(path)),
   }));
   await restoreData(config, plan, file);
@@ -75,7 +65,7 @@ async function restore(context: CommandContext, file: string, options: DataOptio
     rev_before: contents.origin.revision,
     data_dir: dataDir,
   };
-  await printResult(context, options, { text: lines.map(escapeLine).join('\n'), record });
+  await printResult(run, { lines, record });
 }
 
 function nextStep({ nodeName, founders }: NodeConfig): string {

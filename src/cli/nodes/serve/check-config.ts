@@ -4,20 +4,21 @@ import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { checkStart } from '../../../node/start/prepare-start.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import type { CommandContext } from '../../command-context.ts';
-import { isJson, type OutputOptions, write } from '../../output/output.ts';
+import type { LocalRun } from '../../command-context.ts';
+import { isJson, write, writeLines } from '../../output/output.ts';
 
 /** `mokv serve --check-config`. The values come first, because they often explain a refusal. */
-export async function checkConfig(
-  { stdout, stderr }: CommandContext,
-  loaded: LoadedConfig,
-  { output, quiet }: OutputOptions,
-): Promise<void> {
+export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<void> {
+  const { stdout, stderr } = run;
+  const { output, quiet } = run.options;
   if (isJson(output)) await write(stdout, `${JSON.stringify(effectiveConfig(loaded))}\n`);
   else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
   const ignore = (): void => undefined;
   const log: Logger = {
-    ...{ isLevelEnabled: () => false, debug: ignore, info: ignore, error: ignore },
+    isLevelEnabled: () => false,
+    debug: ignore,
+    info: ignore,
+    error: ignore,
     warn: (facts, message) => {
       const text = 'warning' in facts ? facts.warning : `${message} ${JSON.stringify(facts)}`;
       stderr.write(`${escapeLine(`warning: ${text}`)}\n`);
@@ -26,5 +27,5 @@ export async function checkConfig(
   const [missing] = await checkStart(loaded, log);
   if (quiet || !stderr.isTTY) return;
   const making = missing === undefined ? '' : `, and makes its files in ${dirname(missing)}`;
-  await write(stderr, `${escapeLine(`OK: the node can start${making}`)}\n`);
+  await writeLines(stderr, [`OK: the node can start${making}`]);
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { variablesOfChild } from '../../environment.ts';
 
 const limits = {
-  /** Where it can only be killed, the process gets the time of one sync of a slow disk. */
+  /** Before it is killed, the process gets the time that a slow disk needs for one sync. */
   killAfterMs: 6000,
   lineMs: 100,
 } as const;
@@ -38,7 +38,7 @@ function leaveThreads(exitCode: number): void {
   spawn(program, ['--eval', killer(exitCode)], { stdio: ['pipe', 'ignore', 'inherit'], env });
 }
 
-/** Its input ends with this process. Its line may hang like the others, so it does not wait for that. */
+/** The script of that child, whose input ends with this process. Its message may hang, so it does not wait for it. */
 function killer(exitCode: number): string {
   const line = `mokv: a call to a file has not returned, so SIGKILL takes the place of exit code ${exitCode}\\n`;
   return `process.stdin.on('end', () => process.kill(process.pid, 'SIGKILL')).resume();

@@ -112,7 +112,11 @@ async function runUntilEnd(
     );
     noteStorage('open');
     const start = startNode({
-      ...{ config, logger, reserve, onLeft, onFailure: failure.reject },
+      config,
+      logger,
+      reserve,
+      onLeft,
+      onFailure: failure.reject,
       isUnknown: made.length > 0,
       configuration: configurationTexts(loaded),
     });
