@@ -41,7 +41,7 @@ it('every command that a hint or a page of the manual names can be run', () => {
   const sources = globSync('src/**/*.ts', { cwd: root });
   const advised = [...pages, ...sources.filter((file) => !file.endsWith('.test.ts'))]
     .flatMap(advisedIn)
-    .filter((words) => !/^(COMMAND|help) /.test(words));
+    .filter((words) => !/^(COMMAND|help)( |$)/.test(words));
   expect(advised.length).toBeGreaterThan(30);
   expect(advised.flatMap((one) => flawOf(one) ?? [])).toEqual([]);
 });
