@@ -5,7 +5,12 @@ import { benchText } from './bench.ts';
 import { type Load, prepareKeys, runLoad } from './bench-load.ts';
 
 const load: Load = {
-  ...{ prefix: 'bench/', keys: 5, valueBytes: 3, readShare: 0.5, clients: 2, durationMs: 50 },
+  prefix: 'bench/',
+  keys: 5,
+  valueBytes: 3,
+  readShare: 0.5,
+  clients: 2,
+  durationMs: 50,
 };
 const { signal } = new AbortController();
 

@@ -19,7 +19,11 @@ beforeEach(async () => {
   first = await new FakeServer().start(home);
   second = await new FakeServer().start(home);
   first.status = {
-    ...{ nodeId: 'n1', role: 'leader', leaderId: 'n1', commitIndex: 8, configurationIndex: 3 },
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
+    commitIndex: 8,
+    configurationIndex: 3,
     servers: [
       { id: 'n1', addr: first.endpoint, voter: true },
       { id: 'n2', addr: second.endpoint, voter: false },
@@ -36,7 +40,12 @@ afterAll(() => rm(home, { recursive: true }));
 
 describe('events', () => {
   const event = (nodeId: string, cursor: number, timeMs: number, cause = '') => ({
-    ...{ nodeId, cursor, timeMs, cause, type: 'leader', text: `event ${cursor}` },
+    nodeId,
+    cursor,
+    timeMs,
+    cause,
+    type: 'leader',
+    text: `event ${cursor}`,
     fields: { term: '2' },
   });
 

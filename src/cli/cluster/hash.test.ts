@@ -19,7 +19,11 @@ beforeEach(async () => {
   first = await new FakeServer().start(home);
   second = await new FakeServer().start(home);
   first.status = {
-    ...{ nodeId: 'n1', role: 'leader', leaderId: 'n1', commitIndex: 8, configurationIndex: 3 },
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
+    commitIndex: 8,
+    configurationIndex: 3,
     servers: [
       { id: 'n1', addr: first.endpoint, voter: true },
       { id: 'n2', addr: second.endpoint, voter: false },
@@ -77,7 +81,10 @@ describe('hash', () => {
 
 function hashOf(nodeId: string, appliedHash: string, contents: object = {}) {
   return ({ index }: { index: number }) => ({
-    ...{ nodeId, index, revision: 5, appliedHash },
+    nodeId,
+    index,
+    revision: 5,
+    appliedHash,
     ...contents,
   });
 }

@@ -20,7 +20,11 @@ beforeEach(async () => {
   first = await new FakeServer().start(home);
   second = await new FakeServer().start(home);
   first.status = {
-    ...{ nodeId: 'n1', role: 'leader', leaderId: 'n1', commitIndex: 8, configurationIndex: 3 },
+    nodeId: 'n1',
+    role: 'leader',
+    leaderId: 'n1',
+    commitIndex: 8,
+    configurationIndex: 3,
     servers: [
       { id: 'n1', addr: first.endpoint, voter: true },
       { id: 'n2', addr: second.endpoint, voter: false },
@@ -143,12 +147,20 @@ it('raftRecord has the same for programs', () => {
     configuration_index: 12,
     peers: [
       {
-        ...{ id: 'n2', state: 'pipeline', match_index: 120, next_index: 122 },
-        ...{ in_flight: 1, contact_ms: 7 },
+        id: 'n2',
+        state: 'pipeline',
+        match_index: 120,
+        next_index: 122,
+        in_flight: 1,
+        contact_ms: 7,
       },
       {
-        ...{ id: 'n3', state: 'probe', match_index: 0, next_index: 121 },
-        ...{ in_flight: 0, contact_ms: null },
+        id: 'n3',
+        state: 'probe',
+        match_index: 0,
+        next_index: 121,
+        in_flight: 0,
+        contact_ms: null,
       },
     ],
   });

@@ -48,8 +48,16 @@ it('saves a file that verify and inspect understand without a server', async () 
   });
   const { time_ms, ...facts } = JSON.parse((await mokv(`snapshot inspect ${file} -j`)).stdout);
   expect(facts).toEqual({
-    ...{ index: 9, term: 2, rev: 7, keys: 2, node: 'n1', version: '1.2.3' },
-    ...{ key_bytes: 2, value_bytes: 2, expiring_keys: 0, file_bytes: expect.any(Number) },
+    index: 9,
+    term: 2,
+    rev: 7,
+    keys: 2,
+    node: 'n1',
+    version: '1.2.3',
+    key_bytes: 2,
+    value_bytes: 2,
+    expiring_keys: 0,
+    file_bytes: expect.any(Number),
   });
   expect((await mokv(`snapshot inspect ${file}`)).stdout).toContain(`taken:    ${date}\n`);
   expect(await readdir(dir)).toEqual(['x']);

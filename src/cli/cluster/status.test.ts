@@ -93,7 +93,9 @@ describe('statusScreen', () => {
 
   it('names the certificate that needs attention, and files that are refused', () => {
     const days = (use: string, from: number, to: number) => ({
-      ...{ use, validFromMs: now + from * dayMs, expiryMs: now + to * dayMs },
+      use,
+      validFromMs: now + from * dayMs,
+      expiryMs: now + to * dayMs,
     });
     const screen = screenOf({
       certificates: [days('server', -0.5, 0.5), days('peer', -1, 2), days('ca', -300, 9)],
@@ -159,7 +161,7 @@ describe('statusScreen', () => {
 });
 
 it('shows the alarms of the node', () => {
-  const alarm = { kind: 'damaged-file', severity: 'critical', message: 'torn', remedy: 'mend it' };
+  const alarm = { kind: 'damaged-file', severity: 'critical', message: 'torn', remedy: 'fix it' };
   const status = mokv.v1.StatusResponse.create({
     ...healthy,
     alarms: [{ ...alarm, sinceMs: now }],
@@ -172,8 +174,11 @@ it('shows the alarms of the node', () => {
 
 it('shows the age of the newest backup, and who has failed to save one', () => {
   const backup = {
-    ...{ intervalMs: 3_600_000, lastSuccessMs: now - 7_200_000, lastSuccessNode: 'n2' },
-    ...{ failure: 'backup-command ended with exit code 1', failingNodes: ['n3'] },
+    intervalMs: 3_600_000,
+    lastSuccessMs: now - 7_200_000,
+    lastSuccessNode: 'n2',
+    failure: 'backup-command ended with exit code 1',
+    failingNodes: ['n3'],
   };
   const status = mokv.v1.StatusResponse.create({ ...healthy, backup });
   const lines = statusScreen({ status, leader: undefined }, now).split('\n');
@@ -295,7 +300,10 @@ function leaderOf(
     };
   });
   return mokv.v1.StatusResponse.create({
-    ...{ ...healthy, nodeId: 'n1', role: 'leader', servers: [...servers] },
+    ...healthy,
+    nodeId: 'n1',
+    role: 'leader',
+    servers: [...servers],
     peers: peers.filter(({ id }) => id !== 'n1'),
   });
 }

@@ -225,7 +225,10 @@ describe('acl policy sync', () => {
       nodes: [
         { id: 'n1', error: null, from: 'n1', changed: false, lines: [] },
         {
-          ...{ id: 'n2', error: null, from: 'n1', changed: true },
+          id: 'n2',
+          error: null,
+          from: 'n1',
+          changed: true,
           lines: ['+# a comment', '+p, al, a, produce'],
         },
       ],

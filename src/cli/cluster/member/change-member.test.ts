@@ -153,7 +153,11 @@ describe('member replace', () => {
   it('--dry-run changes nothing', async () => {
     const { exit, stdout } = await mokv('member replace n3 n5 --dry-run -j');
     expect({ exit, ...JSON.parse(stdout) }).toMatchObject({
-      ...{ exit: 0, old: 'n3', new: 'n5', addr: 'h:5', ok: true },
+      exit: 0,
+      old: 'n3',
+      new: 'n5',
+      addr: 'h:5',
+      ok: true,
     });
     expect(cluster.server.calls).not.toContain('addMember');
   });

@@ -130,7 +130,10 @@ describe('member list', () => {
     cluster.server.status = { ...cluster.server.status, drained: true };
     const { stdout } = await mokv('member list -j');
     expect(JSON.parse(stdout).members[0]).toMatchObject({
-      ...{ id: 'n1', ready: false, drained: true, problem: 'drained' },
+      id: 'n1',
+      ready: false,
+      drained: true,
+      problem: 'drained',
     });
   });
 

@@ -59,8 +59,10 @@ describe('mokv cert renew', () => {
     expect((await cert('renew')).stdout).toContain('nothing is due');
     expect(Object.values(await statesAfter(19))).not.toContain('renewed');
     expect(await statesAfter(21)).toEqual({
-      ...{ 'alice-client.pem': 'not due', 'root-client.pem': 'not due' },
-      ...{ 'nodes/n1/peer.pem': 'renewed', 'nodes/n1/server.pem': 'renewed' },
+      'alice-client.pem': 'not due',
+      'root-client.pem': 'not due',
+      'nodes/n1/peer.pem': 'renewed',
+      'nodes/n1/server.pem': 'renewed',
     });
     expect(daysOf(await read('nodes/n1/peer.pem'))).toBe(21 + 30);
   });

@@ -33,8 +33,12 @@ it('shows whose data it is and how far they reach', async () => {
   );
   expect(stdout).toContain('members:    n1 at 127.0.0.1:26400\nkeys:       307, ');
   expect(JSON.parse((await data(['info', '-j'])).stdout)).toMatchObject({
-    ...{ node: 'n1', cluster: null, last: { index: 18, term: 2 }, snapshot: { index: 14 } },
-    ...{ commit_index: 14, store: { keys: 307, revision: 315 } },
+    node: 'n1',
+    cluster: null,
+    last: { index: 18, term: 2 },
+    snapshot: { index: 14 },
+    commit_index: 14,
+    store: { keys: 307, revision: 315 },
   });
 });
 
@@ -80,7 +84,9 @@ describe('restore', () => {
     const restored = JSON.parse((await restore(backup, dir)).stdout);
     expect(restored.rev).toBeGreaterThan(1e12);
     expect(JSON.parse((await data(['info', '-j'])).stdout)).toMatchObject({
-      ...{ node: 'n7', cluster: restored.cluster, servers: [{ id: 'n7', voter: true }] },
+      node: 'n7',
+      cluster: restored.cluster,
+      servers: [{ id: 'n7', voter: true }],
       store: { keys: restored.keys, revision: restored.rev },
     });
     const again = join(home, 'again.snap');
