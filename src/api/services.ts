@@ -2,9 +2,6 @@ import type { Writer } from 'protobufjs/minimal.js';
 import { bufferOf } from '../shared/byte-string.ts';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { api, google, grpc, mokv } from './gen/messages.js';
-import { encodeGetResponse, encodeSetResponse } from './key-responses.ts';
-import { encodePipelineRequest } from './pipeline-request.ts';
-import { decodePipelineResponse, encodePipelineResponse } from './pipeline-response.ts';
 import { StrictReader } from './strict-reader.ts';
 
 /** The definition of a method, as grpc-js needs it for clients and servers, with its types. */
@@ -28,14 +25,8 @@ export interface MessageType<Shape, Message> {
 
 /** api.KV, the client API of mökv. */
 export const kvService = {
-  get: {
-    ...method('/api.KV/Get', api.GetRequest, api.GetResponse),
-    responseSerialize: encodeGetResponse,
-  },
-  set: {
-    ...method('/api.KV/Set', api.SetRequest, api.SetResponse),
-    responseSerialize: encodeSetResponse,
-  },
+  get: method('/api.KV/Get', api.GetRequest, api.GetResponse),
+  set: method('/api.KV/Set', api.SetRequest, api.SetResponse),
   delete: method('/api.KV/Delete', api.DeleteRequest, api.DeleteResponse),
   list: serverStream('/api.KV/List', api.ListRequest, api.GetResponse),
   getServers: method('/api.KV/GetServers', google.protobuf.Empty, api.GetServersResponse),
@@ -52,12 +43,7 @@ export const keysService = {
   touch: method('/mokv.v1.KV/Touch', mokv.v1.TouchRequest, mokv.v1.TouchResponse),
   txn: method('/mokv.v1.KV/Txn', mokv.v1.TxnRequest, mokv.v1.TxnResponse),
   batch: method('/mokv.v1.KV/Batch', mokv.v1.BatchRequest, mokv.v1.BatchResponse),
-  pipeline: {
-    ...bidiStream('/mokv.v1.KV/Pipeline', mokv.v1.PipelineRequest, mokv.v1.PipelineResponse),
-    requestSerialize: encodePipelineRequest,
-    responseSerialize: encodePipelineResponse,
-    responseDeserialize: decodePipelineResponse,
-  },
+  pipeline: bidiStream('/mokv.v1.KV/Pipeline', mokv.v1.PipelineRequest, mokv.v1.PipelineResponse),
   import: clientStream('/mokv.v1.KV/Import', mokv.v1.ImportRequest, mokv.v1.ImportResponse),
   watch: serverStream('/mokv.v1.KV/Watch', mokv.v1.WatchRequest, mokv.v1.WatchResponse),
   outcome: method('/mokv.v1.KV/Outcome', mokv.v1.OutcomeRequest, mokv.v1.OutcomeResponse),

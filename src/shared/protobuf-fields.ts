@@ -45,22 +45,12 @@ export function varintBytes(number: number): number {
   return bytes;
 }
 
-/** Whether `writeVarint` can write the number. */
-export function isVarint(number: number | null | undefined): number is number {
-  return typeof number === 'number' && Number.isSafeInteger(number) && number >= 0;
-}
-
 /** The size of a field of so many bytes, with a tag of one byte. */
 export function lengthDelimitedBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
-/** The size of a field with a number; 0 without one. */
-export function numberFieldBytes(tag: number, number: number | null | undefined): number {
-  return typeof number === 'number' ? varintBytes(tag) + varintBytes(number) : 0;
-}
-
-/** Writes fields one after the other. */
+/** Writes fields with tags of one byte, one after the other. */
 export class FieldWriter {
   #buffer: Buffer;
   #at = 0;
@@ -83,33 +73,19 @@ export class FieldWriter {
     this.#buffer = grown;
   }
 
-  byte(byte: number): void {
-    this.#buffer[this.#at] = byte;
-    this.#at += 1;
+  /** Writes a field with a number, or the tag and the length of another one. */
+  number(tag: number, number: number): void {
+    this.#buffer[this.#at] = tag;
+    this.#at = writeVarint(this.#buffer, this.#at + 1, number);
   }
 
-  varint(number: number): void {
-    this.#at = writeVarint(this.#buffer, this.#at, number);
+  byteString(tag: number, bytes: ByteString): void {
+    this.#at = writeByteString(this.#buffer, this.#at, tag, bytes);
   }
 
-  /** Writes a whole field, if there is a number. */
-  number(tag: number, number: number | null | undefined): void {
-    if (typeof number !== 'number') return;
-    this.varint(tag);
-    this.varint(number);
-  }
-
-  /** `bytes` is the length of the text in UTF-8. */
-  text(text: string, bytes: number): void {
-    if (bytes === text.length) this.#at = writeLatin1(this.#buffer, this.#at, text);
-    else this.#at += this.#buffer.write(text, this.#at, bytes, 'utf8');
-  }
-
-  /** Writes a whole field with a tag of one byte. */
   lengthDelimited(tag: number, bytes: Uint8Array): void {
     this.reserve(lengthDelimitedBytes(bytes.length));
-    this.byte(tag);
-    this.varint(bytes.length);
+    this.number(tag, bytes.length);
     this.#buffer.set(bytes, this.#at);
     this.#at += bytes.length;
   }

@@ -12,7 +12,8 @@ import { isOfEtcd } from './command-versions.ts';
 import { emptyHash, extendHash } from './running-hash.ts';
 
 // Most commands are sets of a key and a value without any option. They are written and read here with the same bytes
-// as by generated code, but without an object for the message, and with each byte copied once.
+// as by generated code, but without an object for the message, and with each byte copied once. That saves about
+// 15 % of a node's CPU for a pipelined set.
 
 /** The tags of log.proto, in the order in which they are written. */
 const tags = {

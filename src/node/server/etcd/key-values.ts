@@ -36,12 +36,10 @@ function writeKeyValue(writer: FieldWriter, tag: number, key: ByteString, item: 
   const bytes = lengthDelimitedBytes(key.length) + numbers + valueBytes;
   writer.reserve(lengthDelimitedBytes(bytes));
   writer.number(tag, bytes);
-  writer.number(tags.key, key.length);
-  writer.text(key, key.length);
+  writer.byteString(tags.key, key);
   writer.number(tags.createRevision, createRevision);
   writer.number(tags.modRevision, modRevision);
   writer.number(tags.version, version);
   if (value === '') return;
-  writer.number(tags.value, value.length);
-  writer.text(value, value.length);
+  writer.byteString(tags.value, value);
 }

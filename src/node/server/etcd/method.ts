@@ -1,6 +1,6 @@
 import { type MessageType, type Method, method } from '../../../api/services.ts';
 import { bufferOf } from '../../../shared/byte-string.ts';
-import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
+import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
 import { etcdError, translate } from './errors.ts';
 
@@ -21,7 +21,7 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
 ): Method<RequestShape, Request, ResponseShape | Uint8Array, Response> & {
   readonly dialect: Dialect;
 } {
-  const plain = withBoundedRequest(method(path, request, response), ofType(request));
+  const plain = withBoundedRequest(method(path, request, response), request);
   return {
     ...plain,
     dialect,

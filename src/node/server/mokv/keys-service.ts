@@ -1,7 +1,6 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { decodePipelineRequest } from '../../../api/pipeline-request.ts';
 import { keysService } from '../../../api/services.ts';
-import { ofType, withBoundedRequest } from '../grpc/bounded-decoding.ts';
+import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import { invalid } from '../refusals.ts';
@@ -65,7 +64,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
     writeRpc(store, keysService.touch, touchWriteOf, touchResponseOf),
     writeRpc(
       store,
-      withBoundedRequest(keysService.txn, ofType(mokv.v1.TxnRequest)),
+      withBoundedRequest(keysService.txn, mokv.v1.TxnRequest),
       transactionOf,
       (request, outcome) => fittingTxn(txnResponseOf(request, outcome, node)),
     ),
@@ -96,7 +95,7 @@ function batchRpcs(context: BatchContext): Rpc[] {
   const { pacer } = context.store.node;
   return [
     unary({
-      method: withBoundedRequest(keysService.batch, ofType(mokv.v1.BatchRequest)),
+      method: withBoundedRequest(keysService.batch, mokv.v1.BatchRequest),
       requires: { type: 'someKey', actions: ['produce', 'consume'] },
       audit: {
         type: 'keys',
@@ -109,13 +108,13 @@ function batchRpcs(context: BatchContext): Rpc[] {
       }),
     }),
     bidiStream({
-      method: withBoundedRequest(keysService.pipeline, decodePipelineRequest),
+      method: withBoundedRequest(keysService.pipeline, mokv.v1.PipelineRequest),
       ...usesKeys('pipeline'),
       handle: (requests, stream, call) =>
         runPipeline(executorFor(context, call), pacer, requests, stream),
     }),
     clientStream({
-      method: withBoundedRequest(keysService.import, ofType(mokv.v1.ImportRequest)),
+      method: withBoundedRequest(keysService.import, mokv.v1.ImportRequest),
       requires: { type: 'someKey', actions: ['produce'] },
       audit: { type: 'keys', usesOf: () => [{ operation: 'import', writes: true, reads: false }] },
       handle: (requests, call) => importKeys(context, call, requests),

@@ -60,11 +60,9 @@ export class RangeItems {
     const bytes = lengthDelimitedBytes(key.length) + valueBytes + numbers;
     writer.reserve(lengthDelimitedBytes(bytes));
     writer.number(tags.items, bytes);
-    writer.number(tags.key, key.length);
-    writer.text(key, key.length);
+    writer.byteString(tags.key, key);
     if (!this.#keysOnly) {
-      writer.number(tags.value, value.length);
-      writer.text(value, value.length);
+      writer.byteString(tags.value, value);
     }
     writer.number(tags.createRevision, createRevision);
     writer.number(tags.modRevision, modRevision);
