@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { createHistogram, type Histogram } from 'node:perf_hooks';
 import type { KvClient } from '../../client/kv-client.ts';
 import { type ErrorCode, MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../errors.ts';
-import { LatencyHistogram } from './latency-histogram.ts';
 
 const limits = {
   /** Keys that are written at the same time before the measurement. */
@@ -24,8 +24,9 @@ export interface Load {
 export interface LoadResult {
   /** Duration of the measurement, without the preparation. */
   readonly elapsedMs: number;
-  readonly reads: LatencyHistogram;
-  readonly writes: LatencyHistogram;
+  /** Latencies in microseconds. */
+  readonly reads: Histogram;
+  readonly writes: Histogram;
   readonly errors: ReadonlyMap<ErrorCode, number>;
 }
 
@@ -59,8 +60,8 @@ export async function runLoad(
   signal: AbortSignal,
   onOperation: OnOperation,
 ): Promise<LoadResult> {
-  const reads = new LatencyHistogram();
-  const writes = new LatencyHistogram();
+  const reads = createHistogram();
+  const writes = createHistogram();
   const errors = new Map<ErrorCode, number>();
   const value = randomBytes(load.valueBytes);
   const begunMs = performance.now();
@@ -72,7 +73,8 @@ export async function runLoad(
     const call = isRead ? client.get(key, { signal }) : client.set(key, value, { signal });
     const answer = await orFailure<unknown>(call);
     const took = (performance.now() - startedMs) * 1000;
-    if (!(answer instanceof MokvError)) (isRead ? reads : writes).record(took);
+    if (!(answer instanceof MokvError))
+      (isRead ? reads : writes).record(Math.max(Math.round(took), 1));
     else if (!signal.aborted) errors.set(answer.code, (errors.get(answer.code) ?? 0) + 1);
     onOperation();
   };

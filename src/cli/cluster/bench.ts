@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { Histogram } from 'node:perf_hooks';
 import { InvalidArgumentError } from 'commander';
 import { resolveConnection } from '../../client/contexts/resolve-connection.ts';
 import type { KvClient } from '../../client/kv-client.ts';
@@ -14,7 +15,6 @@ import { formatTable } from '../output/format-table.ts';
 import { printResult, writeLines } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import { keyOf, type Load, type LoadResult, prepareKeys, runLoad } from './bench-load.ts';
-import type { LatencyHistogram } from './latency-histogram.ts';
 
 const limits = {
   clientsMax: 10_000,
@@ -172,8 +172,8 @@ export function benchText(load: Load, result: LoadResult): string {
     name,
     `${histogram.count}`,
     `${perSecond(histogram, result)}`,
-    ...quantiles.map(([, share]) => millisecondsText(histogram.quantile(share))),
-    millisecondsText(histogram.maxUs),
+    ...quantiles.map(([, share]) => millisecondsText(histogram.percentile(100 * share))),
+    millisecondsText(histogram.max),
   ]);
   const head = ['', 'COUNT', 'PER SECOND', ...quantiles.map(([name]) => name), 'MAX'];
   const share = `${Math.round(readShare * 100)} % reads`;
@@ -193,11 +193,11 @@ function benchRecord(load: Load, result: LoadResult): object {
       kind,
       count: histogram.count,
       per_second: perSecond(histogram, result),
-      p50_us: Math.round(histogram.quantile(0.5)),
-      p90_us: Math.round(histogram.quantile(0.9)),
-      p99_us: Math.round(histogram.quantile(0.99)),
-      p999_us: Math.round(histogram.quantile(0.999)),
-      max_us: Math.round(histogram.maxUs),
+      p50_us: histogram.percentile(50),
+      p90_us: histogram.percentile(90),
+      p99_us: histogram.percentile(99),
+      p999_us: histogram.percentile(99.9),
+      max_us: histogram.max,
     })),
     errors: Object.fromEntries(result.errors),
   };
@@ -209,7 +209,7 @@ function rowsOf({ reads, writes }: LoadResult) {
   );
 }
 
-function perSecond({ count }: LatencyHistogram, { elapsedMs }: LoadResult): number {
+function perSecond({ count }: Histogram, { elapsedMs }: LoadResult): number {
   return Math.round((count / elapsedMs) * 1000);
 }
 
