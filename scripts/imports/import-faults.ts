@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { layers, toleratedCircles } from './layers.ts';
+import { layers } from './layers.ts';
 
 interface Import {
   readonly file: string;
@@ -55,7 +55,6 @@ function folderGraph(imports: readonly Import[]): FolderGraph {
     const to = one.target.split('/').slice(0, -1);
     const fork = from.findIndex((name, depth) => name !== to[depth]);
     if (fork === -1 || fork === to.length) continue;
-    if (toleratedCircles.includes(from.slice(0, fork).join('/'))) continue;
     const folder = from.slice(0, fork + 1).join('/');
     const neighbours = graph.get(folder) ?? new Map<string, Import>();
     graph.set(folder, neighbours.set(to.slice(0, fork + 1).join('/'), one));

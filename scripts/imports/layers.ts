@@ -85,6 +85,3 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'npm:zod',
   ],
 };
-
-/** Circles among the folders directly inside these are still to be ended. */
-export const toleratedCircles: readonly string[] = ['cli', 'node/server'];

@@ -18,7 +18,7 @@ export interface ClusterIdentity {
  *  1  The rules of release 0.1.0, whose clusters have no id.
  *  2  The cluster has an id.
  *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
- *  4  What etcd's API needs (kv/command-versions.ts). The history is replicated, and leases run by elapsed time.
+ *  4  What etcd's API needs (kv/commands/command-versions.ts). The history is replicated, and leases run by elapsed time.
  *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
  */
 export const clusterVersions = {

@@ -1,9 +1,9 @@
 // The state machine alone, without disk and network, at a million keys:
 //   node --expose-gc --max-semi-space-size=8 test/bench/store.ts
 import { performance } from 'node:perf_hooks';
-import { encodeBatch } from '../../src/node/kv/command-codec.ts';
-import { SnapshotReader } from '../../src/node/kv/snapshot-reader.ts';
-import { encodeSnapshot } from '../../src/node/kv/snapshot-writer.ts';
+import { encodeBatch } from '../../src/node/kv/commands/command-codec.ts';
+import { SnapshotReader } from '../../src/node/kv/snapshot/snapshot-reader.ts';
+import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
 import { type ByteString, byteStringOfText } from '../../src/shared/byte-string.ts';
 import { seededRandom } from '../../src/shared/random.ts';

@@ -1,7 +1,7 @@
 // Measures one search for damage: node test/bench/verification.ts [KEYS]. A key has a value of 100 bytes.
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { encodeSnapshot } from '../../src/node/kv/snapshot-writer.ts';
+import { encodeSnapshot } from '../../src/node/kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../src/node/kv/store.ts';
 import { Alarms } from '../../src/node/observability/alarms.ts';
 import { Journal } from '../../src/node/observability/journal.ts';

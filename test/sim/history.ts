@@ -1,4 +1,4 @@
-import type { Item } from '../../src/node/kv/items.ts';
+import type { Item } from '../../src/node/kv/tree/items.ts';
 
 /**
  * What a client requested, and the answer. The times are positions among the calls and answers of

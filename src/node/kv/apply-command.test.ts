@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { listed } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
-import type { Command } from './command.ts';
-import { encodeBatch } from './command-codec.ts';
+import type { Command } from './commands/command.ts';
+import { encodeBatch } from './commands/command-codec.ts';
 import { type AppliedEntry, Store } from './store.ts';
 
 const [a, b, c] = [byteStringOfText('a'), byteStringOfText('b'), byteStringOfText('c')];

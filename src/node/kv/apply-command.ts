@@ -1,4 +1,4 @@
-import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './command.ts';
+import type { CommandOutcome, LoggedCommand, LoggedOf, Refused } from './commands/command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
 import { type Past, transact } from './transaction.ts';

@@ -3,7 +3,7 @@ import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/by
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { seededRandom } from '../../shared/random.ts';
 import { ClientSessions, type RequestMoment, type SessionsView } from './client-sessions.ts';
-import type { CommandOutcome, LoggedRequest } from './command.ts';
+import type { CommandOutcome, LoggedRequest } from './commands/command.ts';
 
 const client = byteStringOfText('root\0cli');
 

@@ -1,7 +1,12 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import type { CommandOutcome, LoggedRequest, RequestKey, TransactionResult } from './command.ts';
+import type {
+  CommandOutcome,
+  LoggedRequest,
+  RequestKey,
+  TransactionResult,
+} from './commands/command.ts';
 import { byteOrder, type OrderedMap, orderedMap, type TimeOrder } from './ordered-map.ts';
 import { SessionsByUser, type UserSessions } from './sessions-by-user.ts';
 

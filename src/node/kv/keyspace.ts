@@ -1,12 +1,12 @@
 import { type ByteString, copyOf } from '../../shared/byte-string.ts';
-import type { LoggedOf, Refused, Write, WriteOutcome } from './command.ts';
-import { conditionHolds } from './condition.ts';
-import { type EventPart, Events, mergeEvents } from './events.ts';
-import type { RevisionChange } from './history.ts';
-import { type Item, Items, type Stored } from './items.ts';
+import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
+import { conditionHolds } from './commands/condition.ts';
+import { type EventPart, Events, mergeEvents } from './history/events.ts';
+import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
 import type { StateView, StoreState } from './store-state.ts';
+import { type Item, Items, type Stored } from './tree/items.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
@@ -39,7 +39,7 @@ export class Keyspace {
     return this.#items.size;
   }
 
-  /** Of all keys and values, without what it costs to hold them. */
+  /** The size of all keys and values, without what it costs to hold them. */
   get bytes(): number {
     return this.#items.bytes;
   }

@@ -34,7 +34,7 @@ export function wideLeaseId(name: LeaseName | undefined): bigint {
 /** A lease without its keys, as it is stored: each key stores which lease it has. */
 export type LeaseTerm = Omit<Lease, 'keys'>;
 
-/** By id. */
+/** The key is the id of the lease. */
 export type LeaseTerms = OrderedMap<number, LeaseTerm>;
 
 export function noLeases(): LeaseTerms {
@@ -107,18 +107,18 @@ export class Leases {
     return this.#expiries.first?.timeMs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** By id or alias. */
+  /** The name is an id or an alias. */
   term(name: number | string): LeaseTerm | undefined {
     return this.#terms.get(typeof name === 'number' ? name : (this.#idOfAlias.get(name) ?? 0));
   }
 
-  /** By id or alias. */
+  /** The name is an id or an alias. */
   get(name: number | string): Lease | undefined {
     const term = this.term(name);
     return term && { ...term, keys: this.#keys.get(term.id) ?? noKeys };
   }
 
-  /** By id, as they are when the first one is taken. */
+  /** The leases in the order of their ids, as they are when the first one is taken. */
   *all(): Generator<Lease, void, undefined> {
     for (const term of this.view().values()) {
       yield { ...term, keys: this.#keys.get(term.id) ?? noKeys };

@@ -15,7 +15,7 @@ export interface UserSessions {
 export class SessionsByUser {
   readonly #users = new Map<string, UserSessions>();
 
-  /** The name of a client begins with that of its user and a NUL (server/mokv/command-of-request.ts). */
+  /** The name of a client begins with that of its user and a NUL (server/store/sessions.ts). */
   of(client: ByteString): UserSessions {
     const name = client.slice(0, Math.max(0, client.indexOf('\0')));
     let user = this.#users.get(name);

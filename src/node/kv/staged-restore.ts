@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
-import type { Command, LoggedOf } from './command.ts';
-import { Items } from './items.ts';
-import { type PackedItem, pack } from './packed-item.ts';
+import type { Command, LoggedOf } from './commands/command.ts';
+import { Items } from './tree/items.ts';
+import { type PackedItem, pack } from './tree/packed-item.ts';
 
 /** The keys that a restore has sent so far. Another restore takes the place of an unfinished one. */
 export class StagedRestore {
@@ -17,7 +17,7 @@ export class StagedRestore {
     return this.#restoreId;
   }
 
-  /** Of all keys and values. */
+  /** The size of all keys and values. */
   get bytes(): number {
     return this.#items.bytes;
   }

@@ -1,10 +1,10 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
-import { type HistoryState, noHistory } from './history.ts';
-import { Items, type ItemsView } from './items.ts';
+import { type HistoryState, noHistory } from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { emptyHash } from './running-hash.ts';
+import { Items, type ItemsView } from './tree/items.ts';
 
 /** The whole replicated state. */
 export interface StoreState {

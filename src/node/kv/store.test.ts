@@ -20,9 +20,9 @@ import {
 import { type ByteString, byteStringOf, byteStringOfText } from '../../shared/byte-string.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
 import { seededRandom } from '../../shared/random.ts';
-import { encodeBatch, encodeSingle } from './command-codec.ts';
-import { SnapshotReader } from './snapshot-reader.ts';
-import { encodeSnapshot } from './snapshot-writer.ts';
+import { encodeBatch, encodeSingle } from './commands/command-codec.ts';
+import { SnapshotReader } from './snapshot/snapshot-reader.ts';
+import { encodeSnapshot } from './snapshot/snapshot-writer.ts';
 import { Store } from './store.ts';
 import type { StoreView } from './store-state.ts';
 

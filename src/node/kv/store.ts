@@ -15,18 +15,18 @@ import type {
   LoggedRequest,
   Query,
   RequestKey,
-} from './command.ts';
-import { decodeCommands } from './command-codec.ts';
-import { unknownIn } from './command-versions.ts';
-import { type History, noHistory, RecentChanges, type RevisionChange } from './history.ts';
-import type { Item, Items } from './items.ts';
+} from './commands/command.ts';
+import { decodeCommands } from './commands/command-codec.ts';
+import { unknownIn } from './commands/command-versions.ts';
+import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
+import { PastViews } from './history/past-views.ts';
 import { Keyspace } from './keyspace.ts';
 import { type Lease, noLeases } from './leases.ts';
-import { PastViews } from './past-views.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import { emptyState, type StateView, type StoreState, type StoreView } from './store-state.ts';
 import { type Past, transact } from './transaction.ts';
+import type { Item, Items } from './tree/items.ts';
 
 /** What one entry of the log did. */
 export interface AppliedEntry {
@@ -52,7 +52,7 @@ export class Store {
   #appliedIndex: number;
   #appliedHash: number;
   #cluster: ClusterIdentity | undefined;
-  /** Those of the entry that is being applied. */
+  /** The changes of the entry that is being applied. */
   #changes: RevisionChange[] = [];
   #restored = false;
 
@@ -147,12 +147,12 @@ export class Store {
     return this.#keys.hasOverdue(start, end, timeMs);
   }
 
-  /** By id or alias. */
+  /** The name is an id or an alias. */
   lease(name: number | string): Lease | undefined {
     return this.#keys.leases.get(name);
   }
 
-  /** By id. */
+  /** They come in the order of their ids. */
   leases(): Iterable<Lease> {
     return this.#keys.leases.all();
   }

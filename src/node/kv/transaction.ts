@@ -7,11 +7,11 @@ import type {
   TransactionOperation,
   TransactionOutcome,
   TransactionResult,
-} from './command.ts';
-import { type Compare, compareHolds } from './condition.ts';
-import type { History } from './history.ts';
-import type { ItemEntry, ItemsView } from './items.ts';
+} from './commands/command.ts';
+import { type Compare, compareHolds } from './commands/condition.ts';
+import type { History } from './history/history.ts';
 import type { Keyspace } from './keyspace.ts';
+import type { ItemEntry, ItemsView } from './tree/items.ts';
 
 const limits = {
   /**

@@ -10,7 +10,7 @@ import {
 } from '../../../test/support/data-directory.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { seededRandom } from '../../shared/random.ts';
-import { encodeBatch } from '../kv/command-codec.ts';
+import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
 import { type Configuration, encodeConfiguration } from '../raft/membership/configuration.ts';
 import { type OfflineData, readOfflineData } from './offline-data.ts';

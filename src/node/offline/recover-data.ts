@@ -7,8 +7,8 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import type { Random } from '../../shared/random.ts';
 import { type AuditRecord, OfflineRecords } from '../audit/audit-record.ts';
-import { raiseRevisions } from '../kv/raise-revisions.ts';
-import { encodeSnapshot } from '../kv/snapshot-writer.ts';
+import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
+import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../kv/store-state.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';

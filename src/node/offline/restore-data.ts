@@ -4,9 +4,9 @@ import { clusterVersions, newClusterId } from '../../shared/cluster-identity.ts'
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { raiseRevisions } from '../kv/raise-revisions.ts';
-import { SnapshotReader } from '../kv/snapshot-reader.ts';
-import { encodeSnapshot } from '../kv/snapshot-writer.ts';
+import { raiseRevisions } from '../kv/snapshot/raise-revisions.ts';
+import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
+import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { markRestored } from '../membership/restored-node.ts';
 import { saveSnapshot } from '../start/replica-disk.ts';
 import { exists, prepareDirectoryLikeParent } from '../storage/directory.ts';

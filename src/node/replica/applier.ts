@@ -1,5 +1,5 @@
 import { invariant } from '../../shared/invariant.ts';
-import type { CommandOutcome } from '../kv/command.ts';
+import type { CommandOutcome } from '../kv/commands/command.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';
 import type { Store } from '../kv/store.ts';
 import { pacing } from '../pacer/pacer.ts';

@@ -1,4 +1,4 @@
-import { type CommandFormat, isBatch } from '../kv/command-codec.ts';
+import { type CommandFormat, isBatch } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { Raft } from '../raft/raft.ts';

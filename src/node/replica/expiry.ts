@@ -1,4 +1,4 @@
-import type { Command } from '../kv/command.ts';
+import type { Command } from '../kv/commands/command.ts';
 import type { Store } from '../kv/store.ts';
 
 const limits = {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ByteString } from '../../shared/byte-string.ts';
-import type { Command, TransactionOperation } from '../kv/command.ts';
+import type { Command, TransactionOperation } from '../kv/commands/command.ts';
 import { HeldBack } from './held-back.ts';
 
 const set = (key: string) =>

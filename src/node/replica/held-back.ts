@@ -1,15 +1,11 @@
 import type { ByteString } from '../../shared/byte-string.ts';
-import type { Command, TransactionOperation } from '../kv/command.ts';
+import type { Command, TransactionOperation } from '../kv/commands/command.ts';
+import { contains, type KeyRange } from '../kv/key-range.ts';
 import { operationsOf } from '../kv/transaction.ts';
 
 interface Queued {
   readonly command: Command;
   readonly sequence: object | undefined;
-}
-
-interface Range {
-  readonly start: ByteString;
-  readonly end?: ByteString | undefined;
 }
 
 /**
@@ -19,7 +15,7 @@ interface Range {
 export class HeldBack {
   readonly #sequences = new Set<object | undefined>();
   readonly #keys = new Set<ByteString>();
-  readonly #ranges: Range[] = [];
+  readonly #ranges: KeyRange[] = [];
 
   add({ command, sequence }: Queued): void {
     if (sequence !== undefined) this.#sequences.add(sequence);
@@ -49,8 +45,4 @@ function stepsOf(command: Command): readonly Step[] {
 
 function writesKey(step: Step): step is Extract<Step, { type: 'set' | 'delete' | 'touch' }> {
   return step.type === 'set' || step.type === 'delete' || step.type === 'touch';
-}
-
-function contains({ start, end }: Range, key: ByteString): boolean {
-  return start <= key && (end === undefined || key < end);
 }

@@ -1,4 +1,4 @@
-import type { RevisionChange } from '../kv/history.ts';
+import type { RevisionChange } from '../kv/history/history.ts';
 import type { Store } from '../kv/store.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';

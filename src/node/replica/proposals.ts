@@ -1,9 +1,9 @@
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
-import type { Command, CommandOutcome, TransactionOperation } from '../kv/command.ts';
-import { type CommandFormat, fitsSingle } from '../kv/command-codec.ts';
-import { unknownIn } from '../kv/command-versions.ts';
+import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
+import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
+import { unknownIn } from '../kv/commands/command-versions.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
 import { HeldBack } from './held-back.ts';
 import { isLarge } from './large-writes.ts';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
-import { decodeCommands, encodeBatch, encodeSingle } from '../kv/command-codec.ts';
-import { encodeSnapshot } from '../kv/snapshot-writer.ts';
+import { decodeCommands, encodeBatch, encodeSingle } from '../kv/commands/command-codec.ts';
+import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { type Entry, entryTypes, noBytes } from '../raft/entry.ts';
 import type { Done } from './ports.ts';

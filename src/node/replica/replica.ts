@@ -1,5 +1,5 @@
-import type { Command, CommandOutcome } from '../kv/command.ts';
-import { type CommandFormat, encodeCommands } from '../kv/command-codec.ts';
+import type { Command, CommandOutcome } from '../kv/commands/command.ts';
+import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import type { Store } from '../kv/store.ts';
 import type { Pacer } from '../pacer/pacer.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { encodeSnapshot } from '../kv/snapshot-writer.ts';
+import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import type { Raft } from '../raft/raft.ts';

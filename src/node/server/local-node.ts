@@ -1,10 +1,10 @@
 import type { ByteString } from '../../shared/byte-string.ts';
 import type { ClientSession } from '../kv/client-sessions.ts';
-import type { Command, CommandOutcome, Query, RequestKey } from '../kv/command.ts';
-import type { History, RevisionChange } from '../kv/history.ts';
-import type { Item } from '../kv/items.ts';
+import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
+import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { StoreView } from '../kv/store-state.ts';
+import type { Item } from '../kv/tree/items.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
@@ -81,7 +81,7 @@ export interface LocalNode extends StoreClock {
   followChanges(listener: ChangeListener): () => void;
   /** Asks the store as it stands. */
   query(query: Query): CommandOutcome;
-  /** By id or alias. */
+  /** The name is an id or an alias. */
   lease(name: number | string): Lease | undefined;
   leases(): Iterable<Lease>;
   /** What was answered to a request, if it is remembered. */

@@ -2,8 +2,8 @@ import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { keysOfGoBatch } from '../../shared/go-batch.ts';
 import type { Logger } from '../../shared/logger.ts';
-import { decodeCommands } from '../kv/command-codec.ts';
-import { unknownIn } from '../kv/command-versions.ts';
+import { decodeCommands } from '../kv/commands/command-codec.ts';
+import { unknownIn } from '../kv/commands/command-versions.ts';
 import { entryTypes } from '../raft/entry.ts';
 import type { AppendEntries } from '../raft/messages.ts';
 

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { poll } from '../../shared/poll.ts';
-import { decodeCommands } from '../kv/command-codec.ts';
+import { decodeCommands } from '../kv/commands/command-codec.ts';
 import { type Entry, entryTypes } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { LogEntry, LogInspection } from '../server/administration/observation-service.ts';

@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../shared/host-port.ts';
 import { leaderChange, outvotedNode } from '../../shared/leader-errors.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { RevisionChange } from '../kv/history.ts';
+import type { RevisionChange } from '../kv/history/history.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';

@@ -2,7 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
-import { SnapshotReader } from '../kv/snapshot-reader.ts';
+import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import type { Store } from '../kv/store.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';

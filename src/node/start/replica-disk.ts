@@ -1,6 +1,6 @@
 import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { SnapshotReader } from '../kv/snapshot-reader.ts';
+import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { Store } from '../kv/store.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { Pacer } from '../pacer/pacer.ts';

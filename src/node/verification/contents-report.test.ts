@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { arbitraryTimedBatches } from '../../../test/support/kv/arbitrary-timed-batches.ts';
 import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
-import { encodeBatch } from '../kv/command-codec.ts';
-import { type Item, pack } from '../kv/packed-item.ts';
+import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { Store } from '../kv/store.ts';
 import type { StateView } from '../kv/store-state.ts';
+import { type Item, pack } from '../kv/tree/packed-item.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import { reportOf, reportOn, tagOf } from './contents-report.ts';
 

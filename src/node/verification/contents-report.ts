@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { contentFieldsOf, unpack } from '../kv/packed-item.ts';
 import type { StateView } from '../kv/store-state.ts';
+import { contentFieldsOf, unpack } from '../kv/tree/packed-item.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 
 const limits = {

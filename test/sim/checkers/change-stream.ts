@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../src/api/gen/messages.js';
-import type { KeyEvent } from '../../../src/node/kv/events.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 

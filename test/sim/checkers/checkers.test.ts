@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { encodeCommands } from '../../../src/node/kv/command-codec.ts';
+import { encodeCommands } from '../../../src/node/kv/commands/command-codec.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import { type Entry, type EntryType, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import {

@@ -1,9 +1,9 @@
-import { decodeCommands } from '../../../src/node/kv/command-codec.ts';
-import type { KeyEvent } from '../../../src/node/kv/events.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import { decodeCommands } from '../../../src/node/kv/commands/command-codec.ts';
+import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import { emptyHash, extendHash } from '../../../src/node/kv/running-hash.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import {
   type Configuration,

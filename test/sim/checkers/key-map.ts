@@ -1,7 +1,7 @@
-import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command.ts';
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/commands/command.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { AppliedEntry, Store } from '../../../src/node/kv/store.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { check } from './violation.ts';
 
 /**

@@ -3,8 +3,8 @@ import type {
   LoggedCommand,
   LoggedRequest,
   RequestKey,
-} from '../../../src/node/kv/command.ts';
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
+} from '../../../src/node/kv/commands/command.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { Entry } from '../../../src/node/raft/entry.ts';
 import { check } from './violation.ts';
 

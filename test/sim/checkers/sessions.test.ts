@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/command.ts';
-import { Events } from '../../../src/node/kv/events.ts';
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import { pack } from '../../../src/node/kv/packed-item.ts';
+import type { CommandOutcome, LoggedCommand } from '../../../src/node/kv/commands/command.ts';
+import { Events } from '../../../src/node/kv/history/events.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
+import { pack } from '../../../src/node/kv/tree/packed-item.ts';
 import { type Entry, entryTypes, noBytes } from '../../../src/node/raft/entry.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { ChangeStream } from './change-stream.ts';

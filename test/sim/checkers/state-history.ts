@@ -1,5 +1,5 @@
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 
 interface Version {
   readonly revision: number;

@@ -1,4 +1,4 @@
-import type { Command, CommandOutcome, Write } from '../../../src/node/kv/command.ts';
+import type { Command, CommandOutcome, Write } from '../../../src/node/kv/commands/command.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import { namedRange } from '../../../src/node/server/store/key-uses.ts';
 import type { ByteString } from '../../../src/shared/byte-string.ts';

@@ -1,4 +1,4 @@
-import type { CommandOutcome } from '../../../src/node/kv/command.ts';
+import type { CommandOutcome } from '../../../src/node/kv/commands/command.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Watch } from '../checkers/watch.ts';
 import type { Dice } from '../dice.ts';

@@ -1,4 +1,4 @@
-import type { Command } from '../../../src/node/kv/command.ts';
+import type { Command } from '../../../src/node/kv/commands/command.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { keyOf } from './answers.ts';
 import type { ClientOptions } from './client.ts';

@@ -1,5 +1,5 @@
-import type { Command } from '../../../src/node/kv/command.ts';
-import type { Condition } from '../../../src/node/kv/condition.ts';
+import type { Command } from '../../../src/node/kv/commands/command.ts';
+import type { Condition } from '../../../src/node/kv/commands/condition.ts';
 import type { Dice } from '../dice.ts';
 import type { Answer, Call, Expected } from '../history.ts';
 import type { Profile } from '../profile.ts';

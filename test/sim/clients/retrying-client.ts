@@ -1,4 +1,4 @@
-import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/command.ts';
+import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, Operation } from '../history.ts';

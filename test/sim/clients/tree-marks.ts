@@ -1,7 +1,7 @@
-import { itemAt } from '../../../src/node/kv/leaf-items.ts';
-import { keyOf } from '../../../src/node/kv/packed-item.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
-import { childAt, isLeaf, type TreeNode } from '../../../src/node/kv/tree-node.ts';
+import { itemAt } from '../../../src/node/kv/tree/leaf-items.ts';
+import { keyOf } from '../../../src/node/kv/tree/packed-item.ts';
+import { childAt, isLeaf, type TreeNode } from '../../../src/node/kv/tree/tree-node.ts';
 import type { Marks } from '../marks.ts';
 
 /** The first and the last key of a node. */

@@ -1,5 +1,5 @@
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { Command, TransactionOperation } from '../../../src/node/kv/command.ts';
+import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import type { ByteString } from '../../../src/shared/byte-string.ts';
 import type { Dice } from '../dice.ts';
 import { unrecordedPrefix } from '../history.ts';

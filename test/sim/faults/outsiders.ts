@@ -1,4 +1,4 @@
-import { encodeSnapshot } from '../../../src/node/kv/snapshot-writer.ts';
+import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import { wholeOf } from '../../../src/node/offline/offline-data.ts';
 import { planRecovery } from '../../../src/node/offline/recover-data.ts';

@@ -1,4 +1,4 @@
-import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
+import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';

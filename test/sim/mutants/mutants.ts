@@ -285,7 +285,7 @@ export const mutants: readonly Mutant[] = [
     'if (known === undefined && sequence >= held.firstOpen) return undefined;':
       'if (known === undefined) return undefined;',
   }),
-  one('a snapshot forgets the requests', `${kv}/snapshot-writer.ts`, {
+  one('a snapshot forgets the requests', `${kv}/snapshot/snapshot-writer.ts`, {
     'for (const client of state.sessions.clients()) yield* clientRecords(client);': '',
     'clients: sessions.size,': 'clients: 0,',
   }),
@@ -306,7 +306,7 @@ export const mutants: readonly Mutant[] = [
       },
     ],
   },
-  one('a condition on an older revision holds', `${kv}/condition.ts`, {
+  one('a condition on an older revision holds', `${kv}/commands/condition.ts`, {
     'if (isGiven(revision)) return item?.modRevision === revision;':
       'if (isGiven(revision)) return item !== undefined && item.modRevision >= revision;',
   }),
@@ -317,13 +317,13 @@ export const mutants: readonly Mutant[] = [
       'return Math.max(leaderContactMs, lagMs);': 'return Math.min(5, leaderContactMs);',
     },
   ),
-  one('a split leaf is parted by its second key', `${kv}/tree-node.ts`, {
+  one('a split leaf is parted by its second key', `${kv}/tree/tree-node.ts`, {
     'return [keyOf(itemAt(right, 0)), right];': 'return [keyOf(itemAt(right, 1)), right];',
   }),
-  one('a split branch is parted by the wrong key', `${kv}/tree-node.ts`, {
+  one('a split branch is parted by the wrong key', `${kv}/tree/tree-node.ts`, {
     'return [separators[at - 1], branchOf': 'return [separators[at], branchOf',
   }),
-  one('joined branches are parted by the wrong key', `${kv}/tree-node.ts`, {
+  one('joined branches are parted by the wrong key', `${kv}/tree/tree-node.ts`, {
     '[...left.separators, separator, ...right.separators]':
       '[...left.separators, left.separators.at(-1) ?? separator, ...right.separators]',
   }),

@@ -10,7 +10,7 @@ export const watchMutants: readonly Mutant[] = [
     'this.#ports.observer.snapshotRestored(meta);\n    this.#ports.observer.storeReplaced();':
       'this.#ports.observer.snapshotRestored(meta);',
   }),
-  one('a store from a snapshot claims to know all its past', 'src/node/kv/history.ts', {
+  one('a store from a snapshot claims to know all its past', 'src/node/kv/history/history.ts', {
     'this.#compactedRevision = compactedRevision;': 'this.#compactedRevision = 0;',
   }),
   one('of the changes of an entry watchers hear of the last', applier, {

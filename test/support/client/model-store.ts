@@ -1,5 +1,5 @@
-import type { History } from '../../../src/node/kv/history.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import type { History } from '../../../src/node/kv/history/history.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
 import { FakeNode } from '../server/fake-node.ts';

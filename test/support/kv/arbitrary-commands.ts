@@ -1,7 +1,11 @@
 import fc from 'fast-check';
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { Command, TransactionOperation, Write } from '../../../src/node/kv/command.ts';
-import type { Compare, Condition } from '../../../src/node/kv/condition.ts';
+import type {
+  Command,
+  TransactionOperation,
+  Write,
+} from '../../../src/node/kv/commands/command.ts';
+import type { Compare, Condition } from '../../../src/node/kv/commands/condition.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
 
 /** Keys that meet often enough to be overwritten and deleted, and those that break careless code. */

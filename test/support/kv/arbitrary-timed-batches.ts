@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Command, TransactionOperation } from '../../../src/node/kv/command.ts';
+import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
 import { arbitraryAnyCommand } from './arbitrary-commands.ts';
 

@@ -4,17 +4,17 @@ import type {
   CommandOutcome,
   TransactionOperation,
   TransactionResult,
-} from '../../../src/node/kv/command.ts';
-import { encodeBatch } from '../../../src/node/kv/command-codec.ts';
-import type { Compare, Condition } from '../../../src/node/kv/condition.ts';
-import type { KeyEvent } from '../../../src/node/kv/events.ts';
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+} from '../../../src/node/kv/commands/command.ts';
+import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
+import type { Compare, Condition } from '../../../src/node/kv/commands/condition.ts';
+import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
-import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
-import { encodeSnapshot } from '../../../src/node/kv/snapshot-writer.ts';
+import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
+import { encodeSnapshot } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../src/shared/byte-string.ts';
 import { clusterVersions, encodeClusterIdentity } from '../../../src/shared/cluster-identity.ts';
 

@@ -1,5 +1,5 @@
-import type { RevisionChange } from '../../../src/node/kv/history.ts';
-import { SnapshotReader } from '../../../src/node/kv/snapshot-reader.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
+import { SnapshotReader } from '../../../src/node/kv/snapshot/snapshot-reader.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';

@@ -1,12 +1,17 @@
 import type { ClientSession } from '../../../src/node/kv/client-sessions.ts';
-import type { Command, CommandOutcome, Query, RequestKey } from '../../../src/node/kv/command.ts';
-import { encodeBatch } from '../../../src/node/kv/command-codec.ts';
-import { unknownIn } from '../../../src/node/kv/command-versions.ts';
-import type { History } from '../../../src/node/kv/history.ts';
-import type { Item } from '../../../src/node/kv/items.ts';
+import type {
+  Command,
+  CommandOutcome,
+  Query,
+  RequestKey,
+} from '../../../src/node/kv/commands/command.ts';
+import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
+import { unknownIn } from '../../../src/node/kv/commands/command-versions.ts';
+import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../../../src/node/raft/status.ts';

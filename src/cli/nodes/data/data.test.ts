@@ -11,7 +11,7 @@ import {
 } from '../../../../test/support/cli/command-run.ts';
 import { releasedSamples } from '../../../../test/support/processes/released-build.ts';
 import { snapshotData } from '../../../api/snapshot-file.ts';
-import { SnapshotReader } from '../../../node/kv/snapshot-reader.ts';
+import { SnapshotReader } from '../../../node/kv/snapshot/snapshot-reader.ts';
 
 const sample = join(releasedSamples, '321f01d');
 

@@ -1,5 +1,5 @@
 import type { Item } from '../../../client/kv-api.ts';
-import type { Item as StoredItem } from '../../../node/kv/items.ts';
+import type { Item as StoredItem } from '../../../node/kv/tree/items.ts';
 import type { OfflineData } from '../../../node/offline/offline-data.ts';
 import { snapshotParts } from '../../../node/server/administration/save-snapshot.ts';
 import {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { version } from '../../../shared/version.ts';
-import { encodeKeys } from '../../kv/snapshot-writer.ts';
+import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { LocalNode } from '../local-node.ts';

@@ -2,7 +2,7 @@ import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import { leaderChange } from '../../../shared/leader-errors.ts';
-import type { CommandOutcome } from '../../kv/command.ts';
+import type { CommandOutcome } from '../../kv/commands/command.ts';
 import { expectOutcome } from '../store/outcomes.ts';
 
 // The clients of etcd tell errors apart by their texts, so these are etcd's to the letter.

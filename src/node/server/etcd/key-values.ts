@@ -1,8 +1,8 @@
 import { mvccpb } from '../../../api/gen/etcd.js';
 import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
-import type { Item, ItemEntry } from '../../kv/items.ts';
 import { wideLeaseId } from '../../kv/leases.ts';
+import type { Item, ItemEntry } from '../../kv/tree/items.ts';
 
 /** The tags of a mvccpb.KeyValue. */
 const tags = { key: 0x0a, createRevision: 0x10, modRevision: 0x18, version: 0x20, value: 0x2a };

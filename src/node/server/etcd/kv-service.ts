@@ -2,7 +2,12 @@ import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
-import type { CommandOutcome, Query, Transaction, TransactionOperation } from '../../kv/command.ts';
+import type {
+  CommandOutcome,
+  Query,
+  Transaction,
+  TransactionOperation,
+} from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';

@@ -10,8 +10,8 @@ import type {
   SetWrite,
   Transaction,
   TransactionOperation,
-} from '../../kv/command.ts';
-import type { Compare } from '../../kv/condition.ts';
+} from '../../kv/commands/command.ts';
+import type { Compare } from '../../kv/commands/condition.ts';
 import { contains, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { checkKeySize } from '../store/store-limits.ts';

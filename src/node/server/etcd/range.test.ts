@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
-import type { ItemEntry } from '../../kv/items.ts';
+import type { ItemEntry } from '../../kv/tree/items.ts';
 import { Pacer } from '../../pacer/pacer.ts';
 import { select } from './range.ts';
 

@@ -1,7 +1,7 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
-import type { TransactionResult } from '../../kv/command.ts';
-import type { Item, ItemEntry } from '../../kv/items.ts';
+import type { TransactionResult } from '../../kv/commands/command.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
+import type { Item, ItemEntry } from '../../kv/tree/items.ts';
 import type { Slices } from '../../pacer/pacer.ts';
 
 const { SortOrder, SortTarget } = pb.RangeRequest;

@@ -1,8 +1,8 @@
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
-import type { TransactionOutcome, TransactionResult } from '../../kv/command.ts';
-import type { Item, ItemEntry } from '../../kv/items.ts';
+import type { TransactionOutcome, TransactionResult } from '../../kv/commands/command.ts';
+import type { Item, ItemEntry } from '../../kv/tree/items.ts';
 import type { Pacer, Slices } from '../../pacer/pacer.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
 import type { ResponseRoom } from './large-responses.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { snapshotHead } from '../../../api/snapshot-head.ts';
 import { version } from '../../../shared/version.ts';
-import { encodeKeys } from '../../kv/snapshot-writer.ts';
+import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdVersion } from './method.ts';

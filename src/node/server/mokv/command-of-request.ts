@@ -10,8 +10,8 @@ import type {
   Transaction,
   TransactionOperation,
   Write,
-} from '../../kv/command.ts';
-import { type Compare, compareHolds } from '../../kv/condition.ts';
+} from '../../kv/commands/command.ts';
+import { type Compare, compareHolds } from '../../kv/commands/condition.ts';
 import { invalid } from '../refusals.ts';
 import { namedRange } from '../store/key-uses.ts';
 import { commandFor } from '../store/sessions.ts';

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import type { CommandOutcome, TransactionOperation } from '../../kv/command.ts';
+import type { CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import type { RangeName } from '../../kv/key-range.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
 import type { Requirement } from '../grpc/call-context.ts';

@@ -1,7 +1,7 @@
 import { api } from '../../../api/gen/messages.js';
 import { type ByteString, isText } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
-import type { Item } from '../../kv/items.ts';
+import type { Item } from '../../kv/tree/items.ts';
 import type { StoreClock } from '../local-node.ts';
 import { entryMessage, keyMessage } from './response-of-outcome.ts';
 

@@ -5,9 +5,9 @@ import { call, readAll, TestServer } from '../../../../test/support/server/test-
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
-import { type Item, Items } from '../../kv/items.ts';
-import { pack } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import { type Item, Items } from '../../kv/tree/items.ts';
+import { pack } from '../../kv/tree/packed-item.ts';
 import { Pacer } from '../../pacer/pacer.ts';
 import { namedRange } from '../store/key-uses.ts';
 import type { Listing } from '../store/listing.ts';

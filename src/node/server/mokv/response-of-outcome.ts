@@ -3,8 +3,8 @@ import { type ByteString, bytesOf, isText, textOf } from '../../../shared/byte-s
 import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
-import type { CommandOutcome } from '../../kv/command.ts';
-import type { Item } from '../../kv/items.ts';
+import type { CommandOutcome } from '../../kv/commands/command.ts';
+import type { Item } from '../../kv/tree/items.ts';
 import type { StoreClock } from '../local-node.ts';
 import { expectOutcome, keyNotFound, refusalOf } from '../store/outcomes.ts';
 import type { Found } from '../store/store-reads.ts';

@@ -1,7 +1,7 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import type { ByteString } from '../../../shared/byte-string.ts';
-import type { Item } from '../../kv/items.ts';
+import type { Item } from '../../kv/tree/items.ts';
 import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';

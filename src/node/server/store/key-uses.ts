@@ -6,8 +6,8 @@ import type {
   TransactionOutcome,
   TransactionResult,
   Write,
-} from '../../kv/command.ts';
-import type { Compare } from '../../kv/condition.ts';
+} from '../../kv/commands/command.ts';
+import type { Compare } from '../../kv/commands/condition.ts';
 import {
   type KeyRange,
   type RangeName,

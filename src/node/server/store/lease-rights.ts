@@ -1,6 +1,6 @@
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import type { Command, SetWrite } from '../../kv/command.ts';
+import type { Command, SetWrite } from '../../kv/commands/command.ts';
 import type { Lease } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';

@@ -1,9 +1,9 @@
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import { compileContains, compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
-import type { ItemEntry } from '../../kv/items.ts';
 import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../kv/key-range.ts';
-import type { Item } from '../../kv/packed-item.ts';
 import type { StoreView } from '../../kv/store-state.ts';
+import type { ItemEntry } from '../../kv/tree/items.ts';
+import type { Item } from '../../kv/tree/packed-item.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import { invalid } from '../refusals.ts';
 import type { ReadRight } from './key-rights.ts';

@@ -1,7 +1,7 @@
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import type { ClientSession } from '../../kv/client-sessions.ts';
-import type { Command, RequestKey } from '../../kv/command.ts';
+import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import type { LocalNode } from '../local-node.ts';
 import { invalid } from '../refusals.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
-import type { CommandOutcome } from '../../kv/command.ts';
+import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseName } from '../../kv/leases.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';

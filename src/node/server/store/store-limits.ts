@@ -1,8 +1,8 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits as sizes } from '../../../shared/size-limits.ts';
-import type { TransactionOperation } from '../../kv/command.ts';
-import { type Condition, conditionHolds } from '../../kv/condition.ts';
+import type { TransactionOperation } from '../../kv/commands/command.ts';
+import { type Condition, conditionHolds } from '../../kv/commands/condition.ts';
 import { invalid } from '../refusals.ts';
 
 const limits = {

@@ -7,7 +7,7 @@ import type {
   Transaction,
   TransactionOperation,
   Write,
-} from '../../kv/command.ts';
+} from '../../kv/commands/command.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';

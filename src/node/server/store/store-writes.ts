@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
-import type { Command, CommandOutcome } from '../../kv/command.ts';
+import type { Command, CommandOutcome } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';

@@ -1,4 +1,4 @@
-import type { KeyEvent } from '../../kv/events.ts';
+import type { KeyEvent } from '../../kv/history/events.ts';
 
 const limits = {
   /** A batch is no larger, unless its only event is. */

@@ -1,4 +1,4 @@
-import type { RevisionChange } from '../../kv/history.ts';
+import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { LocalNode } from '../local-node.ts';
 import { compacted } from '../refusals.ts';

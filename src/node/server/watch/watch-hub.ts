@@ -1,7 +1,7 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode } from '../../../shared/leader-errors.ts';
 import { within } from '../../../shared/within.ts';
-import type { RevisionChange } from '../../kv/history.ts';
+import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { Pacer, Priority } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';

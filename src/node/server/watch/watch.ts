@@ -1,5 +1,5 @@
 import type { MokvError } from '../../../shared/errors.ts';
-import type { RevisionChange } from '../../kv/history.ts';
+import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
 import type { LocalNode } from '../local-node.ts';
 import { compacted } from '../refusals.ts';

@@ -3,7 +3,7 @@ import { errorOfFailure } from '../../../../api/status.ts';
 import { textOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { afterWrites } from '../../../../shared/leader-errors.ts';
-import type { CommandOutcome, SetWrite } from '../../../kv/command.ts';
+import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';

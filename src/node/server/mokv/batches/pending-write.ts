@@ -1,5 +1,5 @@
 import type { mokv } from '../../../../api/gen/messages.js';
-import type { CommandOutcome } from '../../../kv/command.ts';
+import type { CommandOutcome } from '../../../kv/commands/command.ts';
 import type { StoreClock } from '../../local-node.ts';
 import { usesOf } from '../../store/key-uses.ts';
 import type { KeyCommand } from '../../store/store-service.ts';

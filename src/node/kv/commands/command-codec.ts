@@ -1,0 +1,212 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { bytesOf } from '../../../shared/byte-string.ts';
+import { messageOf } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
+import { lengthDelimitedBytes, varintBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
+import { emptyHash, extendHash } from '../running-hash.ts';
+import type { Command, LoggedCommand } from './command.ts';
+import { loggedCommand, messageOfCommand } from './command-message.ts';
+import {
+  isPlainSet,
+  type PlainSet,
+  PlainSetReader,
+  plainSetBytes,
+  writePlainSet,
+} from './plain-set.ts';
+
+const { Command: CommandMessage, DeleteCommand, SetCommand } = mokv.v1;
+
+/**
+ * The first byte of a log entry's data. 0 and 1 are mökv's formats: an api.SetRequest or api.DeleteRequest follows,
+ * which has the same bytes as our SetCommand or DeleteCommand. 2 is followed by a Round (log.proto), which only mokv reads.
+ */
+const formats = { set: 0, delete: 1, batch: 2 } as const;
+
+/** The tags of a mokv.v1.Round. */
+const batchTags = { timeMs: 0x08, command: 0x12, elapsedMs: 0x18 } as const;
+const batchFields = { timeMs: 1, command: 2, elapsedMs: 3 } as const;
+
+/** An entry has a batch of commands, or a single one, which is all that nodes of mökv can read. */
+export type CommandFormat = 'batch' | 'single';
+
+/** The commands of one log entry. */
+export interface LoggedBatch {
+  /** The leader's clock when it proposed the batch, Unix milliseconds; 0 for the formats of mökv. */
+  readonly timeMs: number;
+  /** Since the leader's batch before, by its monotonic clock. */
+  readonly elapsedMs?: number;
+  readonly commands: readonly LoggedCommand[];
+}
+
+/** Whether a log entry has a batch, which nodes of mökv cannot read. */
+export function isBatch(data: Uint8Array): boolean {
+  return data[0] === formats.batch;
+}
+
+/** Whether nodes of mökv can apply the command: only plain sets and deletes without a request key. */
+export function fitsSingle(command: Command): boolean {
+  if (command.request !== undefined) return false;
+  switch (command.type) {
+    case 'set':
+      return isPlainSet(command);
+    case 'delete':
+      return command.condition === undefined && command.returnPrevious !== true;
+    default:
+      return false;
+  }
+}
+
+/** The data of one log entry. The format `single` takes one command. `timeMs` is the leader's clock. */
+export function encodeCommands(
+  format: CommandFormat,
+  commands: readonly Command[],
+  timeMs: number,
+  elapsedMs = 0,
+): Uint8Array {
+  if (format === 'batch') return encodeBatch(timeMs, commands, elapsedMs);
+  const [command, ...others] = commands;
+  invariant(command !== undefined && others.length === 0, 'nodes of mökv read single commands');
+  return encodeSingle(command);
+}
+
+/** The data of an entry with commands that are applied in this order. `timeMs` is the leader's clock. */
+export function encodeBatch(
+  timeMs: number,
+  commands: readonly Command[],
+  elapsedMs = 0,
+): Uint8Array {
+  const parts = commands.map(encodedUnlessPlain);
+  let bytes = 2;
+  for (const part of parts) bytes += lengthDelimitedBytes(bytesOfPart(part));
+  const elapsedBytes = elapsedMs > 0 ? 1 + varintBytes(elapsedMs) : 0;
+  const data = memoryOfEntry(bytes + varintBytes(timeMs) + elapsedBytes);
+  data[0] = formats.batch;
+  data[1] = batchTags.timeMs;
+  let at = writeVarint(data, 2, timeMs);
+  for (const part of parts) {
+    data[at] = batchTags.command;
+    at = writeVarint(data, at + 1, bytesOfPart(part));
+    if (part instanceof Uint8Array) {
+      data.set(part, at);
+      at += part.length;
+    } else at = writePlainSet(data, at, part);
+  }
+  if (elapsedMs > 0) {
+    data[at] = batchTags.elapsedMs;
+    at = writeVarint(data, at + 1, elapsedMs);
+  }
+  invariant(at === data.length, 'a batch fills its bytes');
+  return data;
+}
+
+/** The entry that mökv writes for the same command, byte for byte. */
+export function encodeSingle(command: Command): Uint8Array {
+  invariant(fitsSingle(command), 'nodes of mökv read only plain sets and deletes');
+  const { set, delete: deletion } = messageOfCommand(command);
+  return set
+    ? withFormat(formats.set, SetCommand.encode(set).finish())
+    : withFormat(formats.delete, DeleteCommand.encode(deletion ?? {}).finish());
+}
+
+/**
+ * Reads any bytes. An entry that cannot be decoded gives one rejection, and so does each command that breaks a
+ * rule; no version of mokv writes either.
+ */
+export function decodeCommands(data: Uint8Array): LoggedBatch {
+  const entry = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  try {
+    return decodeBody(entry[0], entry.subarray(1));
+  } catch (error) {
+    return rejected(`malformed command: ${messageOf(error)}`);
+  }
+}
+
+function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
+  return isPlainSet(command)
+    ? command
+    : CommandMessage.encode(messageWithRequest(command)).finish();
+}
+
+function bytesOfPart(part: PlainSet | Uint8Array): number {
+  return part instanceof Uint8Array ? part.length : plainSetBytes(part);
+}
+
+/** The leader adds the hash of the command, so that no other node has to compute it. */
+function messageWithRequest(command: Command): mokv.v1.ICommand {
+  const message = messageOfCommand(command);
+  const { request } = command;
+  if (request === undefined) return message;
+  const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
+  const { client, sequence, firstOpen } = request;
+  return { ...message, request: { client: bytesOf(client), sequence, firstOpen, commandHash } };
+}
+
+function withFormat(format: number, body: Uint8Array): Uint8Array {
+  const data = memoryOfEntry(1 + body.length);
+  data[0] = format;
+  data.set(body, 1);
+  return data;
+}
+
+/**
+ * Memory outside of Node's pool for small buffers. The log keeps an entry for minutes, and with it would stay the
+ * 64 KiB of the pool.
+ */
+function memoryOfEntry(bytes: number): Buffer {
+  return Buffer.allocUnsafeSlow(bytes);
+}
+
+function decodeBody(format: number | undefined, body: Buffer): LoggedBatch {
+  switch (format) {
+    case formats.set:
+      return single(loggedCommand({ set: SetCommand.decode(StrictReader.over(body)) }));
+    case formats.delete:
+      return single(loggedCommand({ delete: DeleteCommand.decode(StrictReader.over(body)) }));
+    case formats.batch:
+      return decodeBatch(body);
+    case undefined:
+      return rejected('empty entry');
+    default:
+      return rejected(`unknown command format ${format}`);
+  }
+}
+
+/** Reads a mokv.v1.Round as the generated code does, except for plain sets, which have a faster reader. */
+function decodeBatch(body: Buffer): LoggedBatch {
+  const reader = StrictReader.over(body);
+  const plainSets = new PlainSetReader(body);
+  const commands: LoggedCommand[] = [];
+  let timeMs = 0;
+  let elapsedMs = 0;
+  while (reader.pos < reader.len) {
+    const tag = reader.uint32();
+    switch (tag >>> 3) {
+      case batchFields.timeMs:
+        timeMs = Number(reader.uint64());
+        break;
+      case batchFields.elapsedMs:
+        elapsedMs = Number(reader.uint64());
+        break;
+      case batchFields.command: {
+        const bytes = reader.uint32();
+        const end = reader.pos + bytes;
+        const plainSet = end > body.length ? undefined : plainSets.read(reader.pos, end);
+        if (plainSet !== undefined) reader.pos = end;
+        commands.push(plainSet ?? loggedCommand(CommandMessage.decode(reader, bytes)));
+        break;
+      }
+      default:
+        reader.skipType(tag & 7);
+    }
+  }
+  return elapsedMs > 0 ? { timeMs, elapsedMs, commands } : { timeMs, commands };
+}
+
+function single(command: LoggedCommand): LoggedBatch {
+  return { timeMs: 0, commands: [command] };
+}
+
+function rejected(reason: string): LoggedBatch {
+  return single({ type: 'rejected', reason });
+}

@@ -1,0 +1,308 @@
+import type { mokv } from '../../../api/gen/messages.js';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import type { KeyRange } from '../key-range.ts';
+import { isAlias, type LeaseName } from '../leases.ts';
+import type {
+  Command,
+  DeleteRangeWrite,
+  DeleteWrite,
+  LoggedCommand,
+  LoggedOf,
+  LoggedRequest,
+  SetWrite,
+  TouchWrite,
+  Transaction,
+  TransactionOperation,
+  Write,
+} from './command.ts';
+import { isOfEtcd } from './command-versions.ts';
+import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
+
+// Makes the message of a command for the log, mokv.v1.Command, and reads it again.
+
+type Bytes = Uint8Array | null | undefined;
+type EndsMessage = Pick<mokv.v1.ITxnRange, 'start' | 'end'>;
+type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 'touch'>;
+
+/**
+ * The highest revision that a restore or a recovery may set. The revisions that follow are exact numbers, too,
+ * and do not run out.
+ */
+export const revisionMax = 2 ** 52;
+
+/** The message without its request key. */
+export function messageOfCommand(command: Command): mokv.v1.ICommand {
+  switch (command.type) {
+    case 'txn':
+      return { txn: messageOfTransaction(command) };
+    case 'grantLease':
+      return { grantLease: { ...command, owner: bytesOf(command.owner) } };
+    case 'compact':
+      return { compact: command.revision };
+    case 'firstRevision':
+      return { firstRevision: true };
+    case 'keepLease':
+      return { keepLease: { leaseId: command.leaseId } };
+    case 'revokeLease':
+      return { revokeLease: { leaseId: command.leaseId } };
+    case 'expire':
+      return { expire: { keysMax: command.keysMax } };
+    case 'stageRestore': {
+      const keys = command.keys.map((staged) => ({ ...staged, key: bytesOf(staged.key) }));
+      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys } };
+    }
+    case 'finishRestore': {
+      const { restoreId, keys, revision } = command;
+      return { finishRestore: { restoreId: bytesOf(restoreId), keys, revision } };
+    }
+    default:
+      return messageOfWrite(command);
+  }
+}
+
+function messageOfTransaction({ compares, success, failure }: Transaction): mokv.v1.ITxnCommand {
+  return {
+    compares: compares.map((compare) => ({ ...compare, key: bytesOf(compare.key) })),
+    success: success.map(messageOfOperation),
+    failure: failure.map(messageOfOperation),
+  };
+}
+
+function messageOfOperation(operation: TransactionOperation): mokv.v1.ITxnOperation {
+  switch (operation.type) {
+    case 'get':
+      return { get: bytesOf(operation.key) };
+    case 'range':
+      return { range: { revision: operation.revision, ...messageOfEnds(operation) } };
+    case 'txn':
+      return { txn: messageOfTransaction(operation) };
+    default:
+      return messageOfWrite(operation);
+  }
+}
+
+function messageOfEnds({ start, end }: KeyRange): EndsMessage {
+  return { start: bytesOf(start), end: end === undefined ? null : bytesOf(end) };
+}
+
+function messageOfWrite(write: Write): WriteMessage {
+  switch (write.type) {
+    case 'set': {
+      const { type: _, key, value, ...options } = write;
+      const message = { key: bytesOf(key), ...options };
+      // proto3 has no bytes for a default, and neither have the entries of other nodes.
+      return { set: value.length > 0 ? { ...message, value } : message };
+    }
+    case 'delete': {
+      const { type: _, key, ...options } = write;
+      return { delete: { key: bytesOf(key), ...options } };
+    }
+    case 'deleteRange':
+      return {
+        deleteRange: { returnPrevious: write.returnPrevious ?? null, ...messageOfEnds(write) },
+      };
+    case 'touch': {
+      const { type: _, key, ...options } = write;
+      return { touch: { key: bytesOf(key), ...options } };
+    }
+  }
+}
+
+/**
+ * The command of a message, or a rejection when it breaks a rule. When a message has two kinds, the first one
+ * counts. Keys and values are copied out of the entry; what conditions and comparisons name is not.
+ */
+export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
+  try {
+    const command = readCommand(message);
+    if (!message.request) return command;
+    if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
+    return { ...command, request: readRequest(message.request) };
+  } catch (error) {
+    if (error instanceof MokvError) return { type: 'rejected', reason: error.message };
+    throw error;
+  }
+}
+
+function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 'rejected' }> {
+  const { txn, grantLease, keepLease, revokeLease, expire, stageRestore, finishRestore } = message;
+  const write = readWrite(message);
+  if (write !== undefined) return write;
+  if (txn) return readTransaction(txn);
+  if (stageRestore) return readStageRestore(stageRestore);
+  if (grantLease) return readGrantLease(grantLease);
+  if (keepLease) return { type: 'keepLease', leaseId: keepLease.leaseId ?? 0 };
+  if (revokeLease) return { type: 'revokeLease', leaseId: revokeLease.leaseId ?? 0 };
+  if (expire) return { type: 'expire', keysMax: expire.keysMax ?? 0 };
+  if (finishRestore) return readFinishRestore(finishRestore);
+  if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
+  if (message.firstRevision) return { type: 'firstRevision' };
+  throw broken('a command of no known kind');
+}
+
+function readGrantLease(message: mokv.v1.IGrantLeaseCommand): LoggedOf<'grantLease'> {
+  const { ttlMs, owner } = message;
+  if (!ttlMs) throw broken('a lease without a time to live');
+  return { type: 'grantLease', ttlMs, owner: readBytes(owner), ...readLeaseName(message) };
+}
+
+function readLeaseName({
+  leaseId,
+  leaseAlias,
+}: Pick<mokv.v1.ISetCommand, keyof LeaseName>): LeaseName {
+  if (leaseAlias && !isAlias(leaseAlias)) throw broken('an alias of a lease that is no number');
+  return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
+}
+
+function readWrite(message: WriteMessage): Write<ByteString> | undefined {
+  if (message.set) return readSet(message.set);
+  if (message.delete) return readDelete(message.delete);
+  if (message.deleteRange) return readDeleteRange(message.deleteRange);
+  return message.touch ? readTouch(message.touch) : undefined;
+}
+
+function readSet(message: mokv.v1.ISetCommand): SetWrite<ByteString> {
+  const { ttlMs } = message;
+  return {
+    type: 'set',
+    key: readKey(message.key),
+    value: readValue(message.value),
+    ...readCondition(message.condition),
+    ...(ttlMs ? { ttlMs } : {}),
+    ...(message.keepTtl ? { keepTtl: true } : {}),
+    ...(message.keepValue ? { keepValue: true } : {}),
+    ...(message.mustExist ? { mustExist: true } : {}),
+    ...readLeaseName(message),
+    ...(message.returnPrevious ? { returnPrevious: true } : {}),
+  };
+}
+
+function readDelete(message: mokv.v1.IDeleteCommand): DeleteWrite {
+  return {
+    type: 'delete',
+    key: readKey(message.key),
+    ...readCondition(message.condition),
+    ...(message.returnPrevious ? { returnPrevious: true } : {}),
+  };
+}
+
+function readDeleteRange(message: mokv.v1.IDeleteRangeCommand): DeleteRangeWrite {
+  return {
+    type: 'deleteRange',
+    ...readEnds(message),
+    ...(message.returnPrevious ? { returnPrevious: true } : {}),
+  };
+}
+
+function readEnds({ start, end }: EndsMessage): KeyRange {
+  // The end of a range can be the longest key with one byte more.
+  const bytesMax = limits.keyBytesMax + 1;
+  if ((start?.length ?? 0) > bytesMax || (end?.length ?? 0) > bytesMax) {
+    throw broken('a range with an end longer than any key');
+  }
+  return {
+    start: readBytes(start),
+    end: end === null || end === undefined ? undefined : readBytes(end),
+  };
+}
+
+function readTouch({ key, ttlMs, condition }: mokv.v1.ITouchCommand): TouchWrite {
+  return { type: 'touch', key: readKey(key), ttlMs: ttlMs ?? 0, ...readCondition(condition) };
+}
+
+function readCondition(condition: Condition | null | undefined): { condition?: Condition } {
+  if (!condition) return {};
+  if (conditionHolds(condition, undefined) === undefined) {
+    throw broken('a condition of no known kind');
+  }
+  return { condition };
+}
+
+function readTransaction(message: mokv.v1.ITxnCommand): LoggedOf<'txn'> {
+  return {
+    type: 'txn',
+    compares: (message.compares ?? []).map(readCompare),
+    success: (message.success ?? []).map(readOperation),
+    failure: (message.failure ?? []).map(readOperation),
+  };
+}
+
+function readCompare(message: mokv.v1.ITxnCompare): Compare {
+  const compare = { ...message, key: readKey(message.key) };
+  if (compareHolds(compare, undefined) === undefined) throw broken('an unknown comparison');
+  return compare;
+}
+
+function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<ByteString> {
+  const { set, delete: deletion, touch, get, range, txn } = message;
+  if (set?.condition ?? deletion?.condition ?? touch?.condition) {
+    throw broken('a condition inside a transaction');
+  }
+  const write = readWrite(message);
+  if (write !== undefined) return write;
+  if (range) return { type: 'range', revision: range.revision ?? 0, ...readEnds(range) };
+  if (txn) return readTransaction(txn);
+  if (!get) throw broken('an operation of no known kind');
+  return { type: 'get', key: readKey(get) };
+}
+
+function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stageRestore'> {
+  const keys = (message.keys ?? []).map(({ key, value, expiresAtMs }) => ({
+    key: readKey(key),
+    value: readValue(value),
+    expiresAtMs: expiresAtMs ?? 0,
+  }));
+  return { type: 'stageRestore', restoreId: readBytes(message.restoreId), keys };
+}
+
+function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
+  const { restoreId, keys, revision } = message;
+  if (revision && revision > revisionMax) throw broken(`a restore to revision ${revision}`);
+  return {
+    type: 'finishRestore',
+    restoreId: readBytes(restoreId),
+    keys: keys ?? 0,
+    revision: revision ?? 0,
+  };
+}
+
+function readRequest(message: mokv.v1.IRequestKey): LoggedRequest {
+  const { client, sequence, firstOpen, commandHash } = message;
+  if (!client?.length || !sequence) {
+    throw broken('a request key without a client or a sequence');
+  }
+  return {
+    client: byteStringOf(client),
+    sequence,
+    firstOpen: firstOpen ?? 0,
+    commandHash: commandHash ?? 0,
+  };
+}
+
+function readKey(key: Bytes): ByteString {
+  if (!key?.length) throw broken('empty key');
+  if (key.length > limits.keyBytesMax) {
+    throw broken(`a key of ${key.length} bytes, above ${limits.keyBytesMax}`);
+  }
+  return byteStringOf(key);
+}
+
+function readValue(value: Bytes): ByteString {
+  if (value && value.length > limits.valueBytesMax) {
+    throw broken(`a value of ${value.length} bytes, above ${limits.valueBytesMax}`);
+  }
+  return readBytes(value);
+}
+
+const noBytes = Buffer.alloc(0);
+
+function readBytes(bytes: Bytes): ByteString {
+  return byteStringOf(bytes ?? noBytes);
+}
+
+/** Only bytes that no version of mokv writes break a rule. */
+function broken(rule: string): MokvError {
+  return new MokvError('INVALID_ARGUMENT', rule);
+}

@@ -1,0 +1,75 @@
+import { type ByteString, isText } from '../../../shared/byte-string.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { operationsOf } from '../transaction.ts';
+import type { Command, LoggedCommand, TransactionOperation } from './command.ts';
+
+const limits = {
+  /** Before the version `etcd`. */
+  valueBytesMax: 1024 * 1024,
+} as const;
+
+type Value = Uint8Array | ByteString;
+type Part = Command | LoggedCommand | TransactionOperation<Value>;
+
+/**
+ * What a command has that this cluster version does not know; undefined when it knows all of it. The leader proposes
+ * no such command, and the store rejects it as the older programs do.
+ */
+export function unknownIn(version: number, command: Part): string | undefined {
+  if (version >= clusterVersions.etcd) return undefined;
+  return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
+}
+
+/** Whether only etcd's API has such commands. They have no request key, so no session remembers their outcomes. */
+export function isOfEtcd(part: Part): boolean {
+  switch (part.type) {
+    case 'set':
+      return part.leaseAlias !== undefined || part.keepValue === true || part.mustExist === true;
+    case 'deleteRange':
+      return part.returnPrevious === true;
+    case 'txn':
+      return (
+        part.compares.some(({ end, lease }) => end || typeof lease === 'string') ||
+        operationsOf<Value>(part).some(
+          (operation) => operation.type === 'txn' || isOfEtcd(operation),
+        )
+      );
+    case 'grantLease':
+      return part.leaseId !== undefined || part.leaseAlias !== undefined;
+    default:
+      return part.type === 'range' || part.type === 'compact' || part.type === 'firstRevision';
+  }
+}
+
+function unknownBytes(part: Part): string | undefined {
+  switch (part.type) {
+    case 'set':
+      return unknownItem(part);
+    case 'txn':
+      return [
+        ...part.compares.map(unknownKey),
+        ...operationsOf<Value>(part).map(unknownBytes),
+      ].find(Boolean);
+    case 'stageRestore':
+      return part.keys.map(unknownItem).find(Boolean);
+    default:
+      return 'key' in part ? unknownKey(part) : undefined;
+  }
+}
+
+/** What the versions before `etcd` do not know of a key with its value. */
+export function unknownItem(item: {
+  readonly key: ByteString;
+  readonly value: Value;
+}): string | undefined {
+  const { length } = item.value;
+  const isLong = length > limits.valueBytesMax;
+  return (
+    unknownKey(item) ??
+    (isLong ? `a value of ${length} bytes, above ${limits.valueBytesMax}` : undefined)
+  );
+}
+
+function unknownKey({ key }: { readonly key: ByteString }): string | undefined {
+  return isText(key) ? undefined : 'a key that is not UTF-8';
+}

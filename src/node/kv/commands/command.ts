@@ -1,0 +1,218 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import type { KeyRange } from '../key-range.ts';
+import type { LeaseName } from '../leases.ts';
+import type { Item, ItemEntry } from '../tree/items.ts';
+import type { Compare, Condition } from './condition.ts';
+
+/** A change that a client or the leader asks for, already checked against shared/size-limits.ts. */
+export type Command = Change<Uint8Array> & { readonly request?: RequestKey };
+
+/** A command that was read from the log, or why it is none. */
+export type LoggedCommand =
+  | (Change<ByteString> & { readonly request?: LoggedRequest })
+  | Extract<Refused, { type: 'rejected' }>;
+
+export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
+
+/**
+ * Which request of which client a command answers: the state machine applies it once, and repeats its first
+ * answer when it comes again (RIFL, Lee et al. 2015).
+ */
+export interface RequestKey {
+  /** The user and the client's own name for itself, as one byte string. */
+  readonly client: ByteString;
+  /** From 1. */
+  readonly sequence: number;
+  /** The client has the answers to all requests below it, so they may be forgotten. */
+  readonly firstOpen: number;
+}
+
+export interface LoggedRequest extends RequestKey {
+  /**
+   * Hash of the command's bytes in the log without those of its request key (running-hash.ts). It reveals another
+   * command under the same key.
+   */
+  readonly commandHash: number;
+}
+
+/** `Value` is bytes on the way into the log, and the byte string that the store keeps on the way out. */
+type Change<Value> =
+  | Write<Value>
+  | Transaction<Value>
+  /** Without an id the lease gets the next free one. */
+  | ({
+      readonly type: 'grantLease';
+      readonly ttlMs: number;
+      readonly owner: ByteString;
+    } & LeaseName)
+  | { readonly type: 'keepLease'; readonly leaseId: number }
+  | { readonly type: 'revokeLease'; readonly leaseId: number }
+  /** Deletes at most so many keys whose time is over at the time of the batch; only the leader proposes it. */
+  | { readonly type: 'expire'; readonly keysMax: number }
+  /** Forgets the history before this revision. */
+  | { readonly type: 'compact'; readonly revision: number }
+  /** Takes a store from revision 0 to 1, at which an empty etcd is. */
+  | { readonly type: 'firstRevision' }
+  | {
+      readonly type: 'stageRestore';
+      readonly restoreId: ByteString;
+      readonly keys: readonly StagedKey<Value>[];
+    }
+  | {
+      readonly type: 'finishRestore';
+      readonly restoreId: ByteString;
+      readonly keys: number;
+      readonly revision: number;
+    };
+
+/** A change of keys. Inside a transaction it has no condition. */
+export type Write<Value = Uint8Array> =
+  | SetWrite<Value>
+  | DeleteWrite
+  | DeleteRangeWrite
+  | TouchWrite;
+
+export interface SetWrite<Value = Uint8Array> extends LeaseName {
+  readonly type: 'set';
+  readonly key: ByteString;
+  readonly value: Value;
+  readonly condition?: Condition;
+  /** Without it the key does not expire. */
+  readonly ttlMs?: number;
+  readonly keepTtl?: boolean;
+  readonly keepValue?: boolean;
+  /** Without the key the write is refused, and with it the whole transaction. */
+  readonly mustExist?: boolean;
+  readonly returnPrevious?: boolean;
+}
+
+export interface DeleteWrite {
+  readonly type: 'delete';
+  readonly key: ByteString;
+  readonly condition?: Condition;
+  readonly returnPrevious?: boolean;
+}
+
+export interface DeleteRangeWrite extends KeyRange {
+  readonly type: 'deleteRange';
+  readonly returnPrevious?: boolean;
+}
+
+/** Changes when a key expires, and its revision. */
+export interface TouchWrite {
+  readonly type: 'touch';
+  readonly key: ByteString;
+  readonly condition?: Condition;
+  /** 0: the key does not expire, and leaves its lease. */
+  readonly ttlMs: number;
+}
+
+/** Does `success` when all comparisons hold, else `failure`. */
+export interface Transaction<Value = Uint8Array> {
+  readonly type: 'txn';
+  readonly compares: readonly Compare[];
+  readonly success: readonly TransactionOperation<Value>[];
+  readonly failure: readonly TransactionOperation<Value>[];
+}
+
+export type TransactionOperation<Value = Uint8Array> =
+  | Write<Value>
+  | { readonly type: 'get'; readonly key: ByteString }
+  | RangeRead
+  | Transaction<Value>;
+
+export interface RangeRead extends KeyRange {
+  readonly type: 'range';
+  /** 0: the present one. */
+  readonly revision: number;
+}
+
+/** A transaction that changes nothing, and need not pass the log. */
+export interface Query extends Transaction<never> {
+  readonly success: readonly (RangeRead | Query)[];
+  readonly failure: readonly (RangeRead | Query)[];
+}
+
+export interface StagedKey<Value = Uint8Array> {
+  readonly key: ByteString;
+  readonly value: Value;
+  /** Unix milliseconds; 0: never. */
+  readonly expiresAtMs: number;
+}
+
+/** The answer of the state machine to a command. `revision` is the revision of the store after it. */
+export type CommandOutcome = WriteOutcome | TransactionOutcome | OtherOutcome | Refused;
+
+export type WriteOutcome =
+  | {
+      readonly type: 'set';
+      readonly revision: number;
+      readonly created: boolean;
+      /** The previous item, when the command requested it. */
+      readonly previous?: Item;
+    }
+  | {
+      readonly type: 'delete';
+      readonly revision: number;
+      readonly existed: boolean;
+      readonly previous?: Item;
+    }
+  | {
+      readonly type: 'deleteRange';
+      readonly revision: number;
+      readonly deleted: number;
+      /** Like the entries of a range, they are made when somebody reads them, once. */
+      readonly previous?: Iterable<ItemEntry>;
+    }
+  | { readonly type: 'touch'; readonly revision: number; readonly expiresAtMs: number };
+
+export interface TransactionOutcome {
+  readonly type: 'txn';
+  readonly revision: number;
+  readonly succeeded: boolean;
+  readonly results: readonly TransactionResult[];
+}
+
+/** The result of one operation of a transaction. Only a touch of an absent key is notFound. */
+export type TransactionResult =
+  | WriteOutcome
+  | { readonly type: 'get'; readonly item: Item | undefined }
+  /** The entries come from a view when somebody reads them, once. Only the node that answers does. */
+  | {
+      readonly type: 'range';
+      readonly revision: number;
+      count(): number;
+      readonly entries: Iterable<ItemEntry>;
+    }
+  | TransactionOutcome
+  | { readonly type: 'notFound'; readonly what: 'key' | 'lease' };
+
+type OtherOutcome =
+  | {
+      readonly type: 'lease';
+      readonly revision: number;
+      readonly leaseId: number;
+      readonly ttlMs: number;
+    }
+  | { readonly type: 'revoked'; readonly revision: number; readonly deleted: number }
+  | { readonly type: 'expired'; readonly revision: number; readonly deleted: number }
+  | { readonly type: 'done'; readonly revision: number }
+  | { readonly type: 'staged'; readonly keys: number }
+  | { readonly type: 'restored'; readonly revision: number; readonly keys: number };
+
+/** The command changed nothing. */
+export type Refused =
+  /** The bytes are no command of a known format, or break a rule. */
+  | { readonly type: 'rejected'; readonly reason: string }
+  | {
+      readonly type: 'conditionFailed';
+      readonly revision: number;
+      readonly current: Item | undefined;
+    }
+  | { readonly type: 'notFound'; readonly what: 'key' | 'lease' }
+  | { readonly type: 'leaseExists' }
+  | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
+  /** The request key was used for another command. */
+  | { readonly type: 'requestReused' }
+  /** The request was answered so long ago that the answer is forgotten. */
+  | { readonly type: 'requestForgotten' };

@@ -1,0 +1,66 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { type ByteString, byteStringOf } from '../../../shared/byte-string.ts';
+import { isAlias, wideLeaseId } from '../leases.ts';
+import { byteOrder } from '../ordered-map.ts';
+import type { Item } from '../tree/items.ts';
+
+const { Relation } = mokv.v1.Compare;
+
+/**
+ * What must be true of a key for a write. The message of the request, api.Condition, has the same fields. A new
+ * kind of condition is a field of both messages and a line in `conditionHolds`, in a new cluster version: older
+ * nodes would reject the command that newer ones execute.
+ */
+export type Condition = mokv.v1.IWriteCondition;
+
+/** What a transaction compares of a key, with the number of a Compare.Relation. */
+export type Compare = Omit<mokv.v1.ITxnCompare, 'key'> & { readonly key: ByteString };
+
+/** Undefined when this version does not know the kind of the condition. */
+export function conditionHolds(condition: Condition, item: Item | undefined): boolean | undefined {
+  const { absent, exists, revision, value } = condition;
+  if (absent) return item === undefined;
+  if (exists) return item !== undefined;
+  if (isGiven(revision)) return item?.modRevision === revision;
+  if (isGiven(value))
+    return item?.value.length === value.length && orderOf(item.value, value) === 0;
+  return undefined;
+}
+
+/** Undefined when this version does not know the relation, or what is compared. */
+export function compareHolds(compare: Compare, item: Item | undefined): boolean | undefined {
+  const order = orderOfTarget(compare, item);
+  if (order === undefined) return undefined;
+  switch (compare.relation ?? Relation.EQUAL) {
+    case Relation.EQUAL:
+      return order === 0;
+    case Relation.NOT_EQUAL:
+      return order !== 0;
+    case Relation.LESS:
+      return order < 0;
+    case Relation.GREATER:
+      return order > 0;
+    default:
+      return undefined;
+  }
+}
+
+/** How the item stands to what it is compared with: below 0, 0 or above 0. */
+function orderOfTarget(compare: Compare, item: Item | undefined): number | undefined {
+  const { value, modRevision, createRevision, version, lease } = compare;
+  // An absent key has no value. NaN is not equal to 0, and neither above nor below it.
+  if (isGiven(value)) return item === undefined ? Number.NaN : orderOf(item.value, value);
+  if (isGiven(modRevision)) return (item?.modRevision ?? 0) - modRevision;
+  if (isGiven(createRevision)) return (item?.createRevision ?? 0) - createRevision;
+  if (isGiven(version)) return (item?.version ?? 0) - version;
+  if (isGiven(lease) && isAlias(lease)) return Number(wideLeaseId(item) - BigInt(lease));
+  return undefined;
+}
+
+function orderOf(value: ByteString, other: Uint8Array): number {
+  return byteOrder(value, byteStringOf(other));
+}
+
+export function isGiven<Value>(value: Value | null | undefined): value is Value {
+  return value !== null && value !== undefined;
+}

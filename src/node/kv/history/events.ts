@@ -1,0 +1,155 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import type { Item, Items } from '../tree/items.ts';
+import {
+  compareKey,
+  contentBytesOf,
+  keyBytesOf,
+  keyOf,
+  type PackedItem,
+  unpack,
+} from '../tree/packed-item.ts';
+
+export interface KeyEvent {
+  readonly key: ByteString;
+  /** Undefined when the key was deleted. */
+  readonly item: Item | undefined;
+  /** Undefined when the key was created. */
+  readonly previous: Item | undefined;
+  /** The key was deleted because its time, or that of its lease, was over. */
+  readonly expired: boolean;
+}
+
+/** An event with its items packed. It has one at least. */
+export interface PackedEvent {
+  readonly item: PackedItem | undefined;
+  readonly previous: PackedItem | undefined;
+  readonly expired: boolean;
+}
+
+/** Keys that were deleted together. There may be millions, so their events are made when somebody reads them. */
+export interface Removal {
+  readonly removed: Items;
+  readonly expired: boolean;
+}
+
+export type EventPart = PackedEvent | Removal;
+
+/** The events of one revision, in the order in which they happened. */
+export class Events implements Iterable<KeyEvent> {
+  readonly parts: readonly EventPart[];
+
+  constructor(parts: readonly EventPart[]) {
+    this.parts = parts;
+  }
+
+  get length(): number {
+    let length = 0;
+    for (const part of this.parts) length += 'removed' in part ? part.removed.size : 1;
+    return length;
+  }
+
+  /** The size of the key and of both values of all events. */
+  get bytes(): number {
+    let bytes = 0;
+    for (const part of this.parts) bytes += 'removed' in part ? part.removed.bytes : bytesOf(part);
+    return bytes;
+  }
+
+  [Symbol.iterator](): Iterator<KeyEvent> {
+    return this.between(undefined, undefined);
+  }
+
+  /** The events of the keys from `start` to before `end`. */
+  *between(start: ByteString | undefined, end: ByteString | undefined): Generator<KeyEvent> {
+    for (const part of this.parts) {
+      const { expired } = part;
+      if ('removed' in part) {
+        for (const [key, previous] of part.removed.entries(start, end)) {
+          yield { key, item: undefined, previous, expired };
+        }
+      } else if (isBetween(eitherItem(part), start, end)) {
+        const { item, previous } = part;
+        const key = keyOf(eitherItem(part));
+        yield { key, item: item && unpack(item), previous: previous && unpack(previous), expired };
+      }
+    }
+  }
+
+  /** How many `between` has, without a look at each key of a removal. */
+  count(start: ByteString, end: ByteString | undefined): number {
+    let count = 0;
+    for (const part of this.parts) {
+      if ('removed' in part) count += part.removed.count(start, end);
+      else if (isBetween(eitherItem(part), start, end)) count += 1;
+    }
+    return count;
+  }
+
+  /** From the last to the first. */
+  *reversed(): Generator<PackedEvent> {
+    for (const part of this.parts.toReversed()) {
+      if (!('removed' in part)) yield part;
+      else {
+        const { removed, expired } = part;
+        for (const previous of removed.packedReversed())
+          yield { item: undefined, previous, expired };
+      }
+    }
+  }
+}
+
+export function keyOfEvent(event: PackedEvent): ByteString {
+  return keyOf(eitherItem(event));
+}
+
+function eitherItem({ item, previous }: PackedEvent): PackedItem {
+  return (item ?? previous) as PackedItem;
+}
+
+function isBetween(packed: PackedItem, start?: ByteString, end?: ByteString): boolean {
+  if (start !== undefined && compareKey(packed, start) < 0) return false;
+  return end === undefined || compareKey(packed, end) < 0;
+}
+
+function bytesOf(event: PackedEvent): number {
+  const { item, previous } = event;
+  if (item === undefined || previous === undefined) return contentBytesOf(eitherItem(event));
+  return contentBytesOf(item) + contentBytesOf(previous) - keyBytesOf(item);
+}
+
+/** Leaves one event for each key that differs from before the first one, in the order of the last changes. */
+export function mergeEvents(parts: readonly EventPart[]): EventPart[] {
+  const merged = new Set<EventPart>();
+  const byKey = new Map<ByteString, PackedEvent>();
+  const removals: Items[] = [];
+  /** Takes the earlier event of a key out, and returns the item that the key had before that one. */
+  const takeEarlier = (key: ByteString, otherwise: PackedItem | undefined) => {
+    const earlier = byKey.get(key);
+    if (earlier !== undefined) {
+      byKey.delete(key);
+      merged.delete(earlier);
+      return earlier.previous;
+    }
+    const removal = otherwise ? undefined : removals.find((each) => each.packed(key));
+    const previous = removal?.packed(key) ?? otherwise;
+    removal?.write(key, undefined);
+    return previous;
+  };
+  for (const part of parts) {
+    if ('removed' in part) {
+      const { removed } = part;
+      for (const key of [...byKey.keys()].filter((each) => removed.packed(each))) {
+        removed.write(key, takeEarlier(key, undefined));
+      }
+      removals.push(removed);
+      merged.add(part);
+    } else {
+      const key = keyOfEvent(part);
+      const event = { ...part, previous: takeEarlier(key, part.previous) };
+      if (event.item === undefined && event.previous === undefined) continue;
+      byKey.set(key, event);
+      merged.add(event);
+    }
+  }
+  return [...merged];
+}

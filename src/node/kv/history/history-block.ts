@@ -1,0 +1,106 @@
+import type { PackedItem } from '../tree/packed-item.ts';
+import { Page, pageBytesOf, type Slot } from '../tree/page.ts';
+import { type EventPart, Events, type Removal } from './events.ts';
+
+const limits = {
+  pageBytes: 64 * 1024,
+  /** The most that a page can hold. The items of a revision with more stay strings. */
+  pageBytesMax: 1024 * 1024,
+  /** A block stays in memory until its last revision is forgotten. So it takes no more when it has this size. */
+  bytesMax: 512 * 1024,
+} as const;
+
+/** Stand for the item that an event lacks. */
+const absent = -1;
+const expired = -2;
+
+/** The events of consecutive revisions, with their items in a page. It only grows, so views of the history share it. */
+export class HistoryBlock {
+  readonly #first: number;
+  readonly #page: Page;
+  /** Two for each part of a revision: its item and the previous one, or a removal and `absent`. */
+  readonly #slots: (Slot | Removal)[] = [];
+  /** For each revision: where its slots end, how many events it has, and what it counts in the size of the history. */
+  readonly #ends: number[] = [];
+  readonly #lengths: number[] = [];
+  readonly #sizes: number[] = [];
+  #bytes = 0;
+
+  constructor(revision: number, events: Events, bytes: number) {
+    this.#first = revision;
+    const needed = Math.min(pageBytesOfAll(events), limits.pageBytesMax);
+    // The size of a block of large items is reached long before its page is full.
+    this.#page = new Page(needed === 0 ? 0 : Math.max(needed, limits.pageBytes));
+    this.#push(events, bytes);
+  }
+
+  /** The last revision. */
+  get last(): number {
+    return this.#first + this.#ends.length - 1;
+  }
+
+  /** Adds the next revision, unless the block is full. Returns whether it did. */
+  add(events: Events, bytes: number): boolean {
+    if (this.#bytes >= limits.bytesMax || pageBytesOfAll(events) > this.#page.room) return false;
+    this.#push(events, bytes);
+    return true;
+  }
+
+  bytesAt(revision: number): number {
+    return this.#sizes[revision - this.#first] ?? 0;
+  }
+
+  /** How many events the later revisions have. */
+  eventsAfter(revision: number): number {
+    const later = this.#lengths.slice(Math.max(revision + 1 - this.#first, 0));
+    return later.reduce((sum, length) => sum + length, 0);
+  }
+
+  eventsAt(revision: number): Events {
+    const place = revision - this.#first;
+    const end = this.#ends[place] ?? 0;
+    const parts: EventPart[] = [];
+    for (let at = place === 0 ? 0 : (this.#ends[place - 1] ?? 0); at < end; at += 2) {
+      parts.push(this.#partOf(this.#slots[at] as Slot | Removal, this.#slots[at + 1] as Slot));
+    }
+    return new Events(parts);
+  }
+
+  #partOf(item: Slot | Removal, previous: Slot): EventPart {
+    if (typeof item === 'object') return item;
+    return {
+      item: item === absent || item === expired ? undefined : this.#page.at(item),
+      previous: previous === absent ? undefined : this.#page.at(previous),
+      expired: item === expired,
+    };
+  }
+
+  #push(events: Events, bytes: number): void {
+    for (const part of events.parts) {
+      if ('removed' in part) this.#slots.push(part, absent);
+      else {
+        const item = this.#slotOf(part.item, part.expired ? expired : absent);
+        this.#slots.push(item, this.#slotOf(part.previous, absent));
+      }
+    }
+    this.#ends.push(this.#slots.length);
+    this.#lengths.push(events.length);
+    this.#sizes.push(bytes);
+    this.#bytes += bytes;
+  }
+
+  #slotOf(packed: PackedItem | undefined, otherwise: number): Slot {
+    if (packed === undefined) return otherwise;
+    return pageBytesOf(packed) > this.#page.room ? packed : this.#page.add(packed);
+  }
+}
+
+function pageBytesOfAll({ parts }: Events): number {
+  let bytes = 0;
+  for (const part of parts) {
+    if ('removed' in part) continue;
+    if (part.item !== undefined) bytes += pageBytesOf(part.item);
+    if (part.previous !== undefined) bytes += pageBytesOf(part.previous);
+  }
+  return bytes;
+}

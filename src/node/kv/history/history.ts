@@ -1,0 +1,174 @@
+import { invariant } from '../../../shared/invariant.ts';
+import { Events, type PackedEvent } from './events.ts';
+import { HistoryBlock } from './history-block.ts';
+
+/** Everything that one revision changed. */
+export interface RevisionChange {
+  readonly revision: number;
+  readonly events: Events;
+}
+
+/** The changes that a store remembers (docs/internals/decisions.md, "The history is replicated state"). */
+export interface History {
+  /** The changes of all revisions above this one are known. */
+  readonly compactedRevision: number;
+  /** The revision of the last command `compact`; 0: there was none. */
+  readonly compaction: number;
+  /** The changes from this revision on, oldest first. The caller checks that it is above compactedRevision. */
+  since(revision: number): Iterable<RevisionChange>;
+  /** The revision must be above `compactedRevision`. */
+  eventsAt(revision: number): Events;
+}
+
+/** The changes of a history at one moment, unaffected by later ones. */
+export interface HistoryState extends Omit<History, 'since'> {
+  /** The last one. */
+  readonly revision: number;
+  /** How many all of its revisions have together. */
+  readonly events: number;
+}
+
+export function noHistory(revision: number): HistoryState {
+  const eventsAt = () => new Events([]);
+  return { compactedRevision: revision, compaction: 0, revision, events: 0, eventsAt };
+}
+
+/** These are rules of the state machine: other numbers need another cluster version. */
+const limits = {
+  revisionsMax: 100_000,
+  /** The size of all events together. */
+  bytesMax: 64 * 1024 * 1024,
+  /** What an event takes beside keys and values, about. */
+  eventBytes: 200,
+} as const;
+
+export const { revisionsMax } = limits;
+
+/** The changes of the last revisions, as many as the limits allow. */
+export class RecentChanges implements History {
+  /** Oldest first. The first may begin with revisions that are forgotten. */
+  #blocks: HistoryBlock[] = [];
+  #compactedRevision: number;
+  #revision: number;
+  #bytes = 0;
+  #compaction: number;
+  /** Other nodes may not know the changes up to this revision. */
+  #unsharedRevision = 0;
+
+  constructor({ compactedRevision, compaction, revision: last, eventsAt }: HistoryState) {
+    this.#compactedRevision = compactedRevision;
+    this.#revision = compactedRevision;
+    this.#compaction = compaction;
+    for (let revision = compactedRevision + 1; revision <= last; revision += 1) {
+      this.add({ revision, events: eventsAt(revision) });
+    }
+  }
+
+  get compaction(): number {
+    return this.#compaction;
+  }
+
+  /** What the events take in a snapshot, about: it holds one of the two values of each. */
+  get storedBytes(): number {
+    const revisions = this.#revision - this.#compactedRevision;
+    return Math.max(this.#bytes - revisions * limits.eventBytes, 0) / 2;
+  }
+
+  /** Every node knows the changes above this revision. What a command does depends on no others. */
+  get sharedRevision(): number {
+    return Math.max(this.#compactedRevision, this.#unsharedRevision);
+  }
+
+  get compactedRevision(): number {
+    return this.#compactedRevision;
+  }
+
+  /** Must be read to its end before the next change is added. */
+  *since(revision: number): Generator<RevisionChange, void, undefined> {
+    const last = this.#revision;
+    for (let at = Math.max(revision, this.#compactedRevision + 1); at <= last; at += 1) {
+      yield { revision: at, events: this.eventsAt(at) };
+    }
+  }
+
+  eventsAt(revision: number): Events {
+    return eventsIn(this.#blocks, revision);
+  }
+
+  /** Adds the change of the next revision. */
+  add({ revision, events }: RevisionChange): void {
+    const bytes = events.length * limits.eventBytes + events.bytes;
+    this.#revision = revision;
+    if (bytes > limits.bytesMax) {
+      this.#forgetAll();
+      return;
+    }
+    if (!this.#blocks.at(-1)?.add(events, bytes)) {
+      this.#blocks.push(new HistoryBlock(revision, events, bytes));
+    }
+    this.#bytes += bytes;
+    if (revision - this.#compactedRevision > limits.revisionsMax) this.#forgetOldest();
+    while (this.#bytes > limits.bytesMax) this.#forgetOldest();
+  }
+
+  /** Keeps the change of this revision, so that a watch can begin there, and the later ones. */
+  compact(revision: number): void {
+    this.#compaction = revision;
+    while (this.#compactedRevision < revision - 1) this.#forgetOldest();
+  }
+
+  /** Notes that other nodes may lack the changes so far, because their snapshots had none. */
+  shareFromHere(): void {
+    this.#unsharedRevision = this.#revision;
+  }
+
+  /** The changes after a revision that it knows. */
+  state(compactedRevision = this.sharedRevision): HistoryState {
+    const blocks = this.#blocks.filter(({ last }) => last > compactedRevision);
+    return {
+      compactedRevision,
+      compaction: this.#compaction,
+      revision: this.#revision,
+      events: blocks.reduce((sum, block) => sum + block.eventsAfter(compactedRevision), 0),
+      eventsAt: (revision) => eventsIn(blocks, revision),
+    };
+  }
+
+  /** A change that alone is too large leaves no history. */
+  #forgetAll(): void {
+    this.#blocks = [];
+    this.#bytes = 0;
+    this.#compactedRevision = this.#revision;
+  }
+
+  #forgetOldest(): void {
+    const [oldest] = this.#blocks;
+    invariant(oldest !== undefined, 'only a revision that is known is forgotten');
+    this.#compactedRevision += 1;
+    this.#bytes -= oldest.bytesAt(this.#compactedRevision);
+    if (oldest.last === this.#compactedRevision) this.#blocks.shift();
+  }
+}
+
+function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
+  let low = 0;
+  let high = blocks.length - 1;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((blocks[middle] as HistoryBlock).last < revision) low = middle + 1;
+    else high = middle;
+  }
+  return (blocks[low] as HistoryBlock).eventsAt(revision);
+}
+
+export interface Undo {
+  readonly revision: number;
+  readonly event: PackedEvent;
+}
+
+/** The events from the last to the first. */
+export function* undoLogOf(history: HistoryState): Generator<Undo> {
+  for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
+    for (const event of history.eventsAt(revision).reversed()) yield { revision, event };
+  }
+}

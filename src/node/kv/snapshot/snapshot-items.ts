@@ -1,0 +1,82 @@
+import { limits } from '../../../shared/size-limits.ts';
+import { Items } from '../tree/items.ts';
+import type { KeyRecord } from '../tree/key-record.ts';
+import { fingerprintOfBytes } from '../tree/packed-item.ts';
+import { itemBytesMax, Page, type Slot, slotAt } from '../tree/page.ts';
+import { add, nothing, type Summary, widthInOrder } from '../tree/tree-node.ts';
+
+/**
+ * Builds the items of a store from the records of its keys, a leaf at a time. A start spends most of its time here, so
+ * a record goes into its page as it is, and no string or object is made of it.
+ */
+export class ItemsReader {
+  readonly #items = new Items();
+  /** The items of the next leaf. */
+  readonly #bytes = Buffer.allocUnsafeSlow(widthInOrder * itemBytesMax);
+  #used = 0;
+  #slots: Slot[] = [];
+  #fingerprints: number[] = [];
+  #summary: Summary = { ...nothing };
+  readonly #lastKey = Buffer.allocUnsafeSlow(limits.keyBytesMax);
+  #lastKeyBytes = 0;
+
+  get size(): number {
+    return this.#items.size + this.#slots.length;
+  }
+
+  /** All that were added so far. */
+  get items(): Items {
+    this.#finishLeaf();
+    return this.#items;
+  }
+
+  /** The key must have a valid length. Returns false when it does not come after the last one. */
+  add(record: KeyRecord): boolean {
+    if (!this.#takeKey(record)) return false;
+    const { bytes, start, end, keyStart, keyBytes, valueBytes, leaseId, expiresAtMs } = record;
+    if (end - start > itemBytesMax) this.#slots.push(record.packed());
+    else {
+      this.#slots.push(slotAt(this.#used, end - start));
+      this.#used += bytes.copy(this.#bytes, this.#used, start, end);
+    }
+    this.#fingerprints.push(fingerprintOfBytes(bytes, keyStart, keyStart + keyBytes));
+    add(this.#summary, {
+      size: 1,
+      bytes: keyBytes + valueBytes,
+      leased: leaseId === 0 ? 0 : 1,
+      firstExpiryMs: expiresAtMs || nothing.firstExpiryMs,
+    });
+    if (this.#slots.length === widthInOrder) this.#finishLeaf();
+    return true;
+  }
+
+  #takeKey({ bytes, keyStart, keyBytes }: KeyRecord): boolean {
+    const last = this.#lastKey;
+    const shorter = Math.min(keyBytes, this.#lastKeyBytes);
+    let at = 0;
+    while (at < shorter && last[at] === bytes[keyStart + at]) at += 1;
+    const isAfter =
+      at === shorter
+        ? keyBytes > this.#lastKeyBytes
+        : (bytes[keyStart + at] as number) > (last[at] as number);
+    for (; at < keyBytes; at += 1) last[at] = bytes[keyStart + at] as number;
+    this.#lastKeyBytes = keyBytes;
+    return isAfter;
+  }
+
+  #finishLeaf(): void {
+    if (this.#slots.length === 0) return;
+    const bytes = this.#bytes.subarray(0, this.#used);
+    // The copy has no spare room.
+    const slots = this.#slots.slice();
+    const fingerprints = String.fromCharCode(...this.#fingerprints);
+    this.#items.append(
+      (owner) => ({ owner, page: Page.of(bytes, owner), slots, fingerprints }),
+      this.#summary,
+    );
+    this.#used = 0;
+    this.#slots = [];
+    this.#fingerprints = [];
+    this.#summary = { ...nothing };
+  }
+}

@@ -1,0 +1,326 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { RecordSplitter } from '../../../api/record-splitter.ts';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { limits as storeLimits } from '../../../shared/size-limits.ts';
+import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
+import { unknownItem } from '../commands/command-versions.ts';
+import { revisionsMax } from '../history/history.ts';
+import { noLeases } from '../leases.ts';
+import { stagedItem } from '../staged-restore.ts';
+import { Store } from '../store.ts';
+import type { StoreState } from '../store-state.ts';
+import { Items } from '../tree/items.ts';
+import { KeyRecord } from '../tree/key-record.ts';
+import { type ItemRecord, type PackedItem, pack, readItemRecord } from '../tree/packed-item.ts';
+import { UndoReader } from './snapshot-history.ts';
+import { ItemsReader } from './snapshot-items.ts';
+import { outcomeOfMessage } from './snapshot-outcome.ts';
+import { faultOfFormat, snapshotFormats } from './snapshot-writer.ts';
+
+const { SnapshotRecord } = mokv.v1;
+
+/**
+ * Builds a store from the pieces of a snapshot. It reads the format of mokv and that of mökv, which has no header, no
+ * revisions and no order. Throws CORRUPT. The caller must check first that the bytes are complete and intact, because
+ * the beginning of a snapshot of mökv is a valid snapshot, too.
+ */
+export class SnapshotReader {
+  readonly #appliedIndex: number;
+  readonly #keys = new ItemsReader();
+  readonly #key = new KeyRecord();
+  readonly #leases = noLeases();
+  readonly #sessions = new ClientSessions();
+  readonly #staged = new Items();
+  readonly #events = new UndoReader(() => this.#keys.items);
+  /** The client whose requests are being read; they can take several records. */
+  #client: Client | undefined;
+  #records = 0;
+  #header: Header | undefined;
+  readonly #splitter = new RecordSplitter((bytes, start, end) =>
+    this.#acceptRecord(bytes, start, end),
+  );
+
+  /** `appliedIndex` is the last entry that the snapshot contains. The snapshot itself does not name it. */
+  constructor(appliedIndex: number) {
+    this.#appliedIndex = appliedIndex;
+  }
+
+  /** The number of keys read so far. */
+  get keys(): number {
+    return this.#keys.size;
+  }
+
+  /** Whether the pieces so far began as a snapshot of mokv does. */
+  get hasHeader(): boolean {
+    return this.#header !== undefined;
+  }
+
+  push(piece: Uint8Array): void {
+    try {
+      this.#splitter.push(piece);
+    } catch (error) {
+      throw error instanceof RangeError
+        ? corrupt(`record ${this.#records}: ${error.message}`, error)
+        : error;
+    }
+  }
+
+  finish(): Store {
+    const where = `after ${this.#records} records`;
+    if (!this.#splitter.isBetweenRecords) throw corrupt(`it ends inside a record, ${where}`);
+    this.#finishClient();
+    const header = this.#header ?? headerOfMigration(this.keys);
+    this.#checkCounts(header, where);
+    const changes = this.#events.changes(header.history.compactedRevision, header.state.revision);
+    return new Store({
+      ...header.state,
+      history: { ...header.history, ...changes },
+      items: this.#keys.items,
+      appliedIndex: this.#appliedIndex,
+      leases: this.#leases,
+      sessions: this.#sessions,
+      staged: this.#staged,
+    });
+  }
+
+  #checkCounts({ counts }: Header, where: string): void {
+    const found = [this.#keys, this.#leases, this.#sessions, this.#staged].map(({ size }) => size);
+    const [keys, leases, clients, staged] = found;
+    if (keys !== counts.keys) {
+      throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
+    }
+    const same = leases === counts.leases && clients === counts.clients && staged === counts.staged;
+    if (!same || this.#events.size !== counts.events)
+      throw corrupt(`it ends ${where}, its header announces more or less`);
+  }
+
+  #acceptRecord(bytes: Buffer, start: number, end: number): void {
+    const header = this.#header;
+    if (header && this.#key.read(bytes, start, end)) this.#addKey(this.#key, header);
+    else {
+      const record = header && readItemRecord(bytes, start, end);
+      if (header && record?.eventRevision) this.#addEvent(record, header);
+      else this.#acceptMessage(decodedRecord(bytes.subarray(start, end), this.#records));
+    }
+    this.#records += 1;
+  }
+
+  #acceptMessage(record: mokv.v1.SnapshotRecord): void {
+    if (record.header) {
+      if (this.#records > 0)
+        throw corrupt(`record ${this.#records} is a header, only the first may be one`);
+      this.#header = decodedHeader(record.header);
+    } else if (this.#header) {
+      this.#acceptOwn(record, this.#header);
+    } else if (record.key.length > 0) {
+      this.#addMigrated(byteStringOf(record.key), byteStringOf(record.value));
+    }
+    // mökv stores our records without a key under the key "" when it restores a snapshot of mokv. They are skipped.
+  }
+
+  #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
+    const { lease, client, staged } = record;
+    if (lease) this.#addLease(lease);
+    else if (client) this.#addClient(client);
+    else if (staged) this.#addStaged(staged);
+    else this.#addItemRecord(itemRecordOf(record), header);
+  }
+
+  #addItemRecord(record: ItemRecord, header: Header): void {
+    const { packed, eventRevision } = record;
+    if (eventRevision > 0) this.#addEvent(record, header);
+    else if (this.#key.read(bytesOf(packed), 0, packed.length)) this.#addKey(this.#key, header);
+    else this.#refuse('impossible numbers');
+  }
+
+  #addEvent(record: ItemRecord, { state, history }: Header): void {
+    const { eventRevision: revision } = record;
+    const isInHistory = history.compactedRevision < revision && revision <= state.revision;
+    if (!(isInHistory && this.#events.add(record))) {
+      throw corrupt(`record ${this.#records} is an impossible event`);
+    }
+  }
+
+  #addKey(record: KeyRecord, { state, history }: Header): void {
+    const { keyBytes, valueBytes, modRevision } = record;
+    this.#refuse(
+      isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'impossible revisions',
+    );
+    if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
+    if (modRevision > history.compactedRevision) this.#events.expect(modRevision, record.packed());
+  }
+
+  #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
+    if (!id || !ttlMs || !expiresAtMs) throw corrupt(`record ${this.#records} is no lease`);
+    const term = {
+      id,
+      ttlMs,
+      expiresAtMs,
+      owner: byteStringOf(owner ?? noBytes),
+      ...(alias && { alias }),
+    };
+    const added = this.#leases.set(id, term, false);
+    if (!added) throw corrupt(`record ${this.#records} repeats a lease`);
+  }
+
+  #addClient(record: mokv.v1.ISnapshotClient): void {
+    const client = byteStringOf(record.client ?? noBytes);
+    if (this.#client?.client !== client) {
+      this.#finishClient();
+      const { firstOpen, seenMs } = record;
+      this.#client = { client, firstOpen: firstOpen ?? 0, seenMs: seenMs ?? 0, requests: [] };
+    }
+    for (const request of record.requests ?? []) {
+      this.#client.requests.push(requestOfRecord(request, this.#records));
+    }
+  }
+
+  #finishClient(): void {
+    if (this.#client !== undefined) this.#sessions.add(this.#client);
+    this.#client = undefined;
+  }
+
+  #addStaged(record: mokv.v1.IStagedKey): void {
+    const key = byteStringOf(record.key ?? noBytes);
+    const value = byteStringOf(record.value ?? noBytes);
+    this.#refuse(flawOf(key.length, value.length));
+    this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
+  }
+
+  /** The clusters of mökv follow the first version. */
+  #addMigrated(key: ByteString, value: ByteString): void {
+    this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
+    this.#addNew(this.#keys.items, key, pack(key, { ...itemOfMigration, value }));
+  }
+
+  #refuse(flaw: string | undefined): void {
+    if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
+  }
+
+  #addNew(items: Items, key: ByteString, packed: PackedItem): void {
+    const { size } = items;
+    items.write(key, packed);
+    if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
+  }
+}
+
+interface Header {
+  readonly state: Pick<
+    StoreState,
+    'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'restoreId' | 'cluster'
+  >;
+  readonly history: Pick<StoreState['history'], 'compactedRevision' | 'compaction'>;
+  readonly counts: Counts;
+}
+
+interface Counts {
+  readonly keys: number;
+  readonly leases: number;
+  readonly clients: number;
+  readonly staged: number;
+  readonly events: number;
+}
+
+interface Client extends ClientSession {
+  readonly requests: AnsweredRequest[];
+}
+
+const noBytes = Buffer.alloc(0);
+
+/**
+ * mökv has no revisions, and writes its keys in no order. All keys get the same revisions, so that the order makes no
+ * difference.
+ */
+const itemOfMigration = {
+  createRevision: 1,
+  modRevision: 1,
+  version: 1,
+  expiresAtMs: 0,
+  leaseId: 0,
+} as const;
+
+function headerOfMigration(keys: number): Header {
+  return decodedHeader({ format: snapshotFormats.first, revision: keys, keys });
+}
+
+function decodedRecord(part: Buffer, position: number): mokv.v1.SnapshotRecord {
+  try {
+    return SnapshotRecord.decode(StrictReader.over(part));
+  } catch (error) {
+    throw corrupt(`record ${position} cannot be decoded: ${messageOf(error)}`, error);
+  }
+}
+
+function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
+  const header = new mokv.v1.SnapshotHeader(fields);
+  const {
+    format,
+    revision,
+    timeMs,
+    historyRevisions,
+    clusterId: id,
+    clusterVersion: version,
+  } = header;
+  const fault = faultOfFormat(format);
+  if (fault !== undefined) throw corrupt(fault);
+  if (historyRevisions > Math.min(revision, revisionsMax)) throw corrupt('its history is too long');
+  return {
+    state: {
+      revision,
+      appliedHash: header.appliedHash,
+      timeMs,
+      leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
+      lastLeaseId: header.lastLeaseId,
+      restoreId: byteStringOf(header.restoreId),
+      // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.
+      cluster: id && version ? { id, version } : undefined,
+    },
+    history: { compactedRevision: revision - historyRevisions, compaction: header.compaction },
+    counts: header,
+  };
+}
+
+function requestOfRecord(
+  { sequence, commandHash, outcome }: mokv.v1.ISnapshotRequest,
+  position: number,
+): AnsweredRequest {
+  const remembered = outcome ? outcomeOfMessage(outcome) : undefined;
+  if (!sequence || remembered === undefined) {
+    throw corrupt(`record ${position} remembers an answer of no known kind`);
+  }
+  return { sequence, commandHash: commandHash ?? 0, outcome: remembered };
+}
+
+function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
+  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
+  const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
+  const item = { value: byteStringOf(record.value), ...numbers, ...(leaseAlias && { leaseAlias }) };
+  const { eventRevision, expired } = record;
+  return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired };
+}
+
+function isPossible(
+  { createRevision, modRevision, version }: KeyRecord,
+  revision: number,
+): boolean {
+  return (
+    1 <= createRevision &&
+    createRevision <= modRevision &&
+    modRevision <= revision &&
+    1 <= version &&
+    version <= modRevision - createRevision + 1
+  );
+}
+
+function flawOf(keyBytes: number, valueBytes: number): string | undefined {
+  if (keyBytes === 0) return 'no key';
+  if (keyBytes > storeLimits.keyBytesMax) return `a key of ${keyBytes} bytes`;
+  if (valueBytes > storeLimits.valueBytesMax) return `a value of ${valueBytes} bytes`;
+  return undefined;
+}
+
+function corrupt(what: string, cause?: unknown): MokvError {
+  return new MokvError('CORRUPT', `not a snapshot of a store: ${what}`, { cause });
+}

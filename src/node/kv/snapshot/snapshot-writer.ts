@@ -1,0 +1,255 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { lengthBytes } from '../../../api/record-splitter.ts';
+import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { varintBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
+import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
+import { keyOfEvent } from '../history/events.ts';
+import { type Undo, undoLogOf } from '../history/history.ts';
+import type { StateView, StoreView } from '../store-state.ts';
+import {
+  contentFieldsOf,
+  eventFieldsBytesMax,
+  expiryOf,
+  type Item,
+  type PackedItem,
+  pack,
+  writeEventFields,
+} from '../tree/packed-item.ts';
+import { messageOfOutcome } from './snapshot-outcome.ts';
+
+const { SnapshotRecord } = mokv.v1;
+
+const limits = {
+  /** Only a single larger record makes a larger chunk. */
+  chunkBytes: 64 * 1024,
+  /** Keeps a chunk of small records below about a millisecond of work. */
+  chunkRecords: 1024,
+  /** A client with more answered requests takes several records. */
+  requestsPerRecord: 64,
+} as const;
+
+/** The tags of SnapshotRecord.staged and StagedKey.expires_at_ms. */
+const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
+
+/**
+ * The second format has a cluster identity, and the third what the cluster version `etcd` adds. Programs that do not
+ * know a format refuse it, because they could not follow the log either.
+ */
+export const snapshotFormats = { first: 1, withCluster: 2, withHistory: 3 } as const;
+
+/** Why this program cannot read snapshots of a format; undefined when it can. */
+export function faultOfFormat(format: number): string | undefined {
+  if (format >= snapshotFormats.first && format <= snapshotFormats.withHistory) return undefined;
+  return `its format is ${format}, this version reads up to ${snapshotFormats.withHistory}`;
+}
+
+/** A snapshot has a header, every key in byte order, and then leases, sessions, staged keys and the history. */
+export function encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
+  return drainedChunks({ ...state, items: state.items.clone() });
+}
+
+/** Uses up the keys of the state. Otherwise all pages that writes replace meanwhile would stay in memory. */
+function* drainedChunks(state: StateView): Generator<Uint8Array, void, undefined> {
+  const chunks = new Chunks();
+  chunks.add({ header: headerOf(state) });
+  yield* itemChunks(chunks, state.items.drain());
+  for (const message of upkeepOf(state)) {
+    chunks.add(message);
+    yield* chunks.full();
+  }
+  for (const packed of state.staged.allPacked()) {
+    chunks.addStaged(packed);
+    if (chunks.areFull) yield* chunks.full();
+  }
+  for (const undo of undoLogOf(state.history)) {
+    chunks.addEvent(undo);
+    if (chunks.areFull) yield* chunks.full();
+  }
+  yield* chunks.last();
+}
+
+/** A backup has the keys alone, in the same format. Leases and sessions belong to their cluster. */
+export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
+  const { revision, keys, appliedHash, cluster } = view;
+  const chunks = new Chunks();
+  chunks.add({
+    header: {
+      format: snapshotFormats.first,
+      revision,
+      keys,
+      appliedHash: Number(appliedHash),
+      clusterId: cluster?.id ?? '',
+    },
+  });
+  yield* itemChunks(chunks, withoutLeases(view));
+  yield* chunks.last();
+}
+
+function* itemChunks(
+  chunks: Chunks,
+  items: Iterable<PackedItem>,
+): Generator<Uint8Array, void, undefined> {
+  for (const packed of items) {
+    chunks.addItem(packed);
+    if (chunks.areFull) yield* chunks.full();
+  }
+}
+
+/** A key of a lease expires when that would have. Otherwise a lock would be held for ever after a restore. */
+function* withoutLeases(view: StoreView): Generator<PackedItem> {
+  for (const [key, item] of view.entries()) {
+    if (item.leaseId === 0) yield pack(key, item);
+    else {
+      const { leaseAlias: _, ...rest } = item;
+      const endMs = view.leaseEndMs(item.leaseId) ?? item.expiresAtMs;
+      const expiresAtMs = Math.min(endMs, item.expiresAtMs || endMs);
+      yield pack(key, { ...rest, leaseId: 0, expiresAtMs });
+    }
+  }
+}
+
+/**
+ * Fills chunks of about 64 KiB. The caller may pause between two chunks for as long as it likes.
+ */
+class Chunks {
+  #filled: Buffer[] = [];
+  #chunk = Buffer.allocUnsafeSlow(limits.chunkBytes);
+  #used = 0;
+  #records = 0;
+
+  get areFull(): boolean {
+    return this.#filled.length > 0;
+  }
+
+  add(message: mokv.v1.ISnapshotRecord): void {
+    const record = SnapshotRecord.encode(message).finish();
+    this.#reserve(record.length);
+    this.#chunk.set(record, this.#used + lengthBytes);
+    this.#end(this.#used + lengthBytes + record.length);
+  }
+
+  addItem(packed: PackedItem): void {
+    this.#reserve(packed.length);
+    this.#end(this.#write(packed));
+  }
+
+  addStaged(packed: PackedItem): void {
+    const content = contentFieldsOf(packed);
+    const expiresAtMs = expiryOf(packed);
+    const bytes = content.length + 1 + varintBytes(expiresAtMs);
+    this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);
+    const chunk = this.#chunk;
+    let at = writeVarint(chunk, this.#used + lengthBytes, tags.staged);
+    at = writeVarint(chunk, at, bytes);
+    at += chunk.write(content, at, 'latin1');
+    at = writeVarint(chunk, at, tags.stagedExpiry);
+    this.#end(writeVarint(chunk, at, expiresAtMs));
+  }
+
+  addEvent({ revision, event }: Undo): void {
+    const packed = event.previous ?? pack(keyOfEvent(event), noItem);
+    this.#reserve(packed.length + eventFieldsBytesMax);
+    this.#end(writeEventFields(this.#chunk, this.#write(packed), revision, event.expired));
+  }
+
+  *full(): Generator<Uint8Array, void, undefined> {
+    const filled = this.#filled;
+    this.#filled = [];
+    yield* filled;
+  }
+
+  *last(): Generator<Uint8Array, void, undefined> {
+    yield* this.full();
+    yield this.#chunk.subarray(0, this.#used);
+  }
+
+  #write(packed: PackedItem): number {
+    const start = this.#used + lengthBytes;
+    return start + this.#chunk.write(packed, start, 'latin1');
+  }
+
+  #reserve(recordBytes: number): void {
+    const needed = lengthBytes + recordBytes;
+    const isRoom = this.#used + needed <= this.#chunk.length;
+    if (isRoom && this.#records < limits.chunkRecords) return;
+    this.#filled.push(this.#chunk.subarray(0, this.#used));
+    this.#chunk = Buffer.allocUnsafeSlow(Math.max(limits.chunkBytes, needed));
+    this.#used = 0;
+    this.#records = 0;
+  }
+
+  /** Writes the length before the record. It has 8 bytes, of which the first 4 are 0: a record is below 4 GiB. */
+  #end(end: number): void {
+    this.#chunk.writeUInt32BE(0, this.#used);
+    this.#chunk.writeUInt32BE(end - this.#used - lengthBytes, this.#used + lengthBytes / 2);
+    this.#used = end;
+    this.#records += 1;
+  }
+}
+
+const noItem: Item = {
+  value: byteStringOfText(''),
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  expiresAtMs: 0,
+  leaseId: 0,
+};
+
+function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
+  for (const { owner, ...numbers } of state.leases.values()) {
+    yield { lease: { owner: bytesOf(owner), ...numbers } };
+  }
+  for (const client of state.sessions.clients()) yield* clientRecords(client);
+}
+
+function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
+  const { revision, appliedHash, timeMs, lastLeaseId, items, leases, sessions, staged, cluster } =
+    state;
+  return {
+    ...formatOf(state),
+    revision,
+    keys: items.size,
+    appliedHash,
+    timeMs,
+    lastLeaseId,
+    leases: leases.size,
+    clients: sessions.size,
+    staged: staged.size,
+    restoreId: bytesOf(state.restoreId),
+    ...(cluster === undefined ? {} : { clusterId: cluster.id, clusterVersion: cluster.version }),
+  };
+}
+
+/** The oldest format that holds the state, with the fields that only this one has. */
+function formatOf({ cluster, leaseClockMs, history }: StateView): mokv.v1.ISnapshotHeader {
+  if (cluster === undefined) return { format: snapshotFormats.first };
+  if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
+  return {
+    format: snapshotFormats.withHistory,
+    leaseClockMs,
+    historyRevisions: history.revision - history.compactedRevision,
+    events: history.events,
+    compaction: history.compaction,
+  };
+}
+
+function* clientRecords({
+  client,
+  firstOpen,
+  seenMs,
+  requests,
+}: ClientSession): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
+  const head = { client: bytesOf(client), firstOpen, seenMs };
+  let at = 0;
+  do {
+    const part = requests.slice(at, at + limits.requestsPerRecord);
+    yield { client: { ...head, requests: part.map(requestMessage) } };
+    at += limits.requestsPerRecord;
+  } while (at < requests.length);
+}
+
+function requestMessage({ sequence, commandHash, outcome }: AnsweredRequest) {
+  return { sequence, commandHash, outcome: messageOfOutcome(outcome) };
+}

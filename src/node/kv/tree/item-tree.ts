@@ -1,0 +1,215 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import {
+  insertItem,
+  itemAt,
+  placeFrom,
+  placeOfItem,
+  removeItem,
+  replaceItem,
+  takeItems,
+} from './leaf-items.ts';
+import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
+import {
+  add,
+  branchOf,
+  childAt,
+  emptyLeaf,
+  insertChild,
+  isLeaf,
+  isTooWide,
+  leafOf,
+  nothing,
+  ownedChild,
+  type Summary,
+  splitChild,
+  subtract,
+  summaryOf,
+  type TreeNode,
+  tidyChild,
+} from './tree-node.ts';
+
+// A copy-on-write B+ tree of packed items (docs/internals/decisions.md, "The store is a tree of packed items"). The
+// functions that change it take a root that its owner may change.
+
+/** The leaf that has the key, or would have it. */
+export function leafFor(root: TreeNode, key: ByteString): TreeNode {
+  let node = root;
+  while (!isLeaf(node)) node = childAt(node, placeOfChild(node, key));
+  return node;
+}
+
+/** Counts that the value of a key has changed its length. The nodes on its way must be ready to be changed. */
+export function addBytes(node: TreeNode, key: ByteString, bytes: number): void {
+  node.bytes += bytes;
+  if (!isLeaf(node)) addBytes(childAt(node, placeOfChild(node, key)), key, bytes);
+}
+
+/** How many keys come before this one. */
+export function rank(node: TreeNode, key: ByteString): number {
+  if (isLeaf(node)) return placeFrom(node, key);
+  const place = placeOfChild(node, key);
+  let before = rank(childAt(node, place), key);
+  for (let at = 0; at < place; at += 1) before += childAt(node, at).size;
+  return before;
+}
+
+/** A walk goes from `start` to before `end`; without one of them, to that end of all keys. */
+export interface Walk {
+  readonly start?: ByteString | undefined;
+  readonly end?: ByteString | undefined;
+  readonly isReversed?: boolean;
+  /** Whether to leave out a subtree. */
+  skips?(node: TreeNode): boolean;
+}
+
+/** The leaves that may have keys within the bounds of the walk. */
+export function* leavesOf(node: TreeNode, walk: Walk): Generator<TreeNode> {
+  if (walk.skips?.(node)) return;
+  if (isLeaf(node)) {
+    yield node;
+    return;
+  }
+  const first = walk.start === undefined ? 0 : placeOfChild(node, walk.start);
+  const last = walk.end === undefined ? node.children.length - 1 : placeOfChild(node, walk.end);
+  for (let step = 0; step <= last - first && step < node.children.length; step += 1) {
+    const place = walk.isReversed ? last - step : first + step;
+    yield* leavesOf(childAt(node, place), walk);
+  }
+}
+
+/** A key before which there are up to so many others, but a leaf at least. Undefined when that is all of them. */
+export function keyAfter(node: TreeNode, count: number): ByteString | undefined {
+  if (isLeaf(node) || node.size <= count) return undefined;
+  return keyAfter(childAt(node, 0), count) ?? node.separators[0];
+}
+
+/** The item that expires first, and among equal ones that with the lowest key. */
+export function firstExpiring(node: TreeNode): PackedItem | undefined {
+  const { firstExpiryMs } = node;
+  if (firstExpiryMs === nothing.firstExpiryMs) return undefined;
+  const child = node.children.find((each) => each.firstExpiryMs === firstExpiryMs);
+  if (child !== undefined) return firstExpiring(child);
+  const place = node.slots.findIndex((slot) => node.page.expiryAt(slot) === firstExpiryMs);
+  return itemAt(node, place);
+}
+
+/** One change on its way down to its leaf, and what the nodes above have to know of it. */
+interface Write {
+  readonly key: ByteString;
+  readonly packed: PackedItem | undefined;
+  readonly added: Summary;
+  removed: Summary;
+  /** The key is the last one of every node that it has gone into so far. */
+  isLast: boolean;
+}
+
+/** Sets the item of a key, or removes the key. Returns the root. */
+export function write(root: TreeNode, key: ByteString, packed: PackedItem | undefined): TreeNode {
+  const added = packed === undefined ? nothing : summaryOf(packed);
+  const change: Write = { key, packed, added, removed: nothing, isLast: false };
+  writeBelow(root, change);
+  return balanced(root, change.isLast);
+}
+
+function balanced(root: TreeNode, isInOrder: boolean): TreeNode {
+  if (!isTooWide(root)) return lowestRoot(root);
+  const higher = branchOf(root.owner, [root], []);
+  splitChild(higher, 0, isInOrder);
+  return higher;
+}
+
+/** Adds a leaf whose keys come after all others. Returns the root. */
+export function append(root: TreeNode, leaf: TreeNode): TreeNode {
+  if (root.size === 0) return leaf;
+  const branch = isLeaf(root) ? branchOf(root.owner, [root], []) : root;
+  appendBelow(branch, keyOf(itemAt(leaf, 0)), leaf);
+  return balanced(branch, true);
+}
+
+function appendBelow(branch: TreeNode, separator: ByteString, leaf: TreeNode): void {
+  const last = branch.separators.length;
+  const child = ownedChild(branch, last);
+  if (isLeaf(child)) insertChild(branch, last, separator, leaf);
+  else appendBelow(child, separator, leaf);
+  if (isTooWide(child)) splitChild(branch, last, true);
+  add(branch, leaf);
+}
+
+function writeBelow(node: TreeNode, change: Write): void {
+  if (isLeaf(node)) writeToLeaf(node, change);
+  else {
+    const place = placeOfChild(node, change.key);
+    const child = ownedChild(node, place);
+    writeBelow(child, change);
+    const { isLast } = change;
+    change.isLast &&= place === node.separators.length;
+    if (change.packed === undefined) tidyChild(node, place);
+    else if (isTooWide(child)) splitChild(node, place, isLast);
+  }
+  add(node, change.added);
+  subtract(node, change.removed);
+}
+
+function writeToLeaf(leaf: TreeNode, change: Write): void {
+  const { key, packed } = change;
+  const fingerprint = fingerprintOf(key);
+  const place = placeOfItem(leaf, key, fingerprint);
+  if (place !== -1) {
+    change.removed = summaryOf(itemAt(leaf, place));
+    if (packed === undefined) removeItem(leaf, place);
+    else replaceItem(leaf, place, packed);
+  } else if (packed !== undefined) {
+    const at = placeFrom(leaf, key);
+    change.isLast = at === leaf.slots.length;
+    insertItem(leaf, at, packed, fingerprint);
+  }
+}
+
+/**
+ * Takes the keys from `start` to before `end` out of the tree, and returns them as a tree of their own. Only the
+ * nodes at the two ends of the range are looked at. The root may be left too high: see `lowestRoot`.
+ */
+export function cut(node: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const taken = isLeaf(node) ? cutLeaf(node, start, end) : cutBranch(node, start, end);
+  subtract(node, taken);
+  return taken;
+}
+
+function cutLeaf(leaf: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const to = end === undefined ? leaf.slots.length : placeFrom(leaf, end);
+  return leafOf(takeItems(leaf, placeFrom(leaf, start), to));
+}
+
+function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefined): TreeNode {
+  const first = placeOfChild(branch, start);
+  const last = end === undefined ? branch.separators.length : placeOfChild(branch, end);
+  const separators = branch.separators.slice(first, last);
+  const children = [cut(ownedChild(branch, first), start, end)];
+  if (last > first) {
+    const between = last - first - 1;
+    children.push(...branch.children.splice(first + 1, between));
+    branch.separators = branch.separators.toSpliced(first, between);
+    children.push(cut(ownedChild(branch, first + 1), start, end));
+    tidyChild(branch, first + 1);
+  }
+  tidyChild(branch, first);
+  return branchOf(branch.owner, children, separators);
+}
+
+/** Skips the branches with a single child. */
+export function lowestRoot(root: TreeNode): TreeNode {
+  if (isLeaf(root) || root.children.length > 1) return root;
+  return root.size === 0 ? emptyLeaf(root.owner) : lowestRoot(childAt(root, 0));
+}
+
+/** The child that has the key, or would have it. */
+function placeOfChild({ separators }: TreeNode, key: ByteString): number {
+  let low = 0;
+  let high = separators.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (key < (separators[middle] as ByteString)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

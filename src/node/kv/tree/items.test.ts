@@ -1,0 +1,187 @@
+import fc from 'fast-check';
+import { describe, expect, it, vi } from 'vitest';
+import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { seededRandom } from '../../../shared/random.ts';
+import { ItemsReader } from '../snapshot/snapshot-items.ts';
+import { type Item, type ItemEntry, Items } from './items.ts';
+import { KeyRecord } from './key-record.ts';
+import { keyOf, pack, unpack } from './packed-item.ts';
+import { Page } from './page.ts';
+
+/** Enough for a tree of three levels. */
+const places = 9000;
+/** Items have one of so many leases by chance. */
+const leases = 3;
+const place = fc.nat(places);
+const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
+const arbitraryStep = fc.record({
+  type: fc.constantFrom('set', 'set', 'setDown', 'thin', 'removeRange', 'removeRest', 'clone'),
+  span,
+});
+type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** Items, and what they should hold at each place. */
+interface Modelled {
+  readonly items: Items;
+  readonly model: (Item | undefined)[];
+}
+
+describe('items', () => {
+  it('are what was done to them, and so are their clones and what was removed from them', () => {
+    const steps = fc.array(fc.tuple(arbitraryStep, fc.nat(5)), { minLength: 8, maxLength: 16 });
+    fc.assert(
+      fc.property(steps, fc.nat(), (taken, seed) => {
+        const random = seededRandom(seed);
+        const all = [loaded(random)];
+        for (const [step, which] of taken) {
+          const made = take(step, all[which] ?? (all[0] as Modelled), random);
+          if (made !== undefined) all.push(made);
+        }
+        for (const each of all) expectContent(each, random);
+      }),
+      { numRuns: 8 },
+    );
+  });
+
+  it('come out whole and in order when a clone is drained, and stay as they are', () => {
+    const items = new Items();
+    const keys = Array.from({ length: 3 * places }, (_, at) => keyAt(at));
+    for (const key of keys) items.put(key, itemOf(Math.random), undefined);
+    const clone = items.clone();
+    const left = new Set<number>();
+    const drained = Array.from(clone.drain(), (packed) => left.add(clone.size) && keyOf(packed));
+    expectSame(drained, keys);
+    expectSame([...items.allPacked()].map(keyOf), keys);
+    expect([left.size > 3, clone.size]).toEqual([true, 0]);
+  });
+
+  it('look at few others to find the few that have a lease', () => {
+    const items = new Items();
+    for (let at = 0; at < places; at += 1) {
+      items.put(keyAt(at), { ...itemOf(Math.random), leaseId: at === 4000 ? 1 : 0 }, undefined);
+    }
+    using read = vi.spyOn(Page.prototype, 'at');
+    expect([...items.leased()]).toEqual([[keyAt(4000), 1]]);
+    expect(read.mock.calls.length).toBeLessThan(200);
+  });
+
+  it('lose nothing to a range that ends before it begins', () => {
+    const items = new Items();
+    items.write(keyAt(1), pack(keyAt(1), itemOf(Math.random)));
+    expect([items.removeRange(keyAt(2), keyAt(0)).size, items.size]).toEqual([0, 1]);
+    expect(items.count(keyAt(2), keyAt(0))).toBe(0);
+  });
+
+  it('of a restore have its revision wherever they are seen, and those before it none', () => {
+    const staged = new Items();
+    const item = { ...itemOf(Math.random), createRevision: 0, modRevision: 0 };
+    for (const key of [keyAt(1), keyAt(2)]) staged.write(key, pack(key, item));
+    const items = staged.restoredAt(7);
+    const packed = items.packed(keyAt(1));
+    const seen = [
+      items.get(keyAt(1)),
+      packed && unpack(packed),
+      ...[...items.clone().allPacked()].map(unpack),
+      ...[...items.removeRange(keyAt(0), undefined).entriesReversed()].map(([, each]) => each),
+    ];
+    expect(seen).toEqual(new Array(6).fill({ ...item, createRevision: 7, modRevision: 7 }));
+    expect(staged.get(keyAt(1))).toEqual(item);
+  });
+});
+
+/** Half of the places, as a snapshot brings them. */
+function loaded(random: () => number): Modelled {
+  const model = Array.from({ length: places }, (_, at) => (at % 2 ? itemOf(random) : undefined));
+  const [reader, record] = [new ItemsReader(), new KeyRecord()];
+  for (const bytes of model.flatMap((item, at) => (item ? [bytesOf(pack(keyAt(at), item))] : []))) {
+    expect(record.read(bytes, 0, bytes.length) && reader.add(record)).toBe(true);
+  }
+  return { items: reader.items, model };
+}
+
+/** Returns the items that the step has made. */
+function take({ type, span }: Step, target: Modelled, random: () => number): Modelled | undefined {
+  const { items, model } = target;
+  const [from, count] = span;
+  const to = type === 'removeRest' ? Number.POSITIVE_INFINITY : from + count;
+  if (type === 'clone') return { items: items.clone(), model: [...model] };
+  if (type === 'removeRange' || type === 'removeRest') {
+    const removed = model.map((item, at) => (from <= at && at < to ? item : undefined));
+    model.fill(undefined, from, to);
+    const end = type === 'removeRest' ? undefined : keyAt(to);
+    return { items: items.removeRange(keyAt(from), end), model: removed };
+  }
+  write({ type, span }, target, random);
+  return undefined;
+}
+
+function write(
+  { type, span: [from, count] }: Step,
+  { items, model }: Modelled,
+  random: () => number,
+) {
+  for (let step = 0; step < count; step += 1) {
+    const at = type === 'setDown' ? from + count - 1 - step : from + step;
+    if (random() < 0.1) continue;
+    const item = type === 'thin' ? undefined : itemOf(random);
+    model[at] = item;
+    if (item === undefined) items.write(keyAt(at), undefined);
+    else items.put(keyAt(at), item, items.lookUp(keyAt(at)));
+  }
+}
+
+function expectContent({ items, model }: Modelled, random: () => number): void {
+  const entries = model.flatMap((item, at): ItemEntry[] => (item ? [[keyAt(at), item]] : []));
+  expectSame(items.entries(), entries);
+  expectSame(
+    entries.map(([key]) => [key, items.get(key)]),
+    entries,
+  );
+  expectSame([...items.packedReversed()].map(keyOf), entries.map(([key]) => key).reverse());
+  const leased = entries.map(([key, item]) => [key, item.leaseId]);
+  expectSame(
+    items.leased(),
+    leased.filter(([, id]) => id),
+  );
+  const firstMs = Math.min(
+    ...entries.map(([, item]) => item.expiresAtMs || Number.POSITIVE_INFINITY),
+  );
+  expect([items.size, items.bytes, items.firstExpiryMs, items.firstExpiring]).toEqual([
+    entries.length,
+    entries.reduce((sum, [key, { value }]) => sum + key.length + value.length, 0),
+    firstMs,
+    entries.find(([, { expiresAtMs }]) => expiresAtMs === firstMs)?.[0],
+  ]);
+  const at = Math.floor(random() * places);
+  const [start, end] = [keyAt(at), keyAt(at + Math.floor(random() * 300))];
+  const between = entries.filter(([key]) => start <= key && key < end);
+  expect([items.get(start), items.count(start, end)]).toEqual([model[at], between.length]);
+  expectSame(items.entries(start, end), between);
+  const dueMs = Math.min(2e12, ...between.map(([, item]) => item.expiresAtMs || 2e12));
+  const overdue = [dueMs - 1, dueMs].map((timeMs) => items.hasOverdue(start, end, timeMs));
+  expect(overdue).toEqual([false, dueMs < 2e12]);
+  expectSame(items.entriesReversed(start), entries.filter(([key]) => key < start).reverse());
+}
+
+/** As text, because `toEqual` takes seconds for so many. */
+function expectSame(found: Iterable<unknown>, expected: readonly unknown[]): void {
+  expect(JSON.stringify([...found])).toBe(JSON.stringify(expected));
+}
+
+function keyAt(at: number): ByteString {
+  return byteStringOfText(`key ${String(at).padStart(5, '0')}`);
+}
+
+function itemOf(random: () => number): Item {
+  const revision = 1 + Math.floor(random() * 1000);
+  return {
+    value: byteStringOfText(
+      `value ${revision}`.padEnd(random() < 0.02 ? 2000 + (revision % 40) : 0),
+    ),
+    createRevision: revision,
+    modRevision: revision,
+    version: 1,
+    expiresAtMs: random() < 0.2 ? 1.8e12 + Math.floor(random() * 2000) : 0,
+    leaseId: random() < 0.2 ? 1 + (revision % leases) : 0,
+  };
+}

@@ -1,0 +1,172 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { mokv } from '../../../api/gen/messages.js';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import {
+  compareKey,
+  compareKeyAt,
+  contentBytesOf,
+  eventFieldsBytesMax,
+  expiryOf,
+  type Item,
+  keyOf,
+  leaseIdOf,
+  pack,
+  readItemRecord,
+  unpack,
+  writeEventFields,
+} from './packed-item.ts';
+
+type KeyRecord = Item & { readonly key: ByteString };
+
+const { SnapshotRecord } = mokv.v1;
+
+const bytes = fc.uint8Array({ maxLength: 300 }).map(byteStringOf);
+const positive = fc.oneof(
+  fc.integer({ min: 1, max: 300 }),
+  fc.maxSafeNat().map((n) => n || 1),
+);
+const records: fc.Arbitrary<KeyRecord> = fc.record(
+  {
+    key: bytes,
+    value: bytes,
+    createRevision: positive,
+    modRevision: positive,
+    version: positive,
+    expiresAtMs: fc.oneof(fc.constant(0), positive),
+    leaseId: fc.oneof(fc.constant(0), positive),
+    leaseAlias: fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n }).map(String),
+  },
+  {
+    requiredKeys: [
+      'key',
+      'value',
+      'createRevision',
+      'modRevision',
+      'version',
+      'expiresAtMs',
+      'leaseId',
+    ],
+  },
+);
+
+describe('a packed item', () => {
+  it('has the bytes that the message encodes to', () => {
+    fc.assert(
+      fc.property(records, (record) => {
+        expect(writtenOf(record)).toEqual(encoded(record));
+      }),
+    );
+  });
+
+  it('is read as it was written', () => {
+    fc.assert(
+      fc.property(records, (record) => {
+        const packed = pack(record.key, record);
+        expect({ key: keyOf(packed), ...unpack(packed) }).toEqual(record);
+        expect(readKeyRecord(bytesOf(packed))).toEqual(record.leaseAlias ? undefined : record);
+        expect([expiryOf(packed), leaseIdOf(packed)]).toEqual([record.expiresAtMs, record.leaseId]);
+        expect(contentBytesOf(packed)).toBe(record.key.length + record.value.length);
+      }),
+    );
+  });
+
+  it('is read out of an event as the message has it', () => {
+    fc.assert(
+      fc.property(records, positive, fc.boolean(), (record, eventRevision, expired) => {
+        const { key, leaseAlias: _, ...item } = record;
+        const packed = pack(key, item);
+        const chunk = Buffer.concat([bytesOf(packed), Buffer.alloc(eventFieldsBytesMax)]);
+        const event = chunk.subarray(
+          0,
+          writeEventFields(chunk, packed.length, eventRevision, expired),
+        );
+        expect(readItemRecord(event, 0, event.length)).toEqual({
+          packed,
+          item,
+          eventRevision,
+          expired,
+        });
+        expect(SnapshotRecord.decode(StrictReader.over(event))).toMatchObject({
+          eventRevision,
+          expired,
+        });
+      }),
+    );
+  });
+
+  it('holds a value of any size', () => {
+    const [record] = fc.sample(records, 1) as [KeyRecord];
+    const { key, ...item } = { ...record, value: byteStringOf(Buffer.alloc(2 ** 21, 0xff)) };
+    expect(unpack(pack(key, item))).toEqual(item);
+  });
+
+  it('has its key compared in byte order', () => {
+    const short = fc.uint8Array({ maxLength: 3, min: 126, max: 129 });
+    fc.assert(
+      fc.property(records, short, short, (record, one, other) => {
+        const packed = pack(byteStringOf(one), record);
+        const order = compareKey(packed, byteStringOf(other));
+        expect(compareKeyAt(Buffer.from(`-${packed}`, 'latin1'), 1, byteStringOf(other))).toBe(
+          order,
+        );
+        expect(Math.sign(order)).toBe(Buffer.compare(one, other));
+      }),
+    );
+  });
+
+  it('is left to the message when a byte of it is another one and the message means something else', () => {
+    fc.assert(
+      fc.property(records, fc.nat(), fc.integer({ min: 1, max: 255 }), (record, place, change) => {
+        const damaged = writtenOf(record);
+        const at = place % damaged.length;
+        damaged.writeUInt8(damaged.readUInt8(at) ^ change, at);
+        const read = readKeyRecord(damaged);
+        if (read !== undefined) expect(read).toEqual(decoded(damaged));
+      }),
+    );
+  });
+
+  it('is left to the message when it is cut short or followed by more', () => {
+    fc.assert(
+      fc.property(records, fc.nat(), (record, place) => {
+        const written = writtenOf(record);
+        const short = written.subarray(0, place % written.length);
+        const read = readKeyRecord(short);
+        if (read !== undefined) expect(read).toEqual(decoded(short));
+        expect(readKeyRecord(Buffer.concat([written, Buffer.of(0)]))).toBeUndefined();
+      }),
+    );
+  });
+});
+
+function writtenOf(record: KeyRecord): Buffer {
+  return bytesOf(pack(record.key, record));
+}
+
+function readKeyRecord(record: Buffer): KeyRecord | undefined {
+  const read = readItemRecord(record, 0, record.length);
+  return read && { key: keyOf(read.packed), ...read.item };
+}
+
+function encoded({ key, value, expiresAtMs, leaseId, ...revisions }: KeyRecord): Buffer {
+  const message = {
+    ...{ key: bytesOf(key), value: bytesOf(value), ...revisions },
+    ...(expiresAtMs > 0 ? { expiresAtMs } : {}),
+    ...(leaseId > 0 ? { leaseId } : {}),
+  };
+  return Buffer.from(SnapshotRecord.encode(message).finish());
+}
+
+function decoded(record: Buffer): KeyRecord {
+  const { key, value, createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } =
+    SnapshotRecord.decode(StrictReader.over(record));
+  const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
+  return {
+    key: byteStringOf(key),
+    value: byteStringOf(value),
+    ...numbers,
+    ...(leaseAlias && { leaseAlias }),
+  };
+}

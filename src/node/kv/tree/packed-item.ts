@@ -1,0 +1,284 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import { writeByteString, writeVarint } from '../../../shared/protobuf-fields.ts';
+import { limits } from '../../../shared/size-limits.ts';
+
+/** What the store has for a key. Revisions are those of the state machine, the same on every node. */
+export interface Item {
+  readonly value: ByteString;
+  readonly createRevision: number;
+  readonly modRevision: number;
+  /** 1 when the key is created, and one more at every change. */
+  readonly version: number;
+  /** When the key expires by the clock of the state machine, Unix milliseconds; 0: never. */
+  readonly expiresAtMs: number;
+  /** The lease with which the key expires; 0: none. */
+  readonly leaseId: number;
+  /** The alias of its lease. The item keeps it, because the history has items of leases that have ended. */
+  readonly leaseAlias?: string;
+}
+
+/**
+ * A key and its item as one string: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
+ * is a tree of packed items"). Keys and values that are taken from it share its memory.
+ */
+export type PackedItem = ByteString & { readonly __packed: unique symbol };
+
+/** The tags of a mokv.v1.SnapshotRecord. */
+export const tags = {
+  key: 0x0a,
+  value: 0x12,
+  /** Tags of two bytes, which all end with the same one. */
+  createRevision: 0x80,
+  modRevision: 0x88,
+  version: 0x90,
+  expiresAtMs: 0x98,
+  leaseId: 0xa0,
+  leaseAlias: 0xaa,
+  eventRevision: 0xb0,
+  expired: 0xb8,
+} as const;
+export const tagEnd = 0x01;
+
+/** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, and all tags. */
+const overheadBytes = 100;
+/** A revision, a flag and their tags. */
+export const eventFieldsBytesMax = 13;
+
+/** Items are put together here. Joining strings takes three times as long. Only what was used of it takes memory. */
+const scratch = Buffer.allocUnsafeSlow(overheadBytes + limits.keyBytesMax + limits.valueBytesMax);
+
+export function pack(key: ByteString, item: Item): PackedItem {
+  const { value, createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = item;
+  const bytesMax = overheadBytes + key.length + value.length;
+  const buffer = bytesMax <= scratch.length ? scratch : Buffer.allocUnsafeSlow(bytesMax);
+  let end = writeByteString(buffer, 0, tags.key, key);
+  end = writeByteString(buffer, end, tags.value, value);
+  end = writeNumber(buffer, end, tags.createRevision, createRevision);
+  end = writeNumber(buffer, end, tags.modRevision, modRevision);
+  end = writeNumber(buffer, end, tags.version, version);
+  // proto3 has no bytes for a 0.
+  if (expiresAtMs > 0) end = writeNumber(buffer, end, tags.expiresAtMs, expiresAtMs);
+  if (leaseId > 0) end = writeNumber(buffer, end, tags.leaseId, leaseId);
+  if (leaseAlias !== undefined) {
+    end = writeNumber(buffer, end, tags.leaseAlias, leaseAlias.length);
+    end += buffer.write(leaseAlias, end, 'latin1');
+  }
+  return buffer.toString('latin1', 0, end) as PackedItem;
+}
+
+/** Makes an event of the record that ends at `at`, and returns where it ends then. */
+export function writeEventFields(
+  chunk: Buffer,
+  at: number,
+  revision: number,
+  expired: boolean,
+): number {
+  const end = writeNumber(chunk, at, tags.eventRevision, revision);
+  return expired ? writeNumber(chunk, end, tags.expired, 1) : end;
+}
+
+function writeNumber(buffer: Buffer, at: number, tag: number, number: number): number {
+  buffer[at] = tag;
+  buffer[at + 1] = tagEnd;
+  return writeVarint(buffer, at + 2, number);
+}
+
+/** Where the function that was called last has got to. A reader as an object would cost an allocation for each key. */
+let at = 0;
+
+export function unpack(packed: PackedItem): Item {
+  skipKey(packed);
+  const value = takeBytes(packed, takeLength(packed));
+  const item: Item = {
+    value,
+    createRevision: takeNumber(packed, tags.createRevision),
+    modRevision: takeNumber(packed, tags.modRevision),
+    version: takeNumber(packed, tags.version),
+    expiresAtMs: takeNumber(packed, tags.expiresAtMs),
+    leaseId: takeNumber(packed, tags.leaseId),
+  };
+  const aliasLength = takeNumber(packed, tags.leaseAlias);
+  return aliasLength === 0 ? item : { ...item, leaseAlias: takeBytes(packed, aliasLength) };
+}
+
+/** A mokv.v1.SnapshotRecord of a key, or of an event with the item that it replaced. */
+export interface ItemRecord {
+  readonly packed: PackedItem;
+  readonly item: Item;
+  /** 0: it is a key. */
+  readonly eventRevision: number;
+  readonly expired: boolean;
+}
+
+/** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
+export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
+  const all = bytes.toString('latin1', start, end) as PackedItem;
+  skipKey(all);
+  if (all.charCodeAt(0) !== tags.key || all.charCodeAt(at) !== tags.value) return undefined;
+  const item = unpack(all);
+  const itemBytes = at;
+  const eventRevision = takeNumber(all, tags.eventRevision);
+  const expired = takeNumber(all, tags.expired) !== 0;
+  if (at !== all.length || item.leaseAlias !== undefined) return undefined;
+  const packed =
+    itemBytes === at ? all : (bytes.toString('latin1', start, start + itemBytes) as PackedItem);
+  return { packed, item, eventRevision, expired };
+}
+
+export function keyOf(packed: PackedItem): ByteString {
+  at = 0;
+  return takeBytes(packed, takeLength(packed));
+}
+
+/** The byte order of the item's key and another one, without making a string of the first. */
+export function compareKey(packed: PackedItem, key: ByteString): number {
+  const length = keyBytesOf(packed);
+  const start = at;
+  const shorter = Math.min(length, key.length);
+  for (let place = 0; place < shorter; place += 1) {
+    const difference = packed.charCodeAt(start + place) - key.charCodeAt(place);
+    if (difference !== 0) return difference;
+  }
+  return length - key.length;
+}
+
+/** The same for an item that begins at `start` of a page. Its key's length has one byte or two. */
+export function compareKeyAt(page: Buffer, start: number, key: ByteString): number {
+  const first = page[start + 1] as number;
+  const length = first < 128 ? first : (first & 127) | ((page[start + 2] as number) << 7);
+  const keyStart = start + (first < 128 ? 2 : 3);
+  const shorter = Math.min(length, key.length);
+  for (let place = 0; place < shorter; place += 1) {
+    const difference = (page[keyStart + place] as number) - key.charCodeAt(place);
+    if (difference !== 0) return difference;
+  }
+  return length - key.length;
+}
+
+/** A hash of a key, as one character. */
+export function fingerprintOf(key: ByteString): string {
+  let hash = 0;
+  for (let place = 0; place < key.length; place += 1) hash = mixed(hash, key.charCodeAt(place));
+  return String.fromCharCode(hash >>> 24);
+}
+
+/** The same as a byte. */
+export function fingerprintOfBytes(bytes: Buffer, start: number, end: number): number {
+  let hash = 0;
+  for (let place = start; place < end; place += 1) hash = mixed(hash, bytes[place] as number);
+  return hash >>> 24;
+}
+
+function mixed(hash: number, byte: number): number {
+  return Math.imul(hash + byte, 0x9e3779b1);
+}
+
+export function hasKey(packed: PackedItem, key: ByteString): boolean {
+  return keyBytesOf(packed) === key.length && packed.startsWith(key, at);
+}
+
+export function keyBytesOf(packed: PackedItem): number {
+  at = 0;
+  return takeLength(packed);
+}
+
+/** The size of the key and the value together. */
+export function contentBytesOf(packed: PackedItem): number {
+  const keyBytes = keyBytesOf(packed);
+  at += keyBytes;
+  return keyBytes + takeLength(packed);
+}
+
+/** The fields of the key and the value, with which a mokv.v1.StagedKey begins, too. */
+export function contentFieldsOf(packed: PackedItem): ByteString {
+  skipContent(packed);
+  return packed.slice(0, at) as ByteString;
+}
+
+/** The `expiresAtMs` of the item, without making an object of it. */
+export function expiryOf(packed: PackedItem): number {
+  skipRevisions(packed);
+  return takeNumber(packed, tags.expiresAtMs);
+}
+
+export function leaseIdOf(packed: PackedItem): number {
+  skipRevisions(packed);
+  skipNumber(packed, tags.expiresAtMs);
+  return takeNumber(packed, tags.leaseId);
+}
+
+/** Whether the item has neither a time at which it expires nor a lease, as most have. */
+export function isLasting(packed: PackedItem): boolean {
+  skipRevisions(packed);
+  return at === packed.length;
+}
+
+/** Skips the key, the value, the revisions and the version. */
+function skipRevisions(packed: PackedItem): void {
+  skipContent(packed);
+  skipNumber(packed, tags.createRevision);
+  skipNumber(packed, tags.modRevision);
+  skipNumber(packed, tags.version);
+}
+
+function skipContent(packed: PackedItem): void {
+  skipKey(packed);
+  const valueBytes = takeLength(packed);
+  at += valueBytes;
+}
+
+function skipNumber(packed: PackedItem, tag: number): void {
+  if (at === packed.length || packed.charCodeAt(at) !== tag) return;
+  let last = at + 2;
+  while (packed.charCodeAt(last) > 127) last += 1;
+  at = last + 1;
+}
+
+function skipKey(packed: PackedItem): void {
+  const keyBytes = keyBytesOf(packed);
+  at += keyBytes;
+}
+
+/** Passes a tag of one byte, too. */
+function takeLength(packed: PackedItem): number {
+  at += 1;
+  return takeVarint(packed);
+}
+
+function takeBytes(packed: PackedItem, length: number): ByteString {
+  at += length;
+  return packed.slice(at - length, at) as ByteString;
+}
+
+/** 0 when the field does not come next. */
+function takeNumber(packed: PackedItem, tag: number): number {
+  if (at + 2 >= packed.length || packed.charCodeAt(at) !== tag) return 0;
+  if (packed.charCodeAt(at + 1) !== tagEnd) return 0;
+  at += 2;
+  return takeVarint(packed);
+}
+
+/** A number that is cut short or too large leaves the reader beyond the end. */
+function takeVarint(packed: PackedItem): number {
+  let number = 0;
+  // Up to four bytes stay an integer for V8, which would put a double into an object of its own.
+  for (let shift = 0; shift < 28 && at < packed.length; shift += 7) {
+    const byte = packed.charCodeAt(at);
+    at += 1;
+    number |= (byte & 127) << shift;
+    if (byte < 128) return number;
+  }
+  return takeLongVarint(packed, number);
+}
+
+function takeLongVarint(packed: PackedItem, low: number): number {
+  let number = low;
+  for (let scale = 2 ** 28; at < packed.length && scale < 2 ** 53; scale *= 128) {
+    const byte = packed.charCodeAt(at);
+    at += 1;
+    number += (byte & 127) * scale;
+    if (byte < 128 && number <= Number.MAX_SAFE_INTEGER) return number;
+  }
+  at = packed.length + 1;
+  return 0;
+}

@@ -1,0 +1,138 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import { KeyRecord } from './key-record.ts';
+import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
+
+const limits = {
+  /** A longer item stays a string. There are few for each megabyte, and it would be costly to copy them. */
+  itemBytesMax: 2047,
+  /** The bits of a slot that hold the length. Another 20 hold the start, so that it stays a small integer for V8. */
+  lengthBits: 11,
+} as const;
+
+export const { itemBytesMax } = limits;
+
+/** Where an item lies in a page, or the item itself if it is too long for one. */
+export type Slot = number | PackedItem;
+
+/** Only its owner changes a node of the tree, or overwrites an item in a page. */
+export type Owner = symbol;
+
+const record = new KeyRecord();
+
+/**
+ * Packed items in one piece of memory outside of V8's heap, so that the garbage collector sees one object instead of
+ * each of them (docs/internals/decisions.md, "Items lie in pages"). Everybody who has the page may add to it, because
+ * that changes nothing that a slot refers to.
+ */
+export class Page {
+  readonly #bytes: Buffer;
+  readonly #owner: Owner | undefined;
+  #used = 0;
+
+  /** At most 1 MiB. */
+  constructor(capacity: number, owner?: Owner) {
+    this.#bytes = Buffer.allocUnsafeSlow(capacity);
+    this.#owner = owner;
+  }
+
+  /** A full page with a copy of these bytes. */
+  static of(bytes: Buffer, owner: Owner): Page {
+    const page = new Page(bytes.length, owner);
+    page.#used = bytes.copy(page.#bytes);
+    return page;
+  }
+
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
+  get room(): number {
+    return this.#bytes.length - this.#used;
+  }
+
+  /** Returns a copy, which does not keep the page in memory. */
+  at(slot: Slot): PackedItem {
+    if (typeof slot === 'string') return slot;
+    const start = startOf(slot);
+    return this.#bytes.toString('latin1', start, start + lengthOf(slot)) as PackedItem;
+  }
+
+  /** The byte order of the item's key and another one. */
+  compareKey(slot: Slot, key: ByteString): number {
+    if (typeof slot === 'string') return compareKey(slot, key);
+    return compareKeyAt(this.#bytes, startOf(slot), key);
+  }
+
+  /** The `expiresAtMs` of the item. */
+  expiryAt(slot: Slot): number {
+    if (typeof slot === 'string') return expiryOf(slot);
+    record.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
+    return record.expiresAtMs;
+  }
+
+  /** The page must have room for `pageBytesOf(packed)`. */
+  add(packed: PackedItem): Slot {
+    if (packed.length > limits.itemBytesMax) return packed;
+    this.#bytes.write(packed, this.#used, 'latin1');
+    return this.#take(packed.length);
+  }
+
+  /** Puts an item in the place of one with the same length, if nobody else can see that. Returns whether it did. */
+  overwrite(slot: Slot, packed: PackedItem, owner: Owner): boolean {
+    if (owner !== this.#owner || typeof slot === 'string') return false;
+    if (lengthOf(slot) !== packed.length) return false;
+    this.#bytes.write(packed, startOf(slot), 'latin1');
+    return true;
+  }
+
+  /** Adds items of another page, and returns their slots in this one. */
+  addFrom(source: Page, slots: readonly Slot[]): Slot[] {
+    // Neighbours in the source are copied together.
+    let [from, to] = [0, 0];
+    const copy = () => source.#bytes.copy(this.#bytes, this.#used - (to - from), from, to);
+    const added = slots.map((slot) => {
+      if (typeof slot === 'string') return slot;
+      if (startOf(slot) !== to) {
+        copy();
+        from = startOf(slot);
+      }
+      to = startOf(slot) + lengthOf(slot);
+      return this.#take(lengthOf(slot));
+    });
+    copy();
+    return added;
+  }
+
+  #take(length: number): number {
+    const slot = slotAt(this.#used, length);
+    this.#used += length;
+    return slot;
+  }
+}
+
+/** Branches and leaves without items share this page. */
+export const noPage = new Page(0);
+
+/** The room that an item would take in a page. */
+export function pageBytesOf({ length }: PackedItem): number {
+  return length > limits.itemBytesMax ? 0 : length;
+}
+
+/** The room that these items take in their page. */
+export function bytesOfSlots(slots: readonly Slot[]): number {
+  let bytes = 0;
+  for (const slot of slots) if (typeof slot === 'number') bytes += lengthOf(slot);
+  return bytes;
+}
+
+export function slotAt(start: number, length: number): number {
+  return (start << limits.lengthBits) | length;
+}
+
+function startOf(slot: number): number {
+  return slot >> limits.lengthBits;
+}
+
+function lengthOf(slot: number): number {
+  return slot & (2 ** limits.lengthBits - 1);
+}
