@@ -1,7 +1,9 @@
+import { sortArguments } from '../arguments/sort-arguments.ts';
 import {
   type CommandContext,
   type CommandEntry,
   findCommand,
+  type OutputOptions,
   shownCommands,
 } from '../command-context.ts';
 import { topicNames, topics } from '../help-topics.ts';
@@ -28,8 +30,10 @@ const groups = ['Keys', 'Cluster', 'Node', 'Command line'] as const;
 
 /** `mokv help`. It fits on a screen of 80 by 24, so that the daily commands do not scroll away. */
 export async function globalHelp(context: CommandContext): Promise<string> {
-  const { environment, stdout } = context;
-  const paint = await paintFor(colorLevel({}, environment, stdout));
+  const { argv, environment, stdout } = context;
+  const color = sortArguments(argv, ['--color=']).flags.get('--color');
+  const options: OutputOptions = color === 'never' || color === 'always' ? { color } : {};
+  const paint = await paintFor(colorLevel(options, environment, stdout));
   const entries = daily.map((usage) => findCommand(context, usage.replace(/ .*/, '')));
   const first = daily.map((usage, index): Row => [usage, entries[index]?.summary ?? '']);
   const others = namesByGroup(shownCommands(context).filter((entry) => !entries.includes(entry)));

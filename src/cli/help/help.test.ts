@@ -110,6 +110,20 @@ describe('help', () => {
     expect(stdout).toMatch(/^(.{0,80}\n){1,23}$/);
   });
 
+  it.each([
+    ['help', true],
+    ['--color never help', false],
+    ['--help --color=never', false],
+  ])('of mokv as `%s` has colours on a terminal: %s', async (line, hasColors) => {
+    const { stdout } = await runCommand(line.split(' '), { isTerminal: true });
+    expect(stdout.includes('\x1b[')).toBe(hasColors);
+  });
+
+  it('of mokv has 80 columns on a terminal that does not know its size', async () => {
+    const terminal = { isTerminal: true, columns: 0, environment: { noColor: '1' } };
+    expect(await runCommand(['help'], terminal)).toEqual(await runCommand(['help']));
+  });
+
   it('of all commands is as agreed', async () => {
     const { exit, stdout } = await runCommand(['help', '--all']);
     expect(exit).toBe(0);
