@@ -21,9 +21,10 @@ export type PoolMember = SerfAgent | GossipProcess;
 
 /**
  * A probe that only TCP answered: the machine held its member up for longer than a probe waits. Where UDP
- * does not work an agent says it for every probe.
+ * does not work an agent says it for every probe. Serf 0.9 and 0.10 word it differently.
  */
-const heldUp = /\[WARN\] memberlist: Was able to connect to \S+ but other probes failed/;
+const heldUp =
+  /\[WARN\] memberlist: Was able to connect to \S+ (but other|over TCP but UDP) probes failed/;
 const heldUpMax = 2;
 
 /** Members of both kinds, their files and what they know of each other. None runs before its start. */
