@@ -32,7 +32,7 @@ describe('the time of batches', () => {
 });
 
 describe('many expired keys', () => {
-  it('go a thousand at a time', () => {
+  it('go in small commands, which grow while writers replace the keys', () => {
     const harness = new ReplicaHarness(['n1']);
     const write = (prefix: string, count: number, ttlMs: number) => {
       for (let at = 0; at < count; at += 1) {
@@ -47,8 +47,12 @@ describe('many expired keys', () => {
       return harness.changes.at(-1)?.events.length;
     };
     expiredAtTick();
-    write('short', 2300, 1);
-    expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([1000, 1000, 300]);
+    write('short', 3000, 1);
+    expect(expiredAtTick()).toBe(256);
+    write('long', 256, 60_000);
+    expect(expiredAtTick()).toBe(512);
+    write('longer', 512, 60_000);
+    expect([expiredAtTick(), expiredAtTick(), expiredAtTick()]).toEqual([1000, 500, 256]);
   });
 });
 

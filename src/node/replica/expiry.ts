@@ -1,8 +1,12 @@
 import type { Command } from '../kv/commands/command.ts';
 import type { Store } from '../kv/store.ts';
+import { pacing } from '../pacer/pacer.ts';
 
 const limits = {
-  /** How many keys one command deletes: about as many as writers can add in one entry. */
+  /**
+   * A command deletes as many keys as other bulk work writes. While writers replace half of what expires, each deletes
+   * twice as many as the last, up to this.
+   */
   keysMax: 1000,
   /** While there are leases, the log learns of elapsed time this often. A change of leader adds the rest to them. */
   checkpointMs: 2000,
@@ -19,6 +23,8 @@ interface Leading {
 export class Expiry {
   /** The term of the command under way. One of an earlier term may stay open until the log is as long again. */
   #proposedIn: number | undefined;
+  /** The size of the last command, and the keys of the store before it; undefined when nothing was due since. */
+  #last: { readonly keysMax: number; readonly keys: number } | undefined;
 
   /**
    * The command to propose if something has expired at the time of the next batch. The caller calls `settled` when
@@ -30,13 +36,25 @@ export class Expiry {
     const isDue =
       (nextExpiryMs !== undefined && timeMs >= nextExpiryMs) ||
       (leftMs !== undefined && elapsedMs >= Math.min(leftMs, limits.checkpointMs));
+    if (!isDue) this.#last = undefined;
     if (this.#proposedIn === term || !isDue) return undefined;
+    const keysMax = this.#nextSize(store.keys);
+    this.#last = { keysMax, keys: store.keys };
     this.#proposedIn = term;
-    return { type: 'expire', keysMax: limits.keysMax };
+    return { type: 'expire', keysMax };
   }
 
   settled(term: number): void {
     if (this.#proposedIn === term) this.#proposedIn = undefined;
+  }
+
+  #nextSize(keys: number): number {
+    const last = this.#last;
+    if (last === undefined) return pacing.bulkKeysMax;
+    const gainsGround = keys <= last.keys - last.keysMax / 2;
+    return gainsGround
+      ? Math.max(Math.floor(last.keysMax / 2), pacing.bulkKeysMax)
+      : Math.min(2 * last.keysMax, limits.keysMax);
   }
 }
 
