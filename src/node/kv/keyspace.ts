@@ -6,7 +6,7 @@ import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
 import type { StateView, StoreState } from './store-state.ts';
-import { type Item, Items, type Stored } from './tree/items.ts';
+import type { Item, Items, Stored } from './tree/items.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
 type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
@@ -166,12 +166,7 @@ export class Keyspace {
     const { size } = keys;
     if (size > 1 && this.#items.count(start, end) === size)
       return this.#items.removeRange(start, end);
-    const removed = new Items();
-    for (const key of keys) {
-      removed.write(key, this.#items.packed(key));
-      this.#items.write(key, undefined);
-    }
-    return removed;
+    return this.#items.removeKeys([...keys]);
   }
 
   #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed {

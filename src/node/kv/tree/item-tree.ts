@@ -4,7 +4,7 @@ import {
   itemAt,
   placeFrom,
   placeOfItem,
-  removeItem,
+  removeItems,
   replaceItem,
   takeItems,
 } from './leaf-items.ts';
@@ -156,7 +156,7 @@ function writeToLeaf(leaf: TreeNode, change: Write): void {
   const place = placeOfItem(leaf, key, fingerprint);
   if (place !== -1) {
     change.removed = summaryOf(itemAt(leaf, place));
-    if (packed === undefined) removeItem(leaf, place);
+    if (packed === undefined) removeItems(leaf, [place]);
     else replaceItem(leaf, place, packed);
   } else if (packed !== undefined) {
     const at = placeFrom(leaf, key);
@@ -194,6 +194,44 @@ function cutBranch(branch: TreeNode, start: ByteString, end: ByteString | undefi
   }
   tidyChild(branch, first);
   return branchOf(branch.owner, children, separators);
+}
+
+/**
+ * Takes keys out of the tree, with one change of each leaf, and adds their items to `taken`. The keys must be in the
+ * tree, and in order. Returns what they add up to, and leaves the root as `cut` does.
+ */
+export function pick(node: TreeNode, keys: readonly ByteString[], taken: PackedItem[]): Summary {
+  const picked = isLeaf(node) ? pickFromLeaf(node, keys, taken) : pickFromBranch(node, keys, taken);
+  subtract(node, picked);
+  return picked;
+}
+
+function pickFromLeaf(leaf: TreeNode, keys: readonly ByteString[], taken: PackedItem[]): Summary {
+  const picked = { ...nothing };
+  const places = keys.map((key) => placeOfItem(leaf, key));
+  for (const place of places) {
+    const packed = itemAt(leaf, place);
+    taken.push(packed);
+    add(picked, summaryOf(packed));
+  }
+  removeItems(leaf, places);
+  return picked;
+}
+
+function pickFromBranch(
+  branch: TreeNode,
+  keys: readonly ByteString[],
+  taken: PackedItem[],
+): Summary {
+  const picked = { ...nothing };
+  for (let from = 0, to = 0; from < keys.length; from = to) {
+    const place = placeOfChild(branch, keys[from] as ByteString);
+    const end = branch.separators[place];
+    while (to < keys.length && (end === undefined || (keys[to] as ByteString) < end)) to += 1;
+    add(picked, pick(ownedChild(branch, place), keys.slice(from, to), taken));
+    tidyChild(branch, place);
+  }
+  return picked;
 }
 
 /** Skips the branches with a single child. */

@@ -15,7 +15,16 @@ const leases = 3;
 const place = fc.nat(places);
 const span = fc.tuple(place, fc.oneof(fc.nat(3), fc.nat(200), place));
 const arbitraryStep = fc.record({
-  type: fc.constantFrom('set', 'set', 'setDown', 'thin', 'removeRange', 'removeRest', 'clone'),
+  type: fc.constantFrom(
+    'set',
+    'set',
+    'setDown',
+    'thin',
+    'removeRange',
+    'removeRest',
+    'clone',
+    'removeKeys',
+  ),
   span,
 });
 type Step = typeof arbitraryStep extends fc.Arbitrary<infer Value> ? Value : never;
@@ -72,6 +81,14 @@ describe('items', () => {
     expect(items.count(keyAt(2), keyAt(0))).toBe(0);
   });
 
+  it.each([0.02, 0.5, 0.97, 1])('give up a share of %d of their keys', (share) => {
+    const random = seededRandom(1);
+    const before = loaded(random);
+    const after = { items: before.items.clone(), model: [...before.model] };
+    const removed = removeKeys(after, () => random() < share);
+    for (const each of [after, removed, before]) expectContent(each, random);
+  });
+
   it('of a restore have its revision wherever they are seen, and those before it none', () => {
     const staged = new Items();
     const item = { ...itemOf(Math.random), createRevision: 0, modRevision: 0 };
@@ -99,12 +116,22 @@ function loaded(random: () => number): Modelled {
   return { items: reader.items, model };
 }
 
+/** Returns the removed items. */
+function removeKeys({ items, model }: Modelled, isChosen: (at: number) => boolean): Modelled {
+  const removed = model.map((item, at) => (isChosen(at) ? item : undefined));
+  const chosen = removed.flatMap((item, at) => (item ? [at] : []));
+  for (const at of chosen) model[at] = undefined;
+  return { items: items.removeKeys(chosen.map(keyAt)), model: removed };
+}
+
 /** Returns the items that the step has made. */
 function take({ type, span }: Step, target: Modelled, random: () => number): Modelled | undefined {
   const { items, model } = target;
   const [from, count] = span;
   const to = type === 'removeRest' ? Number.POSITIVE_INFINITY : from + count;
   if (type === 'clone') return { items: items.clone(), model: [...model] };
+  if (type === 'removeKeys')
+    return removeKeys(target, (at) => from <= at && at < to && random() < 0.8);
   if (type === 'removeRange' || type === 'removeRest') {
     const removed = model.map((item, at) => (from <= at && at < to ? item : undefined));
     model.fill(undefined, from, to);

@@ -9,11 +9,19 @@ import {
   leafFor,
   leavesOf,
   lowestRoot,
+  pick,
   rank,
   type Walk,
   write,
 } from './item-tree.ts';
-import { itemAt, type LeafItems, placeFrom, placeOfItem, replaceItem } from './leaf-items.ts';
+import {
+  itemAt,
+  type LeafItems,
+  leafItemsOf,
+  placeFrom,
+  placeOfItem,
+  replaceItem,
+} from './leaf-items.ts';
 import {
   expiryOf,
   type Item,
@@ -24,7 +32,14 @@ import {
   unpack,
 } from './packed-item.ts';
 import type { Owner } from './page.ts';
-import { emptyLeaf, leafOf, owned, type Summary, type TreeNode } from './tree-node.ts';
+import {
+  emptyLeaf,
+  leafOf,
+  owned,
+  type Summary,
+  type TreeNode,
+  widthInOrder,
+} from './tree-node.ts';
 
 const limits = {
   /** Each cut copies a page, and a piece stays in memory until its last item is read. */
@@ -209,6 +224,20 @@ export class Items implements ItemsView {
     const removed = lowestRoot(cut(root, start, end));
     this.#root = lowestRoot(root);
     return new Items(removed, this.#restoredRevision);
+  }
+
+  /** Removes these keys, which must exist and be in order, and returns them. */
+  removeKeys(keys: readonly ByteString[]): Items {
+    const root = owned(this.#root, this.#owner);
+    const removed = new Items(undefined, this.#restoredRevision);
+    // A leaf at a time, because the items of a large lease might not fit on the heap.
+    for (let at = 0; at < keys.length; at += widthInOrder) {
+      const taken: PackedItem[] = [];
+      const summary = pick(root, keys.slice(at, at + widthInOrder), taken);
+      removed.append((owner) => leafItemsOf(owner, taken), summary);
+    }
+    this.#root = lowestRoot(root);
+    return removed;
   }
 
   /** The items as they are. A change of either leaves the other as it is. O(1). */

@@ -1,5 +1,5 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
-import { fingerprintOf, type PackedItem } from './packed-item.ts';
+import { fingerprintOf, keyOf, type PackedItem } from './packed-item.ts';
 import { bytesOfSlots, noPage, type Owner, Page, pageBytesOf, type Slot } from './page.ts';
 
 const limits = {
@@ -66,10 +66,28 @@ export function replaceItem(leaf: LeafItems, place: number, packed: PackedItem):
   dropWaste(leaf);
 }
 
-export function removeItem(leaf: LeafItems, place: number): void {
-  leaf.slots.splice(place, 1);
-  leaf.fingerprints = spliced(leaf.fingerprints, place, place + 1, '');
+/** The places must be in order. */
+export function removeItems(leaf: LeafItems, places: readonly number[]): void {
+  const kept: string[] = [];
+  let from = 0;
+  for (const place of places) {
+    leaf.slots.splice(place - kept.length, 1);
+    kept.push(leaf.fingerprints.slice(from, place));
+    from = place + 1;
+  }
+  kept.push(leaf.fingerprints.slice(from));
+  leaf.fingerprints = kept.join('');
   dropWaste(leaf);
+}
+
+/** The items of a new leaf, in a full page. They must be in the order of their keys. */
+export function leafItemsOf(owner: Owner, items: readonly PackedItem[]): LeafItems {
+  const page = new Page(
+    items.reduce((sum, packed) => sum + pageBytesOf(packed), 0),
+    owner,
+  );
+  const fingerprints = items.map((packed) => fingerprintOf(keyOf(packed))).join('');
+  return { owner, page, slots: items.map((packed) => page.add(packed)), fingerprints };
 }
 
 /** Removes the items from one place to before another, and returns them in a page of their own. */
