@@ -58,7 +58,7 @@ export class BulkClient {
     for (const part of partsOf(lasting, 1024)) yield this.#sets(part);
     const granted = yield [{ type: 'grantLease', ttlMs: limits.ttlMs, owner: keyOf('bulk') }];
     if (granted?.type === 'lease') {
-      // Its keys lie between the others, so they are taken out one by one when it ends.
+      // Its keys lie between the others, so they are picked from their leaves when it ends.
       const { leaseId } = granted;
       const leased = numbers.filter((number) => number % 5 >= 2);
       yield this.#sets(leased, { leaseId });
