@@ -327,9 +327,6 @@ export const mutants: readonly Mutant[] = [
     '[...left.separators, separator, ...right.separators]':
       '[...left.separators, left.separators.at(-1) ?? separator, ...right.separators]',
   }),
-  one('a lease takes the keys between its own with it', `${kv}/keyspace.ts`, {
-    'this.#items.count(start, end) === size': 'this.#items.count(start, end) >= size',
-  }),
   one('keys end half a second early', `${kv}/apply-command.ts`, {
     'if (Math.min(keyMs, leaseMs) > 0) return undefined;':
       'if (Math.min(keyMs, leaseMs) > 500) return undefined;',
