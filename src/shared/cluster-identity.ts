@@ -20,6 +20,7 @@ export interface ClusterIdentity {
  *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
  *  4  What etcd's API needs (kv/commands/command-versions.ts). The history is replicated, and leases run by elapsed time.
  *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
+ *  6  A restore keeps versions, the order of creation and leases.
  */
 export const clusterVersions = {
   first: 1,
@@ -27,7 +28,8 @@ export const clusterVersions = {
   guarded: 3,
   etcd: 4,
   segments: 5,
-  current: 5,
+  longRun: 6,
+  current: 6,
 } as const;
 
 const idLength = 16;
