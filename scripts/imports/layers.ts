@@ -1,6 +1,6 @@
 /** What every part of server/ may use. It sees the rest of the node only through the interfaces that it declares. */
 const belowServer = [
-  'node/{kv,observability,pacer}/**',
+  'node/{kv,memory,observability,pacer}/**',
   'node/raft/{output,status,voter-health}.ts',
   'node/config/node-config.ts',
 ];
@@ -59,7 +59,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'node/server/{*,access/**,watch/**}',
     'node:*',
   ],
-  'node/server/watch/': ['shared/**', 'node/{kv,pacer}/**', 'node/server/*'],
+  'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer}/**', 'node/server/*'],
 
   // These know nothing of Raft or the state machine.
   'node/audit/': [

@@ -110,6 +110,14 @@ export function millisecondsOf(text: string): number {
   return Number(count) * (unitMs[unit ?? ''] ?? Number.NaN);
 }
 
+/** NaN for a string that is no size. A bare `G` is none: it is 10^9 to Kubernetes, and 2^30 to systemd. */
+export function bytesOfSize(text: string): number {
+  if (/^\d+$/.test(text)) return Number(text);
+  const [, count, prefix = '', unit] =
+    /^(\d+(?:\.\d+)?) ?([kmgt])(b|ib?)$/.exec(text.toLowerCase()) ?? [];
+  return Math.floor(Number(count) * (unit === 'b' ? 1000 : 1024) ** ('kmgt'.indexOf(prefix) + 1));
+}
+
 /** The day in UTC, for example "2026-01-31". */
 export function formatDate(time: number | Date): string {
   return new Date(time).toISOString().slice(0, 10);

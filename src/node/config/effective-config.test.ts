@@ -3,7 +3,7 @@ import { effectiveConfig, renderEffective } from './effective-config.ts';
 import { loadConfig } from './load-config.ts';
 
 const input = {
-  flags: { 'start-join-addrs': 'a:1,[::1]:2', 'data-dir': 'data' },
+  flags: { 'start-join-addrs': 'a:1,[::1]:2', 'data-dir': 'data', 'memory-max': '1GiB' },
   env: { MOKV_LOG_LEVEL: 'warn' },
   home: '/h',
   cwd: '/w',
@@ -56,6 +56,7 @@ it('shows every key with its value and its source', async () => {
     'backup-keep               7                        default',
     'backup-command            -                        default',
     'reflection                false                    default',
+    'memory-max                1073741824               flag --memory-max',
     'store-bytes-max           0                        default',
     'writes-per-user-max       4096                     default',
     'lists-per-user-max        4                        default',

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { findMemory } from '../memory/find-memory.ts';
 import type { ConfigInput } from './config-source.ts';
 import { loadConfig } from './load-config.ts';
 
@@ -60,15 +61,8 @@ describe('loadConfig without a file', () => {
       reflection: false,
       gossipKeyFile: '/home/anna/.mokv/gossip.key',
       leaveOnTerminate: false,
-      limits: {
-        storeBytesMax: 0,
-        writesPerUserMax: 4096,
-        listsPerUserMax: 4,
-        watchesPerUserMax: 10_000,
-        watchesMax: 20_000,
-        connectionsMax: 2048,
-        connectionsPerAddressMax: 1024,
-      },
+      memory: expect.objectContaining(findMemory()),
+      limits: expect.any(Object),
       removeDeadAfterMs: undefined,
     });
     expect(provisionDirectory).toBe('/home/anna/.mokv');

@@ -1,4 +1,6 @@
 import { dirname, join } from 'node:path';
+import { budgetOf } from '../memory/budget.ts';
+import { findMemory } from '../memory/find-memory.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { readConfigFile } from './config-file.ts';
@@ -60,7 +62,9 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   for (const written of writtenFlags(input)) check(written);
   const alone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
-  const situation = { hostname: input.hostname, alone, keyless };
+  const found = findMemory(checked.get('memory-max')?.value as number | undefined);
+  const memory = { ...found, ...budgetOf(found) };
+  const situation = { hostname: input.hostname, alone, keyless, memory };
   // Without HOME, cert-dir has no default. That only matters if a file in it is used.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
     checked.set('cert-dir', { value: '', source: byDefault });
@@ -74,7 +78,7 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
     const directory = String(checked.get('cert-dir')?.value);
     checked.set(key, { value: directory && join(directory, given.inCertDir), source: byDefault });
   }
-  return assemble(checked, alone);
+  return assemble(checked, alone, memory);
 }
 
 interface CheckedValue {
@@ -103,7 +107,11 @@ function usesCertDir(checked: CheckedValues): boolean {
 }
 
 /** Only a node that is alone may create its own certificates. */
-function assemble(checked: CheckedValues, isAlone: boolean): LoadedConfig {
+function assemble(
+  checked: CheckedValues,
+  isAlone: boolean,
+  memory: NodeConfig['memory'],
+): LoadedConfig {
   const pick = (name: keyof CheckedValue): unknown =>
     Object.fromEntries([...checked].map(([key, one]) => [key, one[name]]));
   // The types are right because each value passed the schema of its key.
@@ -111,7 +119,7 @@ function assemble(checked: CheckedValues, isAlone: boolean): LoadedConfig {
   const auditFile = written['audit-file'] || auditFileIn(written['data-dir']);
   const values = { ...written, ...advertisedValues(written), 'audit-file': auditFile };
   const sources = pick('source') as ConfigSources;
-  const config = nodeConfigOf(values);
+  const config = nodeConfigOf(values, memory);
   refuseContradictions(config, values, sources);
   const untouched = securityKeys.every((key) => sources[key].type === 'default');
   const mayProvision = isAlone && untouched && config.security !== undefined;

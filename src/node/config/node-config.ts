@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { DEFAULT_CIPHERS } from 'node:tls';
 import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
+import type { MemoryBudget } from '../memory/budget.ts';
+import type { FoundMemory } from '../memory/find-memory.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
 import { durationMsOf } from './value-rules.ts';
@@ -78,6 +80,7 @@ export interface NodeConfig {
   /** Undefined if gossip is not encrypted (`insecure-gossip`). */
   readonly gossipKeyFile: string | undefined;
   readonly leaveOnTerminate: boolean;
+  readonly memory: MemoryBudget & FoundMemory;
   /** Limits on the stored data and on the calls of users. */
   readonly limits: {
     /** 0 means no limit. */
@@ -99,7 +102,7 @@ export type WrittenValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name
 /** The values of all keys, with all advertised addresses filled in. */
 export type ConfigValues = Omit<WrittenValues, keyof AdvertisedValues> & AdvertisedValues;
 
-export function nodeConfigOf(values: ConfigValues): NodeConfig {
+export function nodeConfigOf(values: ConfigValues, memory: NodeConfig['memory']): NodeConfig {
   const metricsPort = values['metrics-port'];
   return {
     dataDir: values['data-dir'],
@@ -134,6 +137,7 @@ export function nodeConfigOf(values: ConfigValues): NodeConfig {
     reflection: values.reflection,
     gossipKeyFile: values['insecure-gossip'] ? undefined : values['gossip-key-file'],
     leaveOnTerminate: values['leave-on-terminate'],
+    memory,
     limits: {
       storeBytesMax: values['store-bytes-max'],
       writesPerUserMax: values['writes-per-user-max'],

@@ -10,7 +10,7 @@ import {
   parsePort,
 } from '../../shared/host-port.ts';
 import { isNodeName, nodeNameRule } from '../../shared/names.ts';
-import { millisecondsOf } from '../../shared/quantity.ts';
+import { bytesOfSize, millisecondsOf } from '../../shared/quantity.ts';
 
 const limits = {
   /** Gossip needs less time to declare a member as failed, and a node to restart. */
@@ -187,6 +187,18 @@ export function countRule(min: number, max: number): ValueRule<number> {
     schema: parsedBy(parseCount).pipe(z.int().min(min).max(max)),
     expected: `a whole number from ${min} to ${max}`,
     placeholder: 'NUMBER',
+  };
+}
+
+/** A number of bytes, with or without a unit. */
+export function sizeRule(min: string, max: string): ValueRule<number> {
+  return {
+    schema: z
+      .string()
+      .transform(bytesOfSize)
+      .pipe(z.int().min(bytesOfSize(min)).max(bytesOfSize(max))),
+    expected: `a number of bytes, or a size such as 512MiB or 2GB, from ${min} to ${max}`,
+    placeholder: 'SIZE',
   };
 }
 

@@ -92,6 +92,10 @@ export class Leases {
     return this.#lastId;
   }
 
+  get size(): number {
+    return this.#terms.size;
+  }
+
   get bytes(): number {
     return this.#bytes;
   }

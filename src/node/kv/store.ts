@@ -18,6 +18,7 @@ import type {
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
 import { unknownIn } from './commands/command-versions.ts';
+import { type Footprint, footprintOf } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import { Keyspace } from './keyspace.ts';
@@ -78,6 +79,12 @@ export class Store {
   /** The size of all keys, values and leases, without what it costs to hold the keys. */
   get bytes(): number {
     return this.#keys.bytes + this.#keys.leases.bytes;
+  }
+
+  /** The memory that keys, values and leases take. */
+  get footprint(): Footprint {
+    const { size, bytes, leases } = this.#keys;
+    return footprintOf({ keys: size, bytes, leases: leases.size });
   }
 
   /** The size of the keys and values of an unfinished restore. */

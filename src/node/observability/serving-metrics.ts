@@ -1,6 +1,5 @@
 import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { getHeapStatistics } from 'node:v8';
 import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Alarms } from './alarms.ts';
@@ -15,7 +14,7 @@ const limits = {
 
 export interface ServingNode {
   readonly logger: Pick<NodeLogger, 'droppedLines'>;
-  readonly config: Pick<NodeConfig, 'dataDir' | 'limits'>;
+  readonly config: Pick<NodeConfig, 'dataDir' | 'limits' | 'memory'>;
   readonly statistics: { totals(): readonly OperationTotals[] };
   readonly authorization: { readonly inForce: { readonly refusal: unknown } };
   readonly listener: { connections(): readonly { limit: string; open: number; max: number }[] };
@@ -116,8 +115,7 @@ function spaceMetrics({ config }: ServingNode): MetricFamily[] {
     {
       name: 'mokv_heap_max_bytes',
       help: 'The size of the heap at which the process ends.',
-      // biome-ignore lint/style/noProcessEnv: this is how the process was started, and no setting of mokv.
-      read: () => heapBytesMax([process.env.NODE_OPTIONS, ...process.execArgv].join(' ')),
+      read: () => config.memory.heapBytes,
     },
     {
       name: 'mokv_disk_size_bytes',
@@ -130,13 +128,4 @@ function spaceMetrics({ config }: ServingNode): MetricFamily[] {
       read: () => disk('bavail'),
     },
   ];
-}
-
-/**
- * V8's own figure includes room for new objects, which a store cannot use. That is a twentieth of a heap that V8 has
- * sized, but up to 192 MiB beside one that these options of Node have sized.
- */
-function heapBytesMax(options: string): number {
-  const [, mebibytes] = /.*--max[-_]old[-_]space[-_]size[= ]([1-9]\d*)/.exec(options) ?? [];
-  return mebibytes ? Number(mebibytes) * 1024 * 1024 : getHeapStatistics().heap_size_limit;
 }

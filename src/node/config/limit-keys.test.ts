@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { loadConfig } from './load-config.ts';
+
+async function load(flags: Record<string, string>) {
+  return (await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' })).config;
+}
+
+it('has limits without any setting', async () => {
+  expect(await load({ 'memory-max': '1GiB' })).toMatchObject({
+    limits: {
+      storeBytesMax: 0,
+      writesPerUserMax: 4096,
+      listsPerUserMax: 4,
+      watchesPerUserMax: 10_000,
+      watchesMax: 20_000,
+      connectionsMax: 2048,
+      connectionsPerAddressMax: 1024,
+    },
+  });
+});
+
+it.each([
+  ['536870912', 2 ** 29],
+  ['512MiB', 2 ** 29],
+  ['512Mi', 2 ** 29],
+  ['0.5 GiB', 2 ** 29],
+  ['600mb', 6e8],
+])('reads the size %s', async (size, bytes) => {
+  expect((await load({ 'memory-max': size })).memory).toMatchObject({
+    bytes,
+    source: 'memory-max',
+  });
+});
+
+it.each(['512', '1G', '-1GiB', 'GiB', '', '1e9'])('refuses the memory "%s"', async (size) => {
+  await expect(load({ 'memory-max': size })).rejects.toThrow('a size such as 512MiB or 2GB');
+});
+
+it('does not believe in more memory than there is', async () => {
+  expect((await load({ 'memory-max': '64TiB' })).memory).toEqual((await load({})).memory);
+});

@@ -1,0 +1,57 @@
+import type { ConfigKey, DefaultSituation } from './config-keys.ts';
+import { countRule, sizeRule } from './value-rules.ts';
+
+/** The keys that limit what a node holds. */
+export const limitKeys = {
+  'memory-max': {
+    topic: 'limits',
+    rule: sizeRule('64MiB', '64TiB'),
+    default: ({ memory }: DefaultSituation) => String(memory.bytes),
+    defaultHelp:
+      "the container's limit or the machine's memory, at most eight times the heap of Node.js",
+    help: 'memory that the node may take, from which its other limits follow; set it if the node shares its machine',
+  },
+  'store-bytes-max': {
+    topic: 'limits',
+    rule: countRule(0, 2 ** 40),
+    default: '0',
+    help: 'size of all keys and values, in bytes, above which writes that add data are refused; 0 means no limit',
+  },
+  'writes-per-user-max': {
+    topic: 'limits',
+    rule: countRule(1024, 8192),
+    default: '4096',
+    help: 'number of writes of one user that may wait for their commit at the same time',
+  },
+  'lists-per-user-max': {
+    topic: 'limits',
+    rule: countRule(1, 1000),
+    default: '4',
+    help: 'number of list and range calls that one user may run at the same time',
+  },
+  'watches-per-user-max': {
+    topic: 'limits',
+    rule: countRule(1, 100_000),
+    default: '10000',
+    help: 'number of watches that one user may have open',
+  },
+  'watches-max': {
+    topic: 'limits',
+    rule: countRule(1, 100_000),
+    default: '20000',
+    help: 'number of watches that all users together may have open',
+  },
+  'connections-max': {
+    topic: 'limits',
+    rule: countRule(64, 1_000_000),
+    default: '2048',
+    help: 'number of connections to rpc-port that clients and other nodes together may have open',
+  },
+  'connections-per-addr-max': {
+    topic: 'limits',
+    rule: countRule(32, 1_000_000),
+    // Programs for etcd open many: `etcdctl check perf` up to 1,000.
+    default: '1024',
+    help: 'number of connections to rpc-port that may come from one IP address, such as that of a proxy',
+  },
+} as const satisfies Readonly<Record<string, ConfigKey>>;

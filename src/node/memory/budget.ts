@@ -1,0 +1,61 @@
+import type { Footprint } from '../kv/footprint.ts';
+
+const mebibyte = 1024 * 1024;
+const gibibyte = 1024 * mebibyte;
+
+/** What a node may take. */
+export interface Memory {
+  readonly bytes: number;
+  /** V8 ends a process whose heap grows beyond this. It is a part of `bytes`. */
+  readonly heapBytes: number;
+}
+
+/** How a node divides its memory. Each share includes copies and overhead, and its part derives its limits from it. */
+export interface MemoryBudget extends Memory {
+  /** What waits for a garbage collection. */
+  readonly garbageBytes: number;
+  /** Connections, with their idle streams and watches. */
+  readonly connectionBytes: number;
+  /** Requests, from their first byte until they are answered. */
+  readonly requestBytes: number;
+  /** Responses, until they are read. */
+  readonly responseBytes: number;
+  /** The entries of the log, also on their way to the disk and to peers. */
+  readonly logBytes: number;
+  /** The store with its history and sessions. */
+  readonly stateBytes: number;
+}
+
+const costs = {
+  /** An idle node, with the space for new objects. */
+  runtimeBytes: 80 * mebibyte,
+  /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
+  statesAtOnce: 2,
+  /** The store gets this share of the memory even if history and sessions leave less. */
+  storeShareMin: 1 / 8,
+  /** The share of the heap that one store may take. */
+  storeHeapShare: 1 / 4,
+} as const;
+
+export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
+  const share = (part: number, ceiling: number): number =>
+    Math.floor(Math.min(part * bytes, ceiling));
+  const own = {
+    garbageBytes: share(1 / 8, 1.5 * gibibyte),
+    connectionBytes: share(1 / 8, gibibyte),
+    requestBytes: share(1 / 10, 1.5 * gibibyte),
+    responseBytes: share(1 / 20, gibibyte),
+    logBytes: share(1 / 10, 2 * gibibyte),
+  };
+  const left = Object.values(own).reduce((rest, taken) => rest - taken, bytes - costs.runtimeBytes);
+  const stateBytes = Math.floor(Math.max(left, 0) / costs.statesAtOnce);
+  return { bytes, heapBytes, ...own, stateBytes };
+}
+
+/** What keys, values and leases may take, beside history and sessions of `keptBytes`. */
+export function storeBudgetOf(memory: MemoryBudget, keptBytes: number): Footprint {
+  return {
+    bytes: Math.floor(Math.max(memory.stateBytes - keptBytes, costs.storeShareMin * memory.bytes)),
+    heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
+  };
+}
