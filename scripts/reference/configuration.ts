@@ -1,11 +1,10 @@
 import { type VariableKey, variableNames } from '../../src/cli/environment.ts';
 import { variableMeanings } from '../../src/cli/help/topic-text.ts';
+import { type ConfigKey, configTopics } from '../../src/node/config/config-key.ts';
 import {
-  type ConfigKey,
   type ConfigKeyName,
   configKeyNames,
   configKeys,
-  configTopics,
   defaultHelpOf,
 } from '../../src/node/config/config-keys.ts';
 import { code, inline, table } from './markdown.ts';

@@ -1,4 +1,4 @@
-import type { ConfigKey, DefaultSituation } from './config-keys.ts';
+import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { countRule, sizeRule } from './value-rules.ts';
 
 /** The keys that limit what a node holds. */

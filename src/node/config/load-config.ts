@@ -4,13 +4,8 @@ import { findMemory } from '../memory/find-memory.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
 import { readConfigFile } from './config-file.ts';
-import {
-  type ConfigKey,
-  type ConfigKeyName,
-  configKeyNames,
-  configKeys,
-  securityKeys,
-} from './config-keys.ts';
+import type { ConfigKey } from './config-key.ts';
+import { type ConfigKeyName, configKeyNames, configKeys, securityKeys } from './config-keys.ts';
 import {
   type ConfigInput,
   type ConfigSource,
