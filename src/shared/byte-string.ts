@@ -6,7 +6,7 @@ const limits = {
 } as const;
 
 /**
- * Bytes as a string with one code unit (0-255) for each byte. Keys and values are stored in this form, because it
+ * Bytes as a string with one code unit (0-255) for each byte. Keys and short values are stored in this form, because it
  * compares in byte order, takes one byte per character, and gives the garbage collector nothing to trace
  * (docs/internals/decisions.md).
  */
@@ -29,8 +29,9 @@ export function byteStringOfText(text: string): ByteString {
   return (isAscii(bytes) ? text : bytes.toString('latin1')) as ByteString;
 }
 
-export function bytesOf(byteString: ByteString): Buffer {
-  return Buffer.from(byteString, 'latin1');
+/** A Buffer is returned as it is. */
+export function bytesOf(bytes: ByteString | Buffer): Buffer {
+  return typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes;
 }
 
 /** A part of a string keeps the whole of it in memory, and this copy does not. */

@@ -1,4 +1,4 @@
-import type { ByteString } from './byte-string.ts';
+import type { StoredBytes } from './stored-bytes.ts';
 
 // Reads and writes protobuf without generated code, for messages on hot paths.
 
@@ -13,17 +13,19 @@ export function writeByteString(
   buffer: Buffer,
   start: number,
   tag: number,
-  bytes: ByteString,
+  bytes: StoredBytes,
 ): number {
   buffer[start] = tag;
   const at = writeVarint(buffer, start + 1, bytes.length);
-  return writeLatin1(buffer, at, bytes);
+  return writeBytes(buffer, at, bytes);
 }
 
-function writeLatin1(buffer: Buffer, start: number, text: string): number {
-  if (text.length > shortMax) return start + buffer.write(text, start, 'latin1');
-  for (let at = 0; at < text.length; at += 1) buffer[start + at] = text.charCodeAt(at);
-  return start + text.length;
+/** Returns where they end. */
+export function writeBytes(buffer: Buffer, start: number, bytes: StoredBytes): number {
+  if (typeof bytes !== 'string') return start + bytes.copy(buffer, start);
+  if (bytes.length > shortMax) return start + buffer.write(bytes, start, 'latin1');
+  for (let at = 0; at < bytes.length; at += 1) buffer[start + at] = bytes.charCodeAt(at);
+  return start + bytes.length;
 }
 
 /** Returns where the number ends. */
@@ -79,7 +81,7 @@ export class FieldWriter {
     this.#at = writeVarint(this.#buffer, this.#at + 1, number);
   }
 
-  byteString(tag: number, bytes: ByteString): void {
+  byteString(tag: number, bytes: StoredBytes): void {
     this.#at = writeByteString(this.#buffer, this.#at, tag, bytes);
   }
 

@@ -15,7 +15,7 @@ export interface Operation {
 }
 
 /** What a client learns of an item. */
-export type ReadItem = Pick<Item, 'value' | 'modRevision'>;
+export type ReadItem = Pick<Item, 'modRevision'> & { readonly value: string };
 
 /** The prefix of keys that no history covers. Only the log shows what happens to them. */
 export const unrecordedPrefix = 'x';

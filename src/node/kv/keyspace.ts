@@ -1,4 +1,5 @@
 import { type ByteString, copyOf } from '../../shared/byte-string.ts';
+import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
@@ -133,7 +134,7 @@ export class Keyspace {
   }
 
   /** Writes if the condition holds. */
-  write(write: Write<ByteString>): WriteOutcome | NotFound | ConditionFailed {
+  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed {
     switch (write.type) {
       case 'set':
         return this.#set(write);

@@ -1,4 +1,5 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
+import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type { Command, LoggedOf } from './commands/command.ts';
 import { Items } from './tree/items.ts';
 import { type PackedItem, pack } from './tree/packed-item.ts';
@@ -58,7 +59,7 @@ export class StagedRestore {
 }
 
 /** The revisions are 0 until the restore finishes. */
-export function stagedItem(key: ByteString, value: ByteString, expiresAtMs: number): PackedItem {
+export function stagedItem(key: ByteString, value: StoredBytes, expiresAtMs: number): PackedItem {
   return pack(key, {
     value,
     createRevision: 0,

@@ -1,5 +1,6 @@
-import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
+import { byteStringOf } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
+import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type {
   RangeRead,
   Refused,
@@ -37,7 +38,7 @@ interface Plan {
 }
 
 type Step =
-  | Exclude<TransactionOperation<ByteString>, { type: 'txn' }>
+  | Exclude<TransactionOperation<StoredBytes>, { type: 'txn' }>
   | Plan
   | { readonly type: 'past'; readonly found: Found };
 
@@ -48,7 +49,7 @@ type Step =
 export function transact(
   keys: Keyspace,
   past: Past,
-  transaction: Transaction<ByteString>,
+  transaction: Transaction<StoredBytes>,
 ): TransactionOutcome | Refused {
   const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
@@ -84,7 +85,7 @@ class Planner {
     this.#past = past;
   }
 
-  plan({ compares, success, failure }: Transaction<ByteString>): OrRefused<Plan> {
+  plan({ compares, success, failure }: Transaction<StoredBytes>): OrRefused<Plan> {
     const succeeded = compares.every((compare) => this.#holds(compare));
     if (this.#visitsLeft < 0) return { refused: tooMuchWork };
     const steps: Step[] = [];
@@ -96,7 +97,7 @@ class Planner {
     return { type: 'plan', succeeded, steps };
   }
 
-  #stepOf(operation: TransactionOperation<ByteString>): OrRefused<Step> {
+  #stepOf(operation: TransactionOperation<StoredBytes>): OrRefused<Step> {
     switch (operation.type) {
       case 'txn':
         return this.plan(operation);

@@ -144,7 +144,7 @@ function snapshotIn(dir: string): string {
   return join(dir, 'snapshots', '4-8.snap');
 }
 
-function valuesOf({ store }: OfflineData): Record<string, string> {
+function valuesOf({ store }: OfflineData) {
   return Object.fromEntries([...store.view().entries()].map(([key, { value }]) => [key, value]));
 }
 

@@ -32,7 +32,8 @@ it('is the same on a node that starts from snapshots, whatever was applied', asy
 const key = byteStringOfText('key');
 
 function storeWithKey(): Store {
-  const store = raiseVersion(new Store());
+  // The version is a part of the log, and so of the tag.
+  const store = raiseVersion(new Store(), 5);
   applyBatches(store, [[{ type: 'set', key, value: Buffer.from('value') }]]);
   return store;
 }
@@ -71,4 +72,12 @@ it('has a tag that later releases must either keep or give another format', asyn
   expect(tagOf(own)).toMatchInlineSnapshot(`"1,2,rqtoo,hQ6kHH2t,MzvGYEuA"`);
   expect(reportOf(tagOf(own))).toEqual(own);
   expect(reportOf(tagOf(own).replace('1', '2'))).toBeUndefined();
+});
+
+it('hashes a long value as the releases do that held it as a string', async () => {
+  const store = storeWithKey();
+  applyBatches(store, [
+    [{ type: 'set', key: byteStringOfText('long'), value: Buffer.alloc(3000, 0xff) }],
+  ]);
+  expect((await report(store.state())).values).toBe('2Vp1yReS');
 });

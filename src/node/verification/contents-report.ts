@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, type Hash } from 'node:crypto';
 import type { StateView } from '../kv/store-state.ts';
 import { contentFieldsOf, unpack } from '../kv/tree/packed-item.ts';
 import type { Pacer } from '../pacer/pacer.ts';
@@ -67,18 +67,22 @@ class ChunkedHash {
   readonly #hash = createHash('sha256');
   #chunk = '';
 
-  add(bytes: string): void {
-    this.#chunk += bytes;
-    if (this.#chunk.length < limits.chunkBytes) return;
-    this.#hash.update(this.#chunk, 'latin1');
-    this.#chunk = '';
+  add(bytes: string | Buffer): void {
+    if (typeof bytes !== 'string') this.#flushed().update(bytes);
+    else {
+      this.#chunk += bytes;
+      if (this.#chunk.length >= limits.chunkBytes) this.#flushed();
+    }
   }
 
   digest(): string {
-    return this.#hash
-      .update(this.#chunk, 'latin1')
-      .digest('base64url')
-      .slice(0, limits.hashCharacters);
+    return this.#flushed().digest('base64url').slice(0, limits.hashCharacters);
+  }
+
+  #flushed(): Hash {
+    this.#hash.update(this.#chunk, 'latin1');
+    this.#chunk = '';
+    return this.#hash;
   }
 }
 

@@ -1,6 +1,7 @@
 import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
+import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
@@ -126,7 +127,8 @@ export class ChangeStream {
     if (!got || !item) return !got && !item;
     const value = Buffer.from(got.value ?? []).toString('latin1');
     return (
-      got.modRevision === item.modRevision && value === (this.#wanted.keysOnly ? '' : item.value)
+      got.modRevision === item.modRevision &&
+      value === (this.#wanted.keysOnly ? '' : stringOf(item.value))
     );
   }
 

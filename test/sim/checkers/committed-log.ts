@@ -10,6 +10,7 @@ import {
   decodeConfiguration,
 } from '../../../src/node/raft/membership/configuration.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
@@ -162,7 +163,7 @@ export class CommittedLog {
         if (event.expired) checkEnd(event, timeMs);
         if (key.startsWith(unrecordedPrefix)) continue;
         const flag = item === undefined || previous === undefined;
-        this.mutations.push({ key, value: item?.value, revision, flag });
+        this.mutations.push({ key, value: item && stringOf(item.value), revision, flag });
       }
     }
     this.history.applied(entry.index, changes);

@@ -1,3 +1,5 @@
+import type { Item } from '../../../src/node/kv/tree/items.ts';
+import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import type { ReadItem } from '../history.ts';
 import type { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
@@ -62,6 +64,9 @@ export class StaleReads {
   }
 }
 
-function isSame(item: ReadItem | undefined, expected: ReadItem | undefined): boolean {
-  return item?.modRevision === expected?.modRevision && item?.value === expected?.value;
+function isSame(item: ReadItem | undefined, expected: Item | undefined): boolean {
+  return (
+    item?.modRevision === expected?.modRevision &&
+    item?.value === (expected && stringOf(expected.value))
+  );
 }

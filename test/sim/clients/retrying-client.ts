@@ -1,5 +1,6 @@
 import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
 import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, Operation } from '../history.ts';
 import type { Event } from '../scheduler.ts';
@@ -143,9 +144,11 @@ export class RetryingClient {
       case 'set':
       case 'delete':
         return outcome;
-      case 'conditionFailed':
+      case 'conditionFailed': {
         marks.hit('conditionFailed');
-        return outcome;
+        const { current } = outcome;
+        return { ...outcome, current: current && { ...current, value: stringOf(current.value) } };
+      }
       case 'notFound':
         // The lease of the key has expired.
         return { type: 'notApplied' };

@@ -2,6 +2,7 @@ import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/byte-string.ts';
+import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import { FakeNode } from '../server/fake-node.ts';
 
 /** The store that the servers of a ModelCluster share, with what tests look at. */
@@ -17,7 +18,9 @@ export class ModelStore extends FakeNode {
       changed: (changes) => {
         for (const { key, item } of changes.flatMap(({ events }) => [...events])) {
           const name = textOf(key);
-          this.applied.push(item ? `set ${name} ${textOf(item.value)}` : `delete ${name}`);
+          this.applied.push(
+            item ? `set ${name} ${textOf(stringOf(item.value))}` : `delete ${name}`,
+          );
         }
       },
       restored: () => undefined,

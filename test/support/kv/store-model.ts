@@ -223,7 +223,7 @@ export class StoreModel {
     return leaseId === undefined || this.#leases.has(leaseId);
   }
 
-  #put(key: ByteString, value: ByteString, ttl: Ttl): void {
+  #put(key: ByteString, value: Item['value'], ttl: Ttl): void {
     const previous = this.items.get(key);
     const isAgain = previous?.modRevision === this.#next;
     this.items.set(key, {
@@ -368,8 +368,8 @@ function matches({ key: _, relation, ...target }: Compare, item: Item | undefine
 }
 
 /** Applies the entry that switches to the current cluster version. */
-export function raiseVersion(store: Store): Store {
-  const data = encodeClusterIdentity({ id: '0123456789abcdef', version: clusterVersions.current });
+export function raiseVersion(store: Store, version: number = clusterVersions.current): Store {
+  const data = encodeClusterIdentity({ id: '0123456789abcdef', version });
   store.applyCluster({ index: store.appliedIndex + 1, data });
   return store;
 }

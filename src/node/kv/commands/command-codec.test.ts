@@ -7,6 +7,7 @@ import {
 import { api, mokv } from '../../../api/gen/messages.js';
 import { byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
 import { limits } from '../../../shared/size-limits.ts';
+import { stringOf } from '../../../shared/stored-bytes.ts';
 import type { Command } from './command.ts';
 import {
   decodeCommands,
@@ -173,9 +174,11 @@ describe('a batch', () => {
   it('takes keys and values of the largest size', () => {
     const longest = byteStringOfText('k'.repeat(limits.keyBytesMax));
     const value = Buffer.alloc(limits.valueBytesMax, 7);
-    expect(decodeCommands(encodeBatch(1, [{ type: 'set', key: longest, value }])).commands).toEqual(
-      [{ type: 'set', key: longest, value: byteStringOf(value) }],
-    );
+    const [read] = decodeCommands(encodeBatch(1, [{ type: 'set', key: longest, value }])).commands;
+    expect(read?.type === 'set' && [read.key, stringOf(read.value)]).toEqual([
+      longest,
+      byteStringOf(value),
+    ]);
   });
 });
 

@@ -1,7 +1,8 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
+import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseName } from '../leases.ts';
 import type {
@@ -156,14 +157,14 @@ function readLeaseName({
   return { ...(leaseId ? { leaseId } : {}), ...(leaseAlias ? { leaseAlias } : {}) };
 }
 
-function readWrite(message: WriteMessage): Write<ByteString> | undefined {
+function readWrite(message: WriteMessage): Write<StoredBytes> | undefined {
   if (message.set) return readSet(message.set);
   if (message.delete) return readDelete(message.delete);
   if (message.deleteRange) return readDeleteRange(message.deleteRange);
   return message.touch ? readTouch(message.touch) : undefined;
 }
 
-function readSet(message: mokv.v1.ISetCommand): SetWrite<ByteString> {
+function readSet(message: mokv.v1.ISetCommand): SetWrite<StoredBytes> {
   const { ttlMs } = message;
   return {
     type: 'set',
@@ -235,7 +236,7 @@ function readCompare(message: mokv.v1.ITxnCompare): Compare {
   return compare;
 }
 
-function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<ByteString> {
+function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<StoredBytes> {
   const { set, delete: deletion, touch, get, range, txn } = message;
   if (set?.condition ?? deletion?.condition ?? touch?.condition) {
     throw broken('a condition inside a transaction');
@@ -289,11 +290,12 @@ function readKey(key: Bytes): ByteString {
   return byteStringOf(key);
 }
 
-function readValue(value: Bytes): ByteString {
+function readValue(value: Bytes): StoredBytes {
   if (value && value.length > limits.valueBytesMax) {
     throw broken(`a value of ${value.length} bytes, above ${limits.valueBytesMax}`);
   }
-  return readBytes(value);
+  const bytes = bufferOf(value ?? noBytes);
+  return partOf(bytes, 0, bytes.length);
 }
 
 const noBytes = Buffer.alloc(0);

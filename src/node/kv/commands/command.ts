@@ -1,4 +1,5 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import type { StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import type { LeaseName } from '../leases.ts';
 import type { Item, ItemEntry } from '../tree/items.ts';
@@ -9,7 +10,7 @@ export type Command = Change<Uint8Array> & { readonly request?: RequestKey };
 
 /** A command that was read from the log, or why it is none. */
 export type LoggedCommand =
-  | (Change<ByteString> & { readonly request?: LoggedRequest })
+  | (Change<StoredBytes> & { readonly request?: LoggedRequest })
   | Extract<Refused, { type: 'rejected' }>;
 
 export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
@@ -35,7 +36,7 @@ export interface LoggedRequest extends RequestKey {
   readonly commandHash: number;
 }
 
-/** `Value` is bytes on the way into the log, and the byte string that the store keeps on the way out. */
+/** `Value` is bytes on the way into the log, and a part of the entry, which the store copies, on the way out. */
 type Change<Value> =
   | Write<Value>
   | Transaction<Value>

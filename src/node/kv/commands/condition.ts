@@ -1,7 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
-import { type ByteString, byteStringOf } from '../../../shared/byte-string.ts';
+import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import type { StoredBytes } from '../../../shared/stored-bytes.ts';
 import { isAlias, wideLeaseId } from '../leases.ts';
-import { byteOrder } from '../ordered-map.ts';
 import type { Item } from '../tree/items.ts';
 
 const { Relation } = mokv.v1.Compare;
@@ -57,8 +57,8 @@ function orderOfTarget(compare: Compare, item: Item | undefined): number | undef
   return undefined;
 }
 
-function orderOf(value: ByteString, other: Uint8Array): number {
-  return byteOrder(value, byteStringOf(other));
+function orderOf(value: StoredBytes, other: Uint8Array): number {
+  return bytesOf(value).compare(other);
 }
 
 export function isGiven<Value>(value: Value | null | undefined): value is Value {

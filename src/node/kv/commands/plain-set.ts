@@ -7,6 +7,7 @@ import {
   writeVarint,
 } from '../../../shared/protobuf-fields.ts';
 import { limits } from '../../../shared/size-limits.ts';
+import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';
 import { isOfEtcd } from './command-versions.ts';
@@ -124,13 +125,15 @@ export class PlainSetReader {
     return request && { type: 'set', key, value, request };
   }
 
-  #value(bodyEnd: number): ByteString | undefined {
+  #value(bodyEnd: number): StoredBytes | undefined {
     const fields = this.#fields;
     if (fields.at === bodyEnd) return '' as ByteString;
     if (!fields.takes(tags.value, bodyEnd)) return undefined;
     const end = fields.fieldEnd(bodyEnd);
     if (end !== bodyEnd || end - fields.at > limits.valueBytesMax) return undefined;
-    return this.#take(end);
+    const value = partOf(fields.buffer, fields.at, end);
+    fields.at = end;
+    return value;
   }
 
   #request(end: number): LoggedRequest | undefined {

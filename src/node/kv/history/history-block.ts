@@ -67,7 +67,7 @@ export class HistoryBlock {
   }
 
   #partOf(item: Slot | Removal, previous: Slot): EventPart {
-    if (typeof item === 'object') return item;
+    if (typeof item === 'object' && 'removed' in item) return item;
     return {
       item: item === absent || item === expired ? undefined : this.#page.at(item),
       previous: previous === absent ? undefined : this.#page.at(previous),

@@ -1,7 +1,9 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import { stringBytesMax } from '../../../shared/stored-bytes.ts';
 import { Events, type PackedEvent } from '../history/events.ts';
 import type { HistoryState } from '../history/history.ts';
 import type { Items } from '../tree/items.ts';
+import type { KeyRecord } from '../tree/key-record.ts';
 import { hasKey, type ItemRecord, keyOf, type PackedItem, unpack } from '../tree/packed-item.ts';
 
 /**
@@ -29,9 +31,10 @@ export class UndoReader {
     return this.#events.length;
   }
 
-  /** Notes an item of the store whose revision is in the history. */
-  expect(revision: number, packed: PackedItem): void {
-    this.#ofRevision.set(revision, packed);
+  /** Notes an item of the store whose revision is in the history. A long one is not copied, but shared with the store. */
+  expect(record: KeyRecord): void {
+    if (record.end - record.start > stringBytesMax) return;
+    this.#ofRevision.set(record.modRevision, record.packed());
   }
 
   /** Returns false when the event cannot have led to what came after it. */

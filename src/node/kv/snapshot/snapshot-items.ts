@@ -1,8 +1,9 @@
 import { limits } from '../../../shared/size-limits.ts';
+import { stringBytesMax } from '../../../shared/stored-bytes.ts';
 import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
-import { itemBytesMax, Page, type Slot, slotAt } from '../tree/page.ts';
+import { Page, type Slot, slotAt } from '../tree/page.ts';
 import { add, nothing, type Summary, widthInOrder } from '../tree/tree-node.ts';
 
 /**
@@ -12,7 +13,7 @@ import { add, nothing, type Summary, widthInOrder } from '../tree/tree-node.ts';
 export class ItemsReader {
   readonly #items = new Items();
   /** The items of the next leaf. */
-  readonly #bytes = Buffer.allocUnsafeSlow(widthInOrder * itemBytesMax);
+  readonly #bytes = Buffer.allocUnsafeSlow(widthInOrder * stringBytesMax);
   #used = 0;
   #slots: Slot[] = [];
   #fingerprints: number[] = [];
@@ -34,7 +35,7 @@ export class ItemsReader {
   add(record: KeyRecord): boolean {
     if (!this.#takeKey(record)) return false;
     const { bytes, start, end, keyStart, keyBytes, valueBytes, leaseId, expiresAtMs } = record;
-    if (end - start > itemBytesMax) this.#slots.push(record.packed());
+    if (end - start > stringBytesMax) this.#slots.push(record.packed());
     else {
       this.#slots.push(slotAt(this.#used, end - start));
       this.#used += bytes.copy(this.#bytes, this.#used, start, end);

@@ -1,6 +1,7 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { bufferOf, bytesOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { copyOfPart } from '../../../shared/stored-bytes.ts';
 import type { CommandOutcome, TransactionOutcome, TransactionResult } from '../commands/command.ts';
 import { isGiven } from '../commands/condition.ts';
 import type { Item } from '../tree/items.ts';
@@ -136,8 +137,9 @@ function messageOfItem({ value, ...numbers }: Item): mokv.v1.IRememberedItem {
 
 function itemOf(message: mokv.v1.IRememberedItem): Item {
   const { value, createRevision, modRevision, version, expiresAtMs, leaseId } = message;
+  const bytes = bufferOf(value ?? Buffer.alloc(0));
   return {
-    value: byteStringOf(value ?? Buffer.alloc(0)),
+    value: copyOfPart(bytes, 0, bytes.length),
     createRevision: createRevision ?? 0,
     modRevision: modRevision ?? 0,
     version: version ?? 0,

@@ -1,7 +1,7 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { RecordSplitter } from '../../../api/record-splitter.ts';
 import { StrictReader } from '../../../api/strict-reader.ts';
-import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
@@ -115,7 +115,7 @@ export class SnapshotReader {
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);
     } else if (record.key.length > 0) {
-      this.#addMigrated(byteStringOf(record.key), byteStringOf(record.value));
+      this.#addMigrated(byteStringOf(record.key), bufferOf(record.value));
     }
     // mökv stores our records without a key under the key "" when it restores a snapshot of mokv. They are skipped.
   }
@@ -149,7 +149,7 @@ export class SnapshotReader {
       isPossible(record, state.revision) ? flawOf(keyBytes, valueBytes) : 'impossible revisions',
     );
     if (!this.#keys.add(record)) throw corrupt(`record ${this.#records} is out of order`);
-    if (modRevision > history.compactedRevision) this.#events.expect(modRevision, record.packed());
+    if (modRevision > history.compactedRevision) this.#events.expect(record);
   }
 
   #addLease({ id, alias, owner, ttlMs, expiresAtMs }: mokv.v1.ISnapshotLease): void {
@@ -184,13 +184,13 @@ export class SnapshotReader {
 
   #addStaged(record: mokv.v1.IStagedKey): void {
     const key = byteStringOf(record.key ?? noBytes);
-    const value = byteStringOf(record.value ?? noBytes);
+    const value = bufferOf(record.value ?? noBytes);
     this.#refuse(flawOf(key.length, value.length));
     this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
   }
 
   /** The clusters of mökv follow the first version. */
-  #addMigrated(key: ByteString, value: ByteString): void {
+  #addMigrated(key: ByteString, value: Buffer): void {
     this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
     this.#addNew(this.#keys.items, key, pack(key, { ...itemOfMigration, value }));
   }
@@ -296,7 +296,7 @@ function requestOfRecord(
 function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
   const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
-  const item = { value: byteStringOf(record.value), ...numbers, ...(leaseAlias && { leaseAlias }) };
+  const item = { value: bufferOf(record.value), ...numbers, ...(leaseAlias && { leaseAlias }) };
   const { eventRevision, expired } = record;
   return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired };
 }

@@ -2,7 +2,7 @@ import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
-import { varintBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
+import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
 import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
@@ -142,7 +142,7 @@ class Chunks {
     const chunk = this.#chunk;
     let at = writeVarint(chunk, this.#used + lengthBytes, tags.staged);
     at = writeVarint(chunk, at, bytes);
-    at += chunk.write(content, at, 'latin1');
+    at = writeBytes(chunk, at, content);
     at = writeVarint(chunk, at, tags.stagedExpiry);
     this.#end(writeVarint(chunk, at, expiresAtMs));
   }
@@ -165,8 +165,7 @@ class Chunks {
   }
 
   #write(packed: PackedItem): number {
-    const start = this.#used + lengthBytes;
-    return start + this.#chunk.write(packed, start, 'latin1');
+    return writeBytes(this.#chunk, this.#used + lengthBytes, packed);
   }
 
   #reserve(recordBytes: number): void {

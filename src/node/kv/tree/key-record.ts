@@ -1,4 +1,5 @@
 import { FieldReader, varintBytes } from '../../../shared/protobuf-fields.ts';
+import { copyOfPart } from '../../../shared/stored-bytes.ts';
 import { type PackedItem, tagEnd, tags } from './packed-item.ts';
 
 /** Reads packed items where they lie in a snapshot or a page, without making a string. It holds the last one. */
@@ -20,7 +21,7 @@ export class KeyRecord {
   }
 
   packed(): PackedItem {
-    return this.bytes.toString('latin1', this.start, this.end) as PackedItem;
+    return copyOfPart(this.bytes, this.start, this.end) as PackedItem;
   }
 
   /** Reads what `pack` writes. Returns false for any other record. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { partOf, stringBytesMax, stringOf } from '../../../shared/stored-bytes.ts';
 import {
   compareKey,
   compareKeyAt,
@@ -22,14 +23,20 @@ type KeyRecord = Item & { readonly key: ByteString };
 
 const { SnapshotRecord } = mokv.v1;
 
-const bytes = fc.uint8Array({ maxLength: 300 }).map(byteStringOf);
+/** Some are about as long as a string may be, so that items and values come in both forms. */
+const bytes = fc
+  .tuple(
+    fc.uint8Array({ maxLength: 300 }),
+    fc.constantFrom(0, 0, 0, stringBytesMax - 40, stringBytesMax - 5),
+  )
+  .map(([end, filled]) => stored(Buffer.concat([Buffer.alloc(filled, 0xfe), end])));
 const positive = fc.oneof(
   fc.integer({ min: 1, max: 300 }),
   fc.maxSafeNat().map((n) => n || 1),
 );
 const records: fc.Arbitrary<KeyRecord> = fc.record(
   {
-    key: bytes,
+    key: bytes.map(stringOf),
     value: bytes,
     createRevision: positive,
     modRevision: positive,
@@ -99,7 +106,8 @@ describe('a packed item', () => {
   it('holds a value of any size', () => {
     const [record] = fc.sample(records, 1) as [KeyRecord];
     const { key, ...item } = { ...record, value: byteStringOf(Buffer.alloc(2 ** 21, 0xff)) };
-    expect(unpack(pack(key, item))).toEqual(item);
+    const read = unpack(pack(key, item));
+    expect({ ...read, value: stringOf(read.value) }).toEqual(item);
   });
 
   it('has its key compared in byte order', () => {
@@ -108,9 +116,9 @@ describe('a packed item', () => {
       fc.property(records, short, short, (record, one, other) => {
         const packed = pack(byteStringOf(one), record);
         const order = compareKey(packed, byteStringOf(other));
-        expect(compareKeyAt(Buffer.from(`-${packed}`, 'latin1'), 1, byteStringOf(other))).toBe(
-          order,
-        );
+        expect(
+          compareKeyAt(Buffer.from(`-${stringOf(packed)}`, 'latin1'), 1, byteStringOf(other)),
+        ).toBe(order);
         expect(Math.sign(order)).toBe(Buffer.compare(one, other));
       }),
     );
@@ -141,13 +149,17 @@ describe('a packed item', () => {
   });
 });
 
+function stored(all: Buffer): Item['value'] {
+  return partOf(all, 0, all.length);
+}
+
 function writtenOf(record: KeyRecord): Buffer {
   return bytesOf(pack(record.key, record));
 }
 
 function readKeyRecord(record: Buffer): KeyRecord | undefined {
   const read = readItemRecord(record, 0, record.length);
-  return read && { key: keyOf(read.packed), ...read.item };
+  return read && { key: keyOf(read.packed), ...unpack(read.packed) };
 }
 
 function encoded({ key, value, expiresAtMs, leaseId, ...revisions }: KeyRecord): Buffer {
@@ -165,7 +177,7 @@ function decoded(record: Buffer): KeyRecord {
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
   return {
     key: byteStringOf(key),
-    value: byteStringOf(value),
+    value: stored(Buffer.from(value)),
     ...numbers,
     ...(leaseAlias && { leaseAlias }),
   };

@@ -1,10 +1,20 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
-import { writeByteString, writeVarint } from '../../../shared/protobuf-fields.ts';
-import { limits } from '../../../shared/size-limits.ts';
+import {
+  lengthDelimitedBytes,
+  writeByteString,
+  writeVarint,
+} from '../../../shared/protobuf-fields.ts';
+import {
+  copyOfPart,
+  partOf,
+  type StoredBytes,
+  stringBytesMax,
+  stringOf,
+} from '../../../shared/stored-bytes.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */
 export interface Item {
-  readonly value: ByteString;
+  readonly value: StoredBytes;
   readonly createRevision: number;
   readonly modRevision: number;
   /** 1 when the key is created, and one more at every change. */
@@ -18,10 +28,10 @@ export interface Item {
 }
 
 /**
- * A key and its item as one string: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
+ * A key and its item in one piece: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
  * is a tree of packed items"). Keys and values that are taken from it share its memory.
  */
-export type PackedItem = ByteString & { readonly __packed: unique symbol };
+export type PackedItem = StoredBytes & { readonly __packed: unique symbol };
 
 /** The tags of a mokv.v1.SnapshotRecord. */
 export const tags = {
@@ -44,16 +54,28 @@ const overheadBytes = 100;
 /** A revision, a flag and their tags. */
 export const eventFieldsBytesMax = 13;
 
-/** Items are put together here. Joining strings takes three times as long. Only what was used of it takes memory. */
-const scratch = Buffer.allocUnsafeSlow(overheadBytes + limits.keyBytesMax + limits.valueBytesMax);
+/** Short items are put together here. Joining strings takes three times as long. */
+const scratch = Buffer.allocUnsafeSlow(stringBytesMax + overheadBytes);
 
 export function pack(key: ByteString, item: Item): PackedItem {
-  const { value, createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = item;
-  const bytesMax = overheadBytes + key.length + value.length;
-  const buffer = bytesMax <= scratch.length ? scratch : Buffer.allocUnsafeSlow(bytesMax);
-  let end = writeByteString(buffer, 0, tags.key, key);
-  end = writeByteString(buffer, end, tags.value, value);
-  end = writeNumber(buffer, end, tags.createRevision, createRevision);
+  const { value } = item;
+  if (key.length + value.length <= stringBytesMax) {
+    return copyOfPart(scratch, 0, writeItem(scratch, key, item)) as PackedItem;
+  }
+  const contentBytes = lengthDelimitedBytes(key.length) + lengthDelimitedBytes(value.length);
+  const packed: StoredBytes = Buffer.allocUnsafeSlow(contentBytes + writeNumbers(scratch, 0, item));
+  writeItem(packed, key, item);
+  return packed as PackedItem;
+}
+
+function writeItem(buffer: Buffer, key: ByteString, item: Item): number {
+  const keyEnd = writeByteString(buffer, 0, tags.key, key);
+  return writeNumbers(buffer, writeByteString(buffer, keyEnd, tags.value, item.value), item);
+}
+
+function writeNumbers(buffer: Buffer, start: number, item: Item): number {
+  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = item;
+  let end = writeNumber(buffer, start, tags.createRevision, createRevision);
   end = writeNumber(buffer, end, tags.modRevision, modRevision);
   end = writeNumber(buffer, end, tags.version, version);
   // proto3 has no bytes for a 0.
@@ -63,7 +85,7 @@ export function pack(key: ByteString, item: Item): PackedItem {
     end = writeNumber(buffer, end, tags.leaseAlias, leaseAlias.length);
     end += buffer.write(leaseAlias, end, 'latin1');
   }
-  return buffer.toString('latin1', 0, end) as PackedItem;
+  return end;
 }
 
 /** Makes an event of the record that ends at `at`, and returns where it ends then. */
@@ -98,13 +120,15 @@ export function unpack(packed: PackedItem): Item {
     leaseId: takeNumber(packed, tags.leaseId),
   };
   const aliasLength = takeNumber(packed, tags.leaseAlias);
-  return aliasLength === 0 ? item : { ...item, leaseAlias: takeBytes(packed, aliasLength) };
+  return aliasLength === 0
+    ? item
+    : { ...item, leaseAlias: stringOf(takeBytes(packed, aliasLength)) };
 }
 
 /** A mokv.v1.SnapshotRecord of a key, or of an event with the item that it replaced. */
 export interface ItemRecord {
   readonly packed: PackedItem;
-  readonly item: Item;
+  readonly item: Omit<Item, 'value'>;
   /** 0: it is a key. */
   readonly eventRevision: number;
   readonly expired: boolean;
@@ -112,26 +136,26 @@ export interface ItemRecord {
 
 /** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
 export function readItemRecord(bytes: Buffer, start: number, end: number): ItemRecord | undefined {
-  const all = bytes.toString('latin1', start, end) as PackedItem;
+  const all = partOf(bytes, start, end) as PackedItem;
   skipKey(all);
-  if (all.charCodeAt(0) !== tags.key || all.charCodeAt(at) !== tags.value) return undefined;
+  if (byteAt(all, 0) !== tags.key || byteAt(all, at) !== tags.value) return undefined;
   const item = unpack(all);
   const itemBytes = at;
   const eventRevision = takeNumber(all, tags.eventRevision);
   const expired = takeNumber(all, tags.expired) !== 0;
   if (at !== all.length || item.leaseAlias !== undefined) return undefined;
-  const packed =
-    itemBytes === at ? all : (bytes.toString('latin1', start, start + itemBytes) as PackedItem);
+  const packed = copyOfPart(bytes, start, start + itemBytes) as PackedItem;
   return { packed, item, eventRevision, expired };
 }
 
 export function keyOf(packed: PackedItem): ByteString {
   at = 0;
-  return takeBytes(packed, takeLength(packed));
+  return stringOf(takeBytes(packed, takeLength(packed)));
 }
 
 /** The byte order of the item's key and another one, without making a string of the first. */
 export function compareKey(packed: PackedItem, key: ByteString): number {
+  if (typeof packed !== 'string') return compareKeyAt(packed, 0, key);
   const length = keyBytesOf(packed);
   const start = at;
   const shorter = Math.min(length, key.length);
@@ -174,7 +198,7 @@ function mixed(hash: number, byte: number): number {
 }
 
 export function hasKey(packed: PackedItem, key: ByteString): boolean {
-  return keyBytesOf(packed) === key.length && packed.startsWith(key, at);
+  return keyBytesOf(packed) === key.length && compareKey(packed, key) === 0;
 }
 
 export function keyBytesOf(packed: PackedItem): number {
@@ -190,9 +214,9 @@ export function contentBytesOf(packed: PackedItem): number {
 }
 
 /** The fields of the key and the value, with which a mokv.v1.StagedKey begins, too. */
-export function contentFieldsOf(packed: PackedItem): ByteString {
+export function contentFieldsOf(packed: PackedItem): StoredBytes {
   skipContent(packed);
-  return packed.slice(0, at) as ByteString;
+  return partOf(packed, 0, at);
 }
 
 /** The `expiresAtMs` of the item, without making an object of it. */
@@ -228,9 +252,9 @@ function skipContent(packed: PackedItem): void {
 }
 
 function skipNumber(packed: PackedItem, tag: number): void {
-  if (at === packed.length || packed.charCodeAt(at) !== tag) return;
+  if (at === packed.length || byteAt(packed, at) !== tag) return;
   let last = at + 2;
-  while (packed.charCodeAt(last) > 127) last += 1;
+  while (byteAt(packed, last) > 127) last += 1;
   at = last + 1;
 }
 
@@ -245,15 +269,15 @@ function takeLength(packed: PackedItem): number {
   return takeVarint(packed);
 }
 
-function takeBytes(packed: PackedItem, length: number): ByteString {
+function takeBytes(packed: PackedItem, length: number): StoredBytes {
   at += length;
-  return packed.slice(at - length, at) as ByteString;
+  return partOf(packed, at - length, at);
 }
 
 /** 0 when the field does not come next. */
 function takeNumber(packed: PackedItem, tag: number): number {
-  if (at + 2 >= packed.length || packed.charCodeAt(at) !== tag) return 0;
-  if (packed.charCodeAt(at + 1) !== tagEnd) return 0;
+  if (at + 2 >= packed.length || byteAt(packed, at) !== tag) return 0;
+  if (byteAt(packed, at + 1) !== tagEnd) return 0;
   at += 2;
   return takeVarint(packed);
 }
@@ -263,7 +287,7 @@ function takeVarint(packed: PackedItem): number {
   let number = 0;
   // Up to four bytes stay an integer for V8, which would put a double into an object of its own.
   for (let shift = 0; shift < 28 && at < packed.length; shift += 7) {
-    const byte = packed.charCodeAt(at);
+    const byte = byteAt(packed, at);
     at += 1;
     number |= (byte & 127) << shift;
     if (byte < 128) return number;
@@ -274,11 +298,15 @@ function takeVarint(packed: PackedItem): number {
 function takeLongVarint(packed: PackedItem, low: number): number {
   let number = low;
   for (let scale = 2 ** 28; at < packed.length && scale < 2 ** 53; scale *= 128) {
-    const byte = packed.charCodeAt(at);
+    const byte = byteAt(packed, at);
     at += 1;
     number += (byte & 127) * scale;
     if (byte < 128 && number <= Number.MAX_SAFE_INTEGER) return number;
   }
   at = packed.length + 1;
   return 0;
+}
+
+function byteAt(packed: PackedItem, place: number): number {
+  return typeof packed === 'string' ? packed.charCodeAt(place) : (packed[place] as number);
 }

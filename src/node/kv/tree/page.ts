@@ -3,15 +3,14 @@ import { KeyRecord } from './key-record.ts';
 import { compareKey, compareKeyAt, expiryOf, type PackedItem } from './packed-item.ts';
 
 const limits = {
-  /** A longer item stays a string. There are few for each megabyte, and it would be costly to copy them. */
-  itemBytesMax: 2047,
-  /** The bits of a slot that hold the length. Another 20 hold the start, so that it stays a small integer for V8. */
+  /**
+   * The bits of a slot that hold the length, up to `stringBytesMax`. Another 20 hold the start, so that it stays a small
+   * integer for V8.
+   */
   lengthBits: 11,
 } as const;
 
-export const { itemBytesMax } = limits;
-
-/** Where an item lies in a page, or the item itself if it is too long for one. */
+/** Where an item lies in a page, or the item itself. A long one keeps its own Buffer: copying it would be costly. */
 export type Slot = number | PackedItem;
 
 /** Only its owner changes a node of the tree, or overwrites an item in a page. */
@@ -50,37 +49,37 @@ export class Page {
     return this.#bytes.length - this.#used;
   }
 
-  /** Returns a copy, which does not keep the page in memory. */
+  /** The result does not keep the page in memory. */
   at(slot: Slot): PackedItem {
-    if (typeof slot === 'string') return slot;
+    if (typeof slot !== 'number') return slot;
     const start = startOf(slot);
     return this.#bytes.toString('latin1', start, start + lengthOf(slot)) as PackedItem;
   }
 
   /** The byte order of the item's key and another one. */
   compareKey(slot: Slot, key: ByteString): number {
-    if (typeof slot === 'string') return compareKey(slot, key);
+    if (typeof slot !== 'number') return compareKey(slot, key);
     return compareKeyAt(this.#bytes, startOf(slot), key);
   }
 
   /** The `expiresAtMs` of the item. */
   expiryAt(slot: Slot): number {
-    if (typeof slot === 'string') return expiryOf(slot);
+    if (typeof slot !== 'number') return expiryOf(slot);
     record.read(this.#bytes, startOf(slot), startOf(slot) + lengthOf(slot));
     return record.expiresAtMs;
   }
 
   /** The page must have room for `pageBytesOf(packed)`. */
   add(packed: PackedItem): Slot {
-    if (packed.length > limits.itemBytesMax) return packed;
+    if (typeof packed !== 'string') return packed;
     this.#bytes.write(packed, this.#used, 'latin1');
     return this.#take(packed.length);
   }
 
   /** Puts an item in the place of one with the same length, if nobody else can see that. Returns whether it did. */
   overwrite(slot: Slot, packed: PackedItem, owner: Owner): boolean {
-    if (owner !== this.#owner || typeof slot === 'string') return false;
-    if (lengthOf(slot) !== packed.length) return false;
+    if (owner !== this.#owner || typeof slot !== 'number') return false;
+    if (typeof packed !== 'string' || lengthOf(slot) !== packed.length) return false;
     this.#bytes.write(packed, startOf(slot), 'latin1');
     return true;
   }
@@ -91,7 +90,7 @@ export class Page {
     let [from, to] = [0, 0];
     const copy = () => source.#bytes.copy(this.#bytes, this.#used - (to - from), from, to);
     const added = slots.map((slot) => {
-      if (typeof slot === 'string') return slot;
+      if (typeof slot !== 'number') return slot;
       if (startOf(slot) !== to) {
         copy();
         from = startOf(slot);
@@ -114,8 +113,8 @@ export class Page {
 export const noPage = new Page(0);
 
 /** The room that an item would take in a page. */
-export function pageBytesOf({ length }: PackedItem): number {
-  return length > limits.itemBytesMax ? 0 : length;
+export function pageBytesOf(packed: PackedItem): number {
+  return typeof packed === 'string' ? packed.length : 0;
 }
 
 /** The room that these items take in their page. */

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { stringOf } from '../../../shared/stored-bytes.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -192,7 +193,7 @@ async function hashOf(view: StoreView, pacer: Pacer, call: ServedCall): Promise<
   let hash = crc32(`${view.revision}`);
   for (const [key, { value, createRevision, modRevision, version, leaseId }] of view.entries()) {
     const numbers = [key.length, value.length, createRevision, modRevision, version, leaseId];
-    hash = crc32(`${numbers} ${key}${value}`, hash);
+    hash = crc32(`${numbers} ${key}${stringOf(value)}`, hash);
     if (slices.isOver()) await slices.next();
     if (call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }

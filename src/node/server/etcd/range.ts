@@ -1,4 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
+import { compareStored } from '../../../shared/stored-bytes.ts';
 import type { TransactionResult } from '../../kv/commands/command.ts';
 import { byteOrder } from '../../kv/ordered-map.ts';
 import type { Item, ItemEntry } from '../../kv/tree/items.ts';
@@ -63,7 +64,7 @@ const orders: Readonly<Record<pb.RangeRequest.SortTarget, Order>> = {
   [SortTarget.VERSION]: ([, one], [, other]) => one.version - other.version,
   [SortTarget.CREATE]: ([, one], [, other]) => one.createRevision - other.createRevision,
   [SortTarget.MOD]: ([, one], [, other]) => one.modRevision - other.modRevision,
-  [SortTarget.VALUE]: ([, one], [, other]) => byteOrder(one.value, other.value),
+  [SortTarget.VALUE]: ([, one], [, other]) => compareStored(one.value, other.value),
 };
 
 /** Undefined for the order that the store has. Entries that tie stay in that one. */

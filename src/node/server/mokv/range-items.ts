@@ -1,6 +1,7 @@
 import { api } from '../../../api/gen/messages.js';
 import { type ByteString, isText } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
+import { partOf } from '../../../shared/stored-bytes.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import type { StoreClock } from '../local-node.ts';
 import { entryMessage, keyMessage } from './response-of-outcome.ts';
@@ -39,7 +40,7 @@ export class RangeItems {
 
   /** Adds an item with only the first bytes of its value. */
   addCut(key: ByteString, item: Item, bytes: number): void {
-    const value = item.value.slice(0, bytes) as ByteString;
+    const value = partOf(item.value, 0, bytes);
     const message = entryMessage(key, { ...item, value }, this.#clock);
     message.valueBytes = item.value.length;
     this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());

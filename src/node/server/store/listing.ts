@@ -1,5 +1,6 @@
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/byte-string.ts';
 import { compileContains, compilePattern, literalPrefix } from '../../../shared/key-pattern.ts';
+import { stringOf } from '../../../shared/stored-bytes.ts';
 import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../kv/key-range.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ItemEntry } from '../../kv/tree/items.ts';
@@ -114,7 +115,7 @@ function valueTestOf({ valueContains, ignoreCase }: ListOptions): (item: Item) =
   if (!valueContains) return () => true;
   checkLength('the text to find', valueContains, limits.containedBytesMax);
   const contains = compileContains(valueContains, { ignoreCase: ignoreCase ?? false });
-  return ({ value }) => contains(textOf(value));
+  return ({ value }) => contains(textOf(stringOf(value)));
 }
 
 function checkLength(what: string, text: string, bytesMax: number): void {

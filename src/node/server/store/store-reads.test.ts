@@ -59,6 +59,7 @@ describe('StoreReads', () => {
     node.put('a', value);
     const read = reads.getPresent(byteStringOfText('a'), 'peer');
     node.put('a', 'later');
-    expect(await read).toMatchObject({ item: { value }, revision: 1 });
+    const { item, revision } = await read;
+    expect([String(item?.value), revision]).toEqual([value, 1]);
   });
 });

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { applyBatches, raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
+import { byteStringOfText } from '../../shared/byte-string.ts';
+import { Store } from './store.ts';
+import type { Item } from './tree/items.ts';
+
+const key = byteStringOfText('key');
+const request = { client: byteStringOfText('client'), sequence: 1, firstOpen: 1 };
+/** Node would take a Buffer of this size from its pool. */
+const [first, second] = [Buffer.alloc(3000, 0xfe), Buffer.alloc(3000, 0xff)];
+
+it.each([
+  ['the log', (store: Store) => store],
+  ['a snapshot', restartOf],
+])('keeps a long value of %s once, in memory of its own beside the heap', (_, started) => {
+  const written = raiseVersion(new Store());
+  applyBatches(written, [
+    [
+      { type: 'set', key, value: first },
+      { type: 'set', key, value: second, returnPrevious: true, request },
+      { type: 'stageRestore', restoreId: key, keys: [{ key, value: first, expiresAtMs: 0 }] },
+    ],
+  ]);
+  const store = started(written);
+  const [created, replaced] = [...store.history.since(1)].flatMap(({ events }) => [...events]);
+  expect(memoryOf(store.get(key), second)).toBe(memoryOf(replaced?.item, second));
+  expect(memoryOf(created?.item, first)).toBe(memoryOf(replaced?.previous, first));
+  memoryOf(store.state().staged.get(key), first);
+  const answer = store.outcomeOf(request);
+  memoryOf(answer?.type === 'set' ? answer.previous : undefined, first);
+});
+
+/** Expects that the item has this value, and keeps little else in memory. */
+function memoryOf(item: Item | undefined, value: Buffer): ArrayBufferLike {
+  if (!Buffer.isBuffer(item?.value)) return expect.unreachable('the value is on the heap');
+  expect(item.value).toEqual(value);
+  expect(item.value.buffer.byteLength).toBeLessThan(value.length + 32);
+  return item.value.buffer;
+}
