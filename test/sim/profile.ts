@@ -1,4 +1,8 @@
-import { defaultRaftSettings, type RaftSettings } from '../../src/node/raft/settings.ts';
+import {
+  defaultRaftSettings,
+  type RaftSettings,
+  withLogBytes,
+} from '../../src/node/raft/settings.ts';
 import { clusterVersions } from '../../src/shared/cluster-identity.ts';
 import { type Dice, diceOf } from './dice.ts';
 import type { ScheduledFault } from './faults/fault.ts';
@@ -78,10 +82,10 @@ export function profileOf(seed: number, minutes: number): Profile {
     voters: dice.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
     nonvoters: dice.chance(0.2) ? 1 : 0,
     bootstrapAll: dice.chance(0.5),
-    settings: {
-      ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }),
-      preVote,
-    },
+    settings: withLogBytes(
+      { ...settingsOf(dice, { tickMs, latencyMeanMs, singleCommands }), preVote },
+      diceOf(seed, 'log').pick([100_000, 1e9, 1e9]),
+    ),
     snapshotEntriesMax: Math.round(dice.magnitude(snapshotEntriesMin(sessions), 500)),
     tickMs,
     latencyMeanMs,

@@ -1,4 +1,5 @@
 import { invariant } from '../../shared/invariant.ts';
+import { logRoomOf } from './compaction.ts';
 import { type Entry, entryTypes, noBytes } from './entry.ts';
 import { endBlankness, withholdsSuccess } from './membership/blank.ts';
 import type { AppendEntries } from './messages.ts';
@@ -37,6 +38,11 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
     return;
   }
   const provedIndex = request.prevLogIndex + request.entries.length;
+  if (provedIndex > lastLogIndex && logRoomOf(state) === 'none') {
+    // The leader sends the entries again after a pause.
+    outbox.send({ ...answer, success: false, noRetryBackoff: false });
+    return;
+  }
   appendMissing(state, request.entries);
   // After the entries of this request, the log may hold entries of an older term (raft-wire §7).
   state.commitIndex = Math.max(state.commitIndex, Math.min(request.leaderCommit, provedIndex));

@@ -77,3 +77,7 @@ export function isResponsive({ now, settings }: RaftState, peer: Progress): bool
 export function diskMs(times: WriteTimes): number {
   return Math.max(times.writingMs, times.lastWriteMs);
 }
+
+export function isSilent({ now, settings }: RaftState, { contactAt }: Progress): boolean {
+  return contactAt === undefined || now - contactAt >= settings.leaderLeaseTimeoutMs;
+}

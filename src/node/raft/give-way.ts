@@ -1,5 +1,5 @@
 import { isInGrace } from './clock.ts';
-import { diskMs, isResponsive } from './current.ts';
+import { diskMs, isResponsive, isSilent } from './current.ts';
 import { hasQuorum } from './membership/quorum.ts';
 import type { Progress } from './progress.ts';
 import { stepDown } from './role.ts';
@@ -43,10 +43,6 @@ export function tickProgress(state: RaftState, leadership: Leadership): void {
 function noteGivingWay(state: RaftState, { peers }: Leadership): void {
   const peerWriteMs = Math.max(...[...peers.values()].map(({ lastWriteMs }) => lastWriteMs));
   state.gaveWay = { at: state.now, term: state.persistence.term, peerWriteMs };
-}
-
-function isSilent({ now, settings }: RaftState, { contactAt }: Progress): boolean {
-  return contactAt === undefined || now - contactAt >= settings.leaderLeaseTimeoutMs;
 }
 
 /** Whether a peer that answers heartbeats lacks entries that it should be getting. */

@@ -1,6 +1,9 @@
 import { invariant } from '../../shared/invariant.ts';
 import type { Entry } from './entry.ts';
 
+/** The memory of an entry beside its data, about: three objects and the header of an allocation. */
+export const entryOverheadBytes = 350;
+
 /** The entry before the first one of a log. After a restart its term may be unknown. */
 export interface LogBase {
   readonly index: number;
@@ -47,6 +50,10 @@ export class Log {
   /** Bytes of entry data. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  get memoryBytes(): number {
+    return this.#bytes + this.#entries.length * entryOverheadBytes;
   }
 
   /**

@@ -3,6 +3,7 @@ import { invariant } from '../../shared/invariant.ts';
 import { appendOwn } from './append.ts';
 import { advanceClock } from './clock.ts';
 import { takeCommitted, takeRestore } from './commit.ts';
+import { type LogRoom, logRoomOf, makeRoom } from './compaction.ts';
 import { isHeldUp } from './current.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
 import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
@@ -244,10 +245,15 @@ export class Raft {
 
   /**
    * Reports that a snapshot of the applied state is durable. It was made with
-   * `configurationAt(meta.index)`.
+   * `configurationAt(meta.index)`. A log of up to `keptBytesMax` stays for a peer that needs it.
    */
-  snapshotTaken(meta: SnapshotMeta): void {
-    onSnapshotTaken(this.#state, meta);
+  snapshotTaken(meta: SnapshotMeta, keptBytesMax = 0): void {
+    onSnapshotTaken(this.#state, meta, keptBytesMax);
+  }
+
+  /** The driver proposes no more than this allows, and saves a snapshot when there is none. */
+  get logRoom(): LogRoom {
+    return logRoomOf(this.#state);
   }
 
   /**
@@ -326,6 +332,7 @@ export class Raft {
     const state = this.#state;
     if (state.role.type === 'leader') advanceLeader(state, state.role);
     if (state.role.type === 'follower') forwardReads(state, state.role);
+    makeRoom(state);
     this.#announceLeader();
     const restore = takeRestore(state);
     const { messages, events, reads } = state.outbox.take();

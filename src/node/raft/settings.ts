@@ -1,4 +1,5 @@
 import { electionTimeouts } from '../../shared/election-timeout.ts';
+import { entryOverheadBytes } from './log.ts';
 
 /**
  * The defaults are those of hashicorp/raft where it has the setting (raft-wire §6). Times are in
@@ -24,6 +25,8 @@ export interface RaftSettings {
    * Bytes of this leader's entries that may wait to be committed. Further proposals are refused.
    */
   readonly uncommittedBytesMax: number;
+  /** The memory that the log may take (compaction.ts). */
+  readonly logBytesMax: number;
   /** Must be off while a voter older than hashicorp/raft 1.7 belongs to the cluster. */
   readonly preVote: boolean;
 }
@@ -39,6 +42,7 @@ export const defaultRaftSettings: RaftSettings = {
   trailingEntries: 10_240,
   trailingBytesMax: 16 * 1024 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
+  logBytesMax: Number.POSITIVE_INFINITY,
   preVote: true,
 };
 
@@ -56,5 +60,16 @@ export function withElectionTimeout(
     electionTimeoutMs,
     leaderLeaseTimeoutMs: Math.round(settings.leaderLeaseTimeoutMs * factor),
     rpcTimeoutMs: Math.round(settings.rpcTimeoutMs * factor),
+  };
+}
+
+/** What is kept before a snapshot takes an eighth of the log at most. */
+export function withLogBytes(settings: RaftSettings, logBytesMax: number): RaftSettings {
+  const sixteenth = Math.floor(logBytesMax / 16);
+  return {
+    ...settings,
+    logBytesMax,
+    trailingEntries: Math.min(settings.trailingEntries, Math.floor(sixteenth / entryOverheadBytes)),
+    trailingBytesMax: Math.min(settings.trailingBytesMax, sixteenth),
   };
 }

@@ -1,5 +1,6 @@
 import { invariant } from '../../shared/invariant.ts';
 import { reportConfiguration } from './append.ts';
+import { compactLog } from './compaction.ts';
 import type { SnapshotMeta } from './entry.ts';
 import { removedMembersOf } from './membership/removed-members.ts';
 import type { InstallSnapshot } from './messages.ts';
@@ -35,8 +36,12 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
  * A snapshot of the applied state is durable. Deletes the entries that it covers, except for some
  * that followers may still need.
  */
-export function onSnapshotTaken(state: RaftState, snapshot: SnapshotMeta): void {
-  const { persistence, log, settings, membership } = state;
+export function onSnapshotTaken(
+  state: RaftState,
+  snapshot: SnapshotMeta,
+  keptBytesMax: number,
+): void {
+  const { log, membership } = state;
   // A newer snapshot may have been received in the meantime.
   if (snapshot.index <= (state.snapshot?.index ?? 0)) return;
   invariant(snapshot.index <= state.applyingIndex, 'a snapshot holds only what was applied');
@@ -46,11 +51,7 @@ export function onSnapshotTaken(state: RaftState, snapshot: SnapshotMeta): void 
   );
   state.snapshot = snapshot;
   membership.compactThrough(snapshot.index);
-  const trailing = log.trailing(snapshot.index, {
-    entriesMax: settings.trailingEntries,
-    bytesMax: settings.trailingBytesMax,
-  });
-  if (trailing > log.firstIndex) persistence.compactThrough(trailing - 1);
+  compactLog(state, keptBytesMax);
 }
 
 /** Replaces the whole log by a received snapshot (Raft paper §7, raft-wire §8.1). */

@@ -37,8 +37,16 @@ export interface ReplicaPorts {
 export interface ReplicaDisk {
   /** Done when the write is durable. After an error the disk accepts no further write. */
   write(write: Write, done: Done<void>): void;
-  /** Takes the next chunk when the disk has written the last one. Done when the file is durable under its name. */
-  saveSnapshot(meta: SnapshotMeta, chunks: Iterable<Uint8Array>, done: Done<void>): void;
+  /**
+   * Takes the next chunk when the disk has written the last one, after a pause unless `isUrgent`. Done when the file is
+   * durable under its name.
+   */
+  saveSnapshot(
+    meta: SnapshotMeta,
+    chunks: Iterable<Uint8Array>,
+    done: Done<void>,
+    isUrgent: () => boolean,
+  ): void;
   loadSnapshot(meta: SnapshotMeta, done: Done<Store>): void;
 }
 

@@ -73,10 +73,7 @@ export class Replica {
       raft,
       (server) => server === id || ports.readsBatches(server),
     );
-    this.#snapshots = new Snapshots(ports, snapshotLimits, (meta) => {
-      this.#raft.snapshotTaken(meta);
-      this.#wake();
-    });
+    this.#snapshots = new Snapshots(ports, snapshotLimits, () => this.#wake());
     this.#applier = new Applier(store, ports, {
       applied: (entry, outcomes, timeMs) => this.#applied(entry, outcomes, timeMs),
       restored: (meta) => this.#restored(meta),
@@ -326,7 +323,8 @@ export class Replica {
    * peer.
    */
   #propose(now: number): void {
-    if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
+    if (!this.#proposals.hasWaiting) return;
+    if (this.#raft.isLeader && (this.#isWriting || this.#raft.logRoom === 'none')) return;
     const format = this.#formats.choose();
     const batches = this.#nextBatches(format, now);
     for (const [place, waiting] of batches.entries()) {
@@ -345,13 +343,14 @@ export class Replica {
   }
 
   #nextBatches(format: CommandFormat, now: number): ReturnType<Proposals['takeBatches']> {
-    const { isLeader, clusterVersion, configuration } = this.#raft;
+    const { isLeader, clusterVersion, configuration, logRoom } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
       // A leader that is alone raises the version after its first batch, which may be an empty one.
       if (configuration.servers.length === 1) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
-    return this.#proposals.takeBatches(format, this.#largeWrites.bytesMax(now));
+    const largeBytesMax = isLeader && logRoom === 'reserve' ? 0 : this.#largeWrites.bytesMax(now);
+    return this.#proposals.takeBatches(format, largeBytesMax);
   }
 
   /**

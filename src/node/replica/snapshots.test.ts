@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
+import { defaultRaftSettings, withLogBytes } from '../raft/settings.ts';
 
 let harness: ReplicaHarness;
 
@@ -35,4 +36,26 @@ it('saves one after a quarter of them when the writes calm down', () => {
   harness.tick(1000);
   harness.settle();
   expect(harness.disk.snapshot?.index).toBe(harness.replica.store.appliedIndex);
+});
+
+it('lets large commands, then all, wait while the log is full and its snapshot is not saved', () => {
+  const settings = withLogBytes(defaultRaftSettings, 1_000_000);
+  const harness = new ReplicaHarness(['n1'], { settings });
+  const saving: (() => void)[] = [];
+  harness.onSaving = (end) => saving.push(end);
+  harness.lead();
+  const write = (name: string, count: number, bytes: number): number => {
+    for (let n = 0; n < count; n += 1) {
+      const key = byteStringOfText(`${name}${n}`);
+      harness.replica.propose({ type: 'set', key, value: Buffer.alloc(bytes) }, () => {});
+      harness.settle();
+    }
+    return harness.replica.store.keys;
+  };
+  expect(write('large', 12, 100_000)).toBe(9);
+  expect(write('small', 15, 10_000)).toBe(9 + 10);
+  expect(saving).toHaveLength(1);
+  saving[0]?.();
+  harness.settle();
+  expect(harness.replica.store.keys).toBe(12 + 15);
 });

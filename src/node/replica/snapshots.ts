@@ -2,6 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
+import { entryOverheadBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 
@@ -15,15 +16,14 @@ export interface SnapshotLimits {
   readonly logEntriesMax: number;
 }
 
-export const defaultSnapshotLimits: SnapshotLimits = {
-  logBytesMin: 8 * 1024 * 1024,
-  logBytesMax: 256 * 1024 * 1024,
-  logEntriesMax: 100_000,
-};
+/** The log has `logBytes` of memory. As much as is due is left for the writes during the snapshot. */
+export function snapshotLimitsOf(logBytes: number): SnapshotLimits {
+  return { logBytesMin: 8 * 1024 * 1024, logBytesMax: (3 / 8) * logBytes, logEntriesMax: 100_000 };
+}
 
 const costs = {
-  /** The memory of an entry beside its data, about: three objects and the header of an allocation. */
-  entryBytes: 350,
+  /** The log of so many snapshots stays for a peer that catches up. A new snapshot is cheaper than more. */
+  snapshotsKept: 4,
   /**
    * The log of a small store may be this many times as large as the store, so that snapshots take a hundredth of the
    * work, ...
@@ -50,7 +50,7 @@ const costs = {
 export class Snapshots {
   readonly #ports: ReplicaPorts;
   readonly #limits: SnapshotLimits;
-  readonly #taken: (meta: SnapshotMeta) => void;
+  readonly #taken: () => void;
   #appliedTerm = 0;
   #bytesSince = 0;
   #entriesSince = 0;
@@ -59,7 +59,7 @@ export class Snapshots {
   #saving = false;
   #burst = new Burst();
 
-  constructor(ports: ReplicaPorts, limits: SnapshotLimits, taken: (meta: SnapshotMeta) => void) {
+  constructor(ports: ReplicaPorts, limits: SnapshotLimits, taken: () => void) {
     this.#ports = ports;
     this.#limits = limits;
     this.#taken = taken;
@@ -67,7 +67,7 @@ export class Snapshots {
 
   applied(entry: Entry): void {
     this.#appliedTerm = entry.term;
-    this.#bytesSince += costs.entryBytes + entry.data.length;
+    this.#bytesSince += entryOverheadBytes + entry.data.length;
     this.#entriesSince += 1;
   }
 
@@ -80,7 +80,8 @@ export class Snapshots {
   }
 
   saveIfDue(raft: Raft, store: Store): void {
-    const isDue = this.#due(store) || raft.awaitsSnapshot(store.appliedIndex);
+    const makesRoom = raft.logRoom === 'none' && this.#entriesSince > 0;
+    const isDue = this.#due(store) || makesRoom || raft.awaitsSnapshot(store.appliedIndex);
     if (!this.#saving && isDue) this.#save(raft, store, () => undefined);
   }
 
@@ -117,16 +118,24 @@ export class Snapshots {
     this.#entriesSince = 0;
     this.#revisionBefore = state.revision;
     this.#burst = new Burst();
-    this.#ports.disk.saveSnapshot(meta, encodeSnapshot(state), (error) => {
+    const keptBytesMax = costs.snapshotsKept * Math.max(dueBytesOf(store), costs.smallLogBytesMax);
+    const saved: Done<void> = (error) => {
       this.#saving = false;
       if (error !== undefined) {
         done(error, undefined);
         return this.#ports.fail(error);
       }
       this.#ports.observer.snapshotSaved(meta, this.#ports.now() - started);
-      this.#taken(meta);
+      raft.snapshotTaken(meta, keptBytesMax);
+      this.#taken();
       done(undefined, meta.index);
-    });
+    };
+    this.#ports.disk.saveSnapshot(
+      meta,
+      encodeSnapshot(state),
+      saved,
+      () => raft.logRoom !== 'ample',
+    );
   }
 
   #due(store: Store): boolean {
@@ -138,11 +147,16 @@ export class Snapshots {
       ? costs.shareAfterBurst
       : 1;
     if (store.revision - this.#revisionBefore >= share * revisionsMax) return true;
-    // Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory.
-    const small = Math.min(costs.logPerStore * store.bytes, costs.smallLogBytesMax);
-    const enough = Math.max(store.bytes + store.historyBytes, small, logBytesMin);
-    return this.#bytesSince >= Math.min(enough, logBytesMax);
+    return this.#bytesSince >= Math.min(Math.max(dueBytesOf(store), logBytesMin), logBytesMax);
   }
+}
+
+/** Writing a snapshot costs time in proportion to the store and its history, and waiting costs memory. */
+function dueBytesOf({ bytes, historyBytes }: Store): number {
+  return Math.max(
+    bytes + historyBytes,
+    Math.min(costs.logPerStore * bytes, costs.smallLogBytesMax),
+  );
 }
 
 /** Follows the rate of writes. */

@@ -70,8 +70,11 @@ export function replicaDisk(
 ): ReplicaDisk {
   return {
     write: (write, done) => settle(storage.write(write), done),
-    saveSnapshot: (meta, chunks, done) =>
-      settle(saveSnapshot(storage, meta, withPauses(chunks, storage, pacer)), done),
+    saveSnapshot: (meta, chunks, done, isUrgent) => {
+      // A node that stops waits for the snapshot.
+      const paced = withPauses(chunks, pacer, () => storage.isClosed || isUrgent());
+      settle(saveSnapshot(storage, meta, paced), done);
+    },
     loadSnapshot: (meta, done) => {
       const store = received?.get(meta);
       received?.delete(meta);
@@ -116,16 +119,15 @@ export async function saveSnapshot(
   }
 }
 
-/** A node that stops waits for the snapshot, which then pauses no more. */
 async function* withPauses(
   chunks: Iterable<Uint8Array>,
-  storage: Storage,
   pacer: Pacer,
+  isUrgent: () => boolean,
 ): AsyncGenerator<Uint8Array> {
   const slices = pacer.slices('background');
   for (const chunk of chunks) {
     yield chunk;
-    await slices.next(storage.isClosed ? 'call' : 'background');
+    await slices.next(isUrgent() ? 'call' : 'background');
   }
 }
 

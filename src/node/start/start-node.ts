@@ -23,10 +23,10 @@ import { type ForeignCluster, replicaObserver } from '../observability/replica-o
 import { Pacer } from '../pacer/pacer.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
-import { defaultRaftSettings, withElectionTimeout } from '../raft/settings.ts';
+import { defaultRaftSettings, withElectionTimeout, withLogBytes } from '../raft/settings.ts';
 import type { ReplicaPorts } from '../replica/ports.ts';
 import { Replica } from '../replica/replica.ts';
-import { defaultSnapshotLimits } from '../replica/snapshots.ts';
+import { snapshotLimitsOf } from '../replica/snapshots.ts';
 import { startTicking } from '../replica/ticker.ts';
 import { type Authorization, openAuthorization } from '../server/access/authorization.ts';
 import { allowAll } from '../server/access/insecure-access.ts';
@@ -217,7 +217,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
-    snapshotLimits: defaultSnapshotLimits,
+    snapshotLimits: snapshotLimitsOf(config.memory.logBytes),
     ports: {
       now: monotonicMs,
       wallClock: Date.now,
@@ -296,7 +296,10 @@ function raftOf(config: NodeConfig, durable: DurableState): Raft {
   return new Raft({
     id: config.nodeName,
     address: formatHostPort(config.advertised.rpc),
-    settings: withElectionTimeout(defaultRaftSettings, config.electionTimeoutMs),
+    settings: withElectionTimeout(
+      withLogBytes(defaultRaftSettings, config.memory.logBytes),
+      config.electionTimeoutMs,
+    ),
     random: Math.random,
     clusterVersion: clusterVersions.current,
     durable,

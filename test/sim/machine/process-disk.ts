@@ -55,10 +55,15 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     );
   }
 
-  saveSnapshot(meta: SnapshotMeta, chunks: Iterable<Uint8Array>, done: Done<void>): void {
+  saveSnapshot(
+    meta: SnapshotMeta,
+    chunks: Iterable<Uint8Array>,
+    done: Done<void>,
+    isUrgent: () => boolean,
+  ): void {
     const payload: Buffer[] = [];
     this.#call<void>(
-      (saved) => this.#disk.saveSnapshot(meta, copiedTo(payload, chunks), saved),
+      (saved) => this.#disk.saveSnapshot(meta, copiedTo(payload, chunks), saved, isUrgent),
       (error) => {
         if (error === undefined) {
           this.#world.watch.snapshotWritten(this.#process, meta, storeOf(meta, payload));

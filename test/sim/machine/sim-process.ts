@@ -11,6 +11,7 @@ import type { Output } from '../../../src/node/raft/output.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
+import { snapshotLimitsOf } from '../../../src/node/replica/snapshots.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder } from '../../../src/node/server/watch/watch.ts';
@@ -80,7 +81,10 @@ export class SimProcess implements RunningProcess {
       ports: this.#ports(),
       snapshotLimits: {
         logBytesMin: 64 * 1024,
-        logBytesMax: 256 * 1024,
+        logBytesMax: Math.min(
+          256 * 1024,
+          snapshotLimitsOf(profile.settings.logBytesMax).logBytesMax,
+        ),
         logEntriesMax: profile.snapshotEntriesMax,
       },
     });

@@ -7,7 +7,7 @@ import type { Server } from '../../../src/node/raft/membership/configuration.ts'
 import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
-import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
+import { defaultRaftSettings, type RaftSettings } from '../../../src/node/raft/settings.ts';
 import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { SnapshotLimits } from '../../../src/node/replica/snapshots.ts';
@@ -29,6 +29,8 @@ export class ReplicaHarness {
   /** The wall-clock time at the start. */
   wallOriginMs = 1_000_000;
   peersReadBatches = true;
+  /** Ends the saving of a snapshot. */
+  onSaving = (end: () => void): unknown => this.#deferred.push(end);
   #deferred: (() => void)[] = [];
   #timers: { readonly dueAt: number; readonly work: () => void }[] = [];
   #writing: { readonly write: Write; readonly done: Done<void> } | undefined;
@@ -37,8 +39,12 @@ export class ReplicaHarness {
     voters: readonly string[],
     {
       clusterVersion = 1,
+      settings = defaultRaftSettings,
       ...snapshotLimits
-    }: Partial<SnapshotLimits> & { readonly clusterVersion?: number } = {},
+    }: Partial<SnapshotLimits> & {
+      readonly clusterVersion?: number;
+      readonly settings?: RaftSettings;
+    } = {},
   ) {
     const servers = voters.map(
       (id, position): Server => ({ id, address: `host:${position + 1}`, suffrage: 'voter' }),
@@ -49,7 +55,7 @@ export class ReplicaHarness {
       raft: new Raft({
         id: 'n1',
         address: 'host:1',
-        settings: defaultRaftSettings,
+        settings,
         random: () => 0.5,
         clusterVersion,
         durable: this.disk,
@@ -155,7 +161,7 @@ export class ReplicaHarness {
         },
         saveSnapshot: (meta, chunks, done) => {
           this.saveSnapshot(meta, [...chunks]);
-          this.#deferred.push(() => done(undefined, undefined));
+          this.onSaving(() => done(undefined, undefined));
         },
         loadSnapshot: (meta, done) => {
           const reader = new SnapshotReader(meta.index);

@@ -1,0 +1,154 @@
+import { describe, expect, it } from 'vitest';
+import { bootstrapWrite, RaftDisk } from '../../../test/support/raft/raft-disk.ts';
+import type { RaftMessage } from './messages.ts';
+import { Raft } from './raft.ts';
+import { defaultRaftSettings, withLogBytes } from './settings.ts';
+
+/** With its overhead an entry takes a hundredth of the log. */
+const command = Buffer.alloc(9650, 1);
+const logBytes = 1_000_000;
+const ids = ['a', 'b', 'c'] as const;
+
+/** Three cores with instant disks. `a` leads, and only `c` can have a smaller log. */
+class Cluster {
+  now = 0;
+  /** Messages that pass this test stay under way. */
+  holds = (_: RaftMessage) => false;
+  snapshotsSent = 0;
+  readonly a = this.#core('a', logBytes);
+  readonly b = this.#core('b', 100 * logBytes);
+  readonly c: Raft;
+  #underWay: RaftMessage[] = [];
+
+  constructor(logBytesOfC = 100 * logBytes) {
+    this.c = this.#core('c', logBytesOfC);
+    while (!this.a.isLeader) this.pass(50);
+  }
+
+  write(count: number): void {
+    for (let n = 0; n < count; n += 1) this.a.propose([command], this.now);
+    this.pass(50);
+  }
+
+  snapshot(raft: Raft, keptBytesMax = logBytes): void {
+    const index = raft.commitIndex;
+    raft.snapshotTaken({ index, term: raft.term, ...raft.configurationAt(index) }, keptBytesMax);
+  }
+
+  pass(ms: number): void {
+    for (const end = this.now + ms; this.now < end; this.now += 50) {
+      for (const id of ids) this[id].tick(this.now);
+      for (let round = 0; round < 10; round += 1) this.#exchange();
+    }
+  }
+
+  #exchange(): void {
+    for (const raft of [this.a, this.b, this.c]) {
+      raft.sendCommit(raft.commitIndex);
+      const { messages } = raft.takeOutput();
+      this.#underWay.push(...messages);
+      const write = raft.takeWrite();
+      if (write) raft.written(write.sequence, this.now);
+    }
+    for (const message of this.#underWay.splice(0)) {
+      if (this.holds(message)) this.#underWay.push(message);
+      else {
+        if (message.type === 'installSnapshot') this.snapshotsSent += 1;
+        this[message.to as 'a'].step(message, this.now);
+      }
+    }
+  }
+
+  #core(id: string, bytes: number): Raft {
+    const durable = new RaftDisk();
+    const servers = ids.map((one) => ({
+      id: one,
+      address: `${one}:1`,
+      suffrage: 'voter' as const,
+    }));
+    durable.apply(bootstrapWrite({ servers }));
+    const settings = withLogBytes(defaultRaftSettings, bytes);
+    const random = () => (id === 'a' ? 0 : 0.9);
+    return new Raft({
+      id,
+      address: `${id}:1`,
+      settings,
+      random,
+      clusterVersion: 1,
+      durable,
+      now: 0,
+    });
+  }
+}
+
+/** `c` was away, and its snapshot is under way. */
+function catchingUp(): Cluster {
+  const cluster = new Cluster();
+  cluster.holds = ({ to }) => to === 'c';
+  for (let n = 0; n < 30; n += 1) cluster.write(1);
+  cluster.snapshot(cluster.a);
+  cluster.holds = ({ type }) => type === 'installSnapshot';
+  cluster.pass(1000);
+  return cluster;
+}
+
+function snapshotsUntilCurrent(cluster: Cluster): number {
+  cluster.holds = () => false;
+  cluster.pass(1000);
+  expect(cluster.c.commitIndex).toBe(cluster.a.commitIndex);
+  return cluster.snapshotsSent;
+}
+
+describe('a peer that gets a snapshot under steady writes', () => {
+  it.each([
+    ['goes on from the log', logBytes, 1],
+    ['gets another one where that is cheaper', 100_000, 2],
+  ])('%s', (_, keptBytesMax, snapshots) => {
+    const cluster = catchingUp();
+    cluster.write(40);
+    cluster.snapshot(cluster.a, keptBytesMax);
+    expect(snapshotsUntilCurrent(cluster)).toBe(snapshots);
+  });
+
+  it.each([
+    [2000, 'reserve', 1],
+    [3500, 'ample', 2],
+  ])('holds up large commands for a while: after %i ms the room is %s', (ms, room, snapshots) => {
+    const cluster = catchingUp();
+    cluster.write(40);
+    cluster.snapshot(cluster.a);
+    cluster.write(50);
+    cluster.pass(ms);
+    expect(cluster.a.logRoom).toBe(room);
+    expect(snapshotsUntilCurrent(cluster)).toBe(snapshots);
+    expect(cluster.a.logRoom).toBe('ample');
+  });
+
+  it('never holds up small commands', () => {
+    const cluster = catchingUp();
+    cluster.write(60);
+    cluster.snapshot(cluster.a);
+    cluster.write(45);
+    expect(cluster.a.logRoom).toBe('ample');
+  });
+});
+
+describe('a follower with less memory than its leader', () => {
+  it('takes no more entries than fit, until it has saved a snapshot', () => {
+    const cluster = new Cluster(logBytes / 10);
+    for (let n = 0; n < 15; n += 1) cluster.write(1);
+    expect(cluster.c.logRoom).toBe('none');
+    expect(cluster.c.status(cluster.now).lastIndex).toBe(cluster.a.commitIndex - 5);
+    cluster.snapshot(cluster.c);
+    expect(snapshotsUntilCurrent(cluster)).toBe(0);
+  });
+
+  it('takes them while no snapshot could make room', () => {
+    const cluster = new Cluster(logBytes / 10);
+    cluster.snapshot(cluster.c);
+    cluster.holds = ({ to }) => to === 'a';
+    cluster.write(20);
+    cluster.write(1);
+    expect(cluster.c.status(cluster.now).lastIndex).toBe(cluster.c.commitIndex + 21);
+  });
+});
