@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { errorCodes, MokvError, messageOf } from './errors.ts';
+import { errorCodes, MokvError, messageOf, withoutStack } from './errors.ts';
 
 const documentation = readFileSync(
   new URL('../../docs/reference/errors.md', import.meta.url),
@@ -61,4 +61,11 @@ it('a MokvError is one of another copy of the class, too, and not of a class bel
   expect([new Error('plain'), undefined, 'text'].some((other) => other instanceof MokvError)).toBe(
     false,
   );
+});
+
+it('makes an error without a stack, and leaves other errors theirs', () => {
+  const error = withoutStack('NOT_FOUND', 'no such key', { hint: 'set it' });
+  expect(error).toMatchObject({ code: 'NOT_FOUND', message: 'no such key', hint: 'set it' });
+  expect(error.stack).not.toContain('\n');
+  expect(new Error('a bug').stack).toContain('errors.test.ts');
 });

@@ -7995,6 +7995,9 @@ export namespace mokv {
             /** Command firstRevision */
             firstRevision?: (boolean|null);
 
+            /** Command setLimits */
+            setLimits?: (mokv.v1.IStateLimits|null);
+
             /** Command request */
             request?: (mokv.v1.IRequestKey|null);
         }
@@ -8047,11 +8050,14 @@ export namespace mokv {
             /** Command firstRevision. */
             public firstRevision?: (boolean|null);
 
+            /** Command setLimits. */
+            public setLimits?: (mokv.v1.IStateLimits|null);
+
             /** Command request. */
             public request?: (mokv.v1.IRequestKey|null);
 
             /** Command kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision");
+            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -8077,6 +8083,57 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Command;
+        }
+
+        /** Properties of a StateLimits. */
+        interface IStateLimits {
+
+            /** StateLimits historyBytes */
+            historyBytes?: (number|null);
+
+            /** StateLimits sessionsBytes */
+            sessionsBytes?: (number|null);
+        }
+
+        /** Represents a StateLimits. */
+        class StateLimits implements IStateLimits {
+
+            /**
+             * Constructs a new StateLimits.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStateLimits);
+
+            /** StateLimits historyBytes. */
+            public historyBytes: number;
+
+            /** StateLimits sessionsBytes. */
+            public sessionsBytes: number;
+
+            /**
+             * Creates a new StateLimits instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StateLimits instance
+             */
+            public static create(properties?: mokv.v1.IStateLimits): mokv.v1.StateLimits;
+
+            /**
+             * Encodes the specified StateLimits message. Does not implicitly {@link mokv.v1.StateLimits.verify|verify} messages.
+             * @param message StateLimits message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStateLimits, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StateLimits message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StateLimits
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StateLimits;
         }
 
         /** Properties of a RequestKey. */
@@ -9302,6 +9359,9 @@ export namespace mokv {
 
             /** SnapshotHeader compaction */
             compaction?: (number|null);
+
+            /** SnapshotHeader limits */
+            limits?: (mokv.v1.IStateLimits|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -9360,6 +9420,9 @@ export namespace mokv {
 
             /** SnapshotHeader compaction. */
             public compaction: number;
+
+            /** SnapshotHeader limits. */
+            public limits?: (mokv.v1.IStateLimits|null);
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.

@@ -21232,6 +21232,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IFinishRestoreCommand|null} [finishRestore] Command finishRestore
              * @property {number|null} [compact] Command compact
              * @property {boolean|null} [firstRevision] Command firstRevision
+             * @property {mokv.v1.IStateLimits|null} [setLimits] Command setLimits
              * @property {mokv.v1.IRequestKey|null} [request] Command request
              */
 
@@ -21355,6 +21356,14 @@ export const mokv = $root.mokv = (() => {
             Command.prototype.firstRevision = null;
 
             /**
+             * Command setLimits.
+             * @member {mokv.v1.IStateLimits|null|undefined} setLimits
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.setLimits = null;
+
+            /**
              * Command request.
              * @member {mokv.v1.IRequestKey|null|undefined} request
              * @memberof mokv.v1.Command
@@ -21367,12 +21376,12 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * Command kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|undefined} kind
              * @memberof mokv.v1.Command
              * @instance
              */
             Object.defineProperty(Command.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21430,6 +21439,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.compact);
                 if (message.firstRevision != null && Object.hasOwnProperty.call(message, "firstRevision"))
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.firstRevision);
+                if (message.setLimits != null && Object.hasOwnProperty.call(message, "setLimits"))
+                    $root.mokv.v1.StateLimits.encode(message.setLimits, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
                 if (message.request != null && Object.hasOwnProperty.call(message, "request"))
                     $root.mokv.v1.RequestKey.encode(message.request, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
                 return writer;
@@ -21521,6 +21532,10 @@ export const mokv = $root.mokv = (() => {
                             message.firstRevision = reader.bool();
                             break;
                         }
+                    case 14: {
+                            message.setLimits = $root.mokv.v1.StateLimits.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     case 16: {
                             message.request = $root.mokv.v1.RequestKey.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
@@ -21539,6 +21554,140 @@ export const mokv = $root.mokv = (() => {
             };
 
             return Command;
+        })();
+
+        v1.StateLimits = (function() {
+
+            /**
+             * Properties of a StateLimits.
+             * @memberof mokv.v1
+             * @interface IStateLimits
+             * @property {number|null} [historyBytes] StateLimits historyBytes
+             * @property {number|null} [sessionsBytes] StateLimits sessionsBytes
+             */
+
+            /**
+             * Constructs a new StateLimits.
+             * @memberof mokv.v1
+             * @classdesc Represents a StateLimits.
+             * @implements IStateLimits
+             * @constructor
+             * @param {mokv.v1.IStateLimits=} [properties] Properties to set
+             */
+            function StateLimits(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StateLimits historyBytes.
+             * @member {number} historyBytes
+             * @memberof mokv.v1.StateLimits
+             * @instance
+             */
+            StateLimits.prototype.historyBytes = 0;
+
+            /**
+             * StateLimits sessionsBytes.
+             * @member {number} sessionsBytes
+             * @memberof mokv.v1.StateLimits
+             * @instance
+             */
+            StateLimits.prototype.sessionsBytes = 0;
+
+            /**
+             * Creates a new StateLimits instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StateLimits
+             * @static
+             * @param {mokv.v1.IStateLimits=} [properties] Properties to set
+             * @returns {mokv.v1.StateLimits} StateLimits instance
+             */
+            StateLimits.create = function create(properties) {
+                return new StateLimits(properties);
+            };
+
+            /**
+             * Encodes the specified StateLimits message. Does not implicitly {@link mokv.v1.StateLimits.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StateLimits
+             * @static
+             * @param {mokv.v1.IStateLimits} message StateLimits message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StateLimits.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.historyBytes != null && Object.hasOwnProperty.call(message, "historyBytes"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.historyBytes);
+                if (message.sessionsBytes != null && Object.hasOwnProperty.call(message, "sessionsBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.sessionsBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a StateLimits message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StateLimits
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StateLimits} StateLimits
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StateLimits.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StateLimits();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.historyBytes = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.sessionsBytes = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return StateLimits;
         })();
 
         v1.RequestKey = (function() {
@@ -24672,6 +24821,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [historyRevisions] SnapshotHeader historyRevisions
              * @property {number|null} [events] SnapshotHeader events
              * @property {number|null} [compaction] SnapshotHeader compaction
+             * @property {mokv.v1.IStateLimits|null} [limits] SnapshotHeader limits
              */
 
             /**
@@ -24818,6 +24968,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.compaction = 0;
 
             /**
+             * SnapshotHeader limits.
+             * @member {mokv.v1.IStateLimits|null|undefined} limits
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.limits = null;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -24877,6 +25035,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.events);
                 if (message.compaction != null && Object.hasOwnProperty.call(message, "compaction"))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.compaction);
+                if (message.limits != null && Object.hasOwnProperty.call(message, "limits"))
+                    $root.mokv.v1.StateLimits.encode(message.limits, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -24976,6 +25136,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 16: {
                             message.compaction = reader.uint64();
+                            break;
+                        }
+                    case 20: {
+                            message.limits = $root.mokv.v1.StateLimits.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

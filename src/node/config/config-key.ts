@@ -1,3 +1,4 @@
+import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { ValueRule } from './value-rules.ts';
 
@@ -9,6 +10,7 @@ export interface DefaultSituation {
   /** True if the node runs without TLS and gossip-key-file is not set. */
   readonly keyless: boolean;
   readonly memory: MemoryBudget;
+  readonly stateLimits: StateLimits;
 }
 
 /** The headings under which docs/reference/configuration.md lists the keys, in order. */

@@ -8,7 +8,6 @@ async function load(flags: Record<string, string>) {
 it('has limits without any setting', async () => {
   expect(await load({ 'memory-max': '1GiB' })).toMatchObject({
     limits: {
-      storeBytesMax: 0,
       writesPerUserMax: 4096,
       listsPerUserMax: 4,
       watchesPerUserMax: 10_000,

@@ -1,3 +1,5 @@
+import { defaultStateLimits } from '../kv/state-limits.ts';
+import { storeBudgetOf } from '../memory/budget.ts';
 import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { countRule, sizeRule } from './value-rules.ts';
 
@@ -5,7 +7,7 @@ import { countRule, sizeRule } from './value-rules.ts';
 export const limitKeys = {
   'memory-max': {
     topic: 'limits',
-    rule: sizeRule('64MiB', '64TiB'),
+    rule: sizeRule('256MiB', '64TiB'),
     default: ({ memory }: DefaultSituation) => String(memory.bytes),
     defaultHelp:
       "the container's limit or the machine's memory, at most eight times the heap of Node.js",
@@ -13,9 +15,25 @@ export const limitKeys = {
   },
   'store-bytes-max': {
     topic: 'limits',
-    rule: countRule(0, 2 ** 40),
-    default: '0',
-    help: 'size of all keys and values, in bytes, above which writes that add data are refused; 0 means no limit',
+    rule: sizeRule('0', '64TiB'),
+    default: ({ memory, stateLimits }: DefaultSituation) =>
+      String(storeBudgetOf(memory, stateLimits).bytes),
+    defaultHelp: 'what the member with the least memory can hold',
+    help: 'size of all keys and values above which writes that add data are refused; 0 means no limit',
+  },
+  'history-bytes-max': {
+    topic: 'limits',
+    rule: sizeRule('8MiB', '4GiB'),
+    default: String(defaultStateLimits.historyBytes),
+    defaultHelp: '64MiB',
+    help: 'size of the changes that are kept for watches and old revisions; the lowest value of all members counts',
+  },
+  'sessions-bytes-max': {
+    topic: 'limits',
+    rule: sizeRule('8MiB', '1GiB'),
+    default: String(defaultStateLimits.sessionsBytes),
+    defaultHelp: '128MiB',
+    help: 'size of the answers that are kept so that a repeated write is applied once; the lowest value of all members counts',
   },
   'writes-per-user-max': {
     topic: 'limits',

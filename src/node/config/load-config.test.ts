@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { defaultStateLimits } from '../kv/state-limits.ts';
 import { findMemory } from '../memory/find-memory.ts';
 import type { ConfigInput } from './config-source.ts';
 import { loadConfig } from './load-config.ts';
@@ -61,6 +62,7 @@ describe('loadConfig without a file', () => {
       reflection: false,
       gossipKeyFile: '/home/anna/.mokv/gossip.key',
       leaveOnTerminate: false,
+      stateLimits: defaultStateLimits,
       memory: expect.objectContaining(findMemory()),
       limits: expect.any(Object),
       removeDeadAfterMs: undefined,
@@ -215,7 +217,11 @@ describe('loadConfig with wrong values', () => {
     ['bootstrap', '1', 'true or false'],
     ['reflection', '', 'true or false'],
     ['watches-max', '0', 'a whole number from 1 to 100000'],
-    ['store-bytes-max', '1G', 'a whole number from 0 to 1099511627776'],
+    [
+      'store-bytes-max',
+      '1G',
+      'a number of bytes, or a size such as 512MiB or 2GB, from 0 to 64TiB',
+    ],
     ...['10', '9s', '24h', '1.5m', 'off', ''].map(
       (text) =>
         ['remove-dead-after', text, 'never, or a time such as 10m, from 10s to 23h'] as const,

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { defaultStateLimits } from '../kv/state-limits.ts';
 import { budgetOf } from '../memory/budget.ts';
 import { findMemory } from '../memory/find-memory.ts';
 import { advertisedValues } from './advertised-addresses.ts';
@@ -57,9 +58,8 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   for (const written of writtenFlags(input)) check(written);
   const alone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
-  const found = findMemory(checked.get('memory-max')?.value as number | undefined);
-  const memory = { ...found, ...budgetOf(found) };
-  const situation = { hostname: input.hostname, alone, keyless, memory };
+  const { memory, stateLimits } = memoryOf(checked);
+  const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits };
   // Without HOME, cert-dir has no default. That only matters if a file in it is used.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
     checked.set('cert-dir', { value: '', source: byDefault });
@@ -93,6 +93,19 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
   return String(checked.get(key)?.value ?? '') !== '';
 }
 
+/** The defaults of the limits follow from these. */
+function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
+  const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
+  const found = findMemory(sizeOf('memory-max'));
+  return {
+    memory: { ...found, ...budgetOf(found) },
+    stateLimits: {
+      historyBytes: sizeOf('history-bytes-max') ?? defaultStateLimits.historyBytes,
+      sessionsBytes: sizeOf('sessions-bytes-max') ?? defaultStateLimits.sessionsBytes,
+    },
+  };
+}
+
 /** Whether the node reads a file whose path is left to the default. */
 function usesCertDir(checked: CheckedValues): boolean {
   const isInsecure = checked.get('insecure')?.value === true;
@@ -114,7 +127,7 @@ function assemble(
   const auditFile = written['audit-file'] || auditFileIn(written['data-dir']);
   const values = { ...written, ...advertisedValues(written), 'audit-file': auditFile };
   const sources = pick('source') as ConfigSources;
-  const config = nodeConfigOf(values, memory);
+  const config = nodeConfigOf(values, sources, memory);
   refuseContradictions(config, values, sources);
   const untouched = securityKeys.every((key) => sources[key].type === 'default');
   const mayProvision = isAlone && untouched && config.security !== undefined;

@@ -2,10 +2,12 @@ import { join } from 'node:path';
 import { DEFAULT_CIPHERS } from 'node:tls';
 import { type HostPort, isEveryAddress } from '../../shared/host-port.ts';
 import type { TlsProtocol } from '../../shared/tls-protocol.ts';
+import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
 import type { FoundMemory } from '../memory/find-memory.ts';
 import type { AdvertisedValues } from './advertised-addresses.ts';
 import type { ConfigKeyName, ConfigValue } from './config-keys.ts';
+import type { ConfigSources } from './config-source.ts';
 import { durationMsOf } from './value-rules.ts';
 
 export interface TlsFiles {
@@ -81,10 +83,12 @@ export interface NodeConfig {
   readonly gossipKeyFile: string | undefined;
   readonly leaveOnTerminate: boolean;
   readonly memory: MemoryBudget & FoundMemory;
-  /** Limits on the stored data and on the calls of users. */
+  /** What this node wants; the cluster follows its lowest. */
+  readonly stateLimits: StateLimits;
+  /** 0 means no limit. Undefined if the memory of the members decides. */
+  readonly storeBytesMax: number | undefined;
+  /** Limits on the calls of users. */
   readonly limits: {
-    /** 0 means no limit. */
-    readonly storeBytesMax: number;
     readonly writesPerUserMax: number;
     readonly listsPerUserMax: number;
     readonly watchesPerUserMax: number;
@@ -102,7 +106,11 @@ export type WrittenValues = { readonly [Name in ConfigKeyName]: ConfigValue<Name
 /** The values of all keys, with all advertised addresses filled in. */
 export type ConfigValues = Omit<WrittenValues, keyof AdvertisedValues> & AdvertisedValues;
 
-export function nodeConfigOf(values: ConfigValues, memory: NodeConfig['memory']): NodeConfig {
+export function nodeConfigOf(
+  values: ConfigValues,
+  sources: ConfigSources,
+  memory: NodeConfig['memory'],
+): NodeConfig {
   const metricsPort = values['metrics-port'];
   return {
     dataDir: values['data-dir'],
@@ -138,8 +146,13 @@ export function nodeConfigOf(values: ConfigValues, memory: NodeConfig['memory'])
     gossipKeyFile: values['insecure-gossip'] ? undefined : values['gossip-key-file'],
     leaveOnTerminate: values['leave-on-terminate'],
     memory,
+    stateLimits: {
+      historyBytes: values['history-bytes-max'],
+      sessionsBytes: values['sessions-bytes-max'],
+    },
+    storeBytesMax:
+      sources['store-bytes-max'].type === 'default' ? undefined : values['store-bytes-max'],
     limits: {
-      storeBytesMax: values['store-bytes-max'],
       writesPerUserMax: values['writes-per-user-max'],
       listsPerUserMax: values['lists-per-user-max'],
       watchesPerUserMax: values['watches-per-user-max'],

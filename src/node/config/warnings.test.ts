@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { checkTlsFiles } from './check-tls-files.ts';
 import { loadConfig } from './load-config.ts';
-import { heapShortage } from './warnings.ts';
+import { memoryWarnings } from './warnings.ts';
 
 const meaning =
   'insecure: no TLS, no certificates, no access control; whoever reaches the port reads and changes everything';
@@ -31,17 +31,22 @@ it.each([
   expect(await checkTlsFiles(config, new Date())).toEqual([meaning, ...more]);
 });
 
-const gibibyte = 1024 ** 3;
-
-describe('the room that the heap has for the store', () => {
-  it('is enough for two fifths of its bytes, and for a store without a limit nobody can say', () => {
-    expect(heapShortage(2 * gibibyte, 5 * gibibyte)).toBeUndefined();
-    expect(heapShortage(0, gibibyte)).toBeUndefined();
-  });
-
-  it('names what the limit of the store needs, and how to give it', () => {
-    expect(heapShortage(3 * gibibyte, 4 * gibibyte)).toBe(
-      'store-bytes-max 3221225472 needs a heap of about 7680 MiB, this process has 4096: start it with NODE_OPTIONS=--max-old-space-size=7680',
-    );
-  });
+it.each([
+  [{ 'memory-max': '1GiB' }, []],
+  [{ 'memory-max': '512MiB', 'history-bytes-max': '16MiB', 'sessions-bytes-max': '16MiB' }, []],
+  [
+    { 'memory-max': '512MiB' },
+    [
+      'history and sessions may take 192.0 MiB, too much for 512.0 MiB of memory: lower history-bytes-max and sessions-bytes-max',
+    ],
+  ],
+  [
+    { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
+    [
+      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 128.0 MiB: leave it out, or raise memory-max',
+    ],
+  ],
+])('warns of what the memory cannot hold with %o', async (flags, warnings) => {
+  const { config } = await loadConfig({ flags, env: {}, home: '/h', cwd: '/w', hostname: 'n1' });
+  expect(memoryWarnings(config)).toEqual(warnings);
 });

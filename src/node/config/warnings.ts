@@ -1,13 +1,8 @@
 import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
+import { formatBytes } from '../../shared/quantity.ts';
+import { storeBudgetOf } from '../memory/budget.ts';
+import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
-
-const limits = {
-  /**
-   * Bytes of heap and buffers for each byte of keys and values. It is about 2.5 with values of 128 B, and less
-   * with longer ones.
-   */
-  heapBytesPerByte: 2.5,
-} as const;
 
 /** The warnings of a node without TLS at its start, one line each. */
 export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): readonly string[] {
@@ -18,16 +13,25 @@ export function plainTextWarnings({ bindAddress, rpcAddress }: NodeConfig): read
   return [meaning, `insecure: ${rpc} (and gossip on ${gossip}) is open to other machines`];
 }
 
-const mebibyte = 1024 * 1024;
-
-/**
- * Explains that a store of this size does not fit into the heap, and what to do. Undefined if it fits or has no limit.
- * V8 ends a process whose heap is full, and its limit can only be set when the process starts.
- */
-export function heapShortage(storeBytesMax: number, heapBytesMax: number): string | undefined {
-  const neededBytes = storeBytesMax * limits.heapBytesPerByte;
-  if (neededBytes <= heapBytesMax) return undefined;
-  const needed = Math.ceil(neededBytes / mebibyte);
-  const have = Math.floor(heapBytesMax / mebibyte);
-  return `store-bytes-max ${storeBytesMax} needs a heap of about ${needed} MiB, this process has ${have}: start it with NODE_OPTIONS=--max-old-space-size=${needed}`;
+/** The settings that allow more than the memory holds, one line each. */
+export function memoryWarnings({
+  memory,
+  stateLimits,
+  storeBytesMax = 0,
+}: NodeConfig): readonly string[] {
+  const has = `${formatBytes(memory.bytes)} of memory`;
+  const keptBytes = stateLimits.historyBytes + stateLimits.sessionsBytes;
+  const budget = storeBudgetOf(memory, stateLimits);
+  const warnings: string[] = [];
+  if (keptBytes > memory.stateBytes) {
+    warnings.push(
+      `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
+    );
+  }
+  if (storeBytesMax > budget.bytes) {
+    warnings.push(
+      `store-bytes-max is ${formatBytes(storeBytesMax)}, and ${has} are enough for ${formatBytes(budget.bytes)}: leave it out, or ${wayToMoreMemory(memory)}`,
+    );
+  }
+  return warnings;
 }

@@ -6,7 +6,7 @@ import { type Past, transact } from './transaction.ts';
 /** A command that works on keys and leases. */
 type KeyspaceCommand = Exclude<
   LoggedCommand,
-  { type: 'rejected' | 'stageRestore' | 'finishRestore' | 'compact' }
+  { type: 'rejected' | 'stageRestore' | 'finishRestore' | 'compact' | 'setLimits' }
 >;
 
 /** Does what the command asks for; the caller commits it. */

@@ -9,18 +9,18 @@ import type {
 } from './commands/command.ts';
 import { byteOrder, type OrderedMap, orderedMap, type TimeOrder } from './ordered-map.ts';
 import { SessionsByUser, type UserSessions } from './sessions-by-user.ts';
+import { defaultStateLimits } from './state-limits.ts';
 
 const limits = {
-  /** Clients with remembered answers. */
-  clientsMax: 65_536,
-  /** Clients whose answers are forgotten, while their `firstOpen` is still known. */
-  namesMax: 2 * 65_536,
+  /** For so much of `bytesMax` one client has remembered answers: 65,536 by default. */
+  bytesPerClient: 2048,
+  /** For each of those, the `firstOpen` of so many clients is known whose answers are forgotten. */
+  namesPerClient: 2,
   /** Answers to one client: more than it ever waits for at once. */
   requestsMax: 1024,
   /** Answers to one client. They can hold previous values, and what a transaction read. */
   clientBytesMax: 8 * 1024 * 1024,
-  /** Answers to all clients. */
-  bytesMax: 128 * 1024 * 1024,
+
   /** `seenMs` is rounded to this, so that a client that writes all the time seldom changes its place in the order. */
   seenStepMs: 1000,
 } as const;
@@ -70,6 +70,8 @@ export interface RequestMoment {
  * that was seen the longest time ago goes at once, whatever its user.
  */
 export class ClientSessions {
+  /** The limit for the answers to all clients. `resize` changes it, and forgets what no longer fits. */
+  bytesMax = defaultStateLimits.sessionsBytes;
   readonly #clients: OrderedMap<ByteString, HeldSession> = orderedMap(byteOrder);
   readonly #users = new SessionsByUser();
   /** How many clients have answers. */
@@ -130,7 +132,13 @@ export class ClientSessions {
     }
     this.#queue(held);
     if (clusterVersion >= clusterVersions.guarded) this.#shareMemory(held.user);
-    else while (this.#bytes > limits.bytesMax && this.size > 1) this.#forgetOldestBut(client);
+    else while (this.#bytes > this.bytesMax && this.size > 1) this.#forgetOldestBut(client);
+  }
+
+  resize(bytesMax: number): void {
+    this.bytesMax = bytesMax;
+    do this.#shareMemory(undefined);
+    while (this.#answered > this.#clientsMax || this.size - this.#answered > this.#namesMax);
   }
 
   /** The sessions as they are, unaffected by later changes. O(1). */
@@ -140,12 +148,20 @@ export class ClientSessions {
     return { size: clients.size, clients: () => clients.values() };
   }
 
+  get #clientsMax(): number {
+    return Math.floor(this.bytesMax / limits.bytesPerClient);
+  }
+
+  get #namesMax(): number {
+    return limits.namesPerClient * this.#clientsMax;
+  }
+
   /** The session of a client, to be changed. A new one is in no queue yet. */
   #see(client: ByteString, { timeMs, clusterVersion }: RequestMoment): HeldSession {
     const seenMs = timeMs - (timeMs % limits.seenStepMs);
     let held = this.#changeable(client);
     if (held === undefined) {
-      const isFull = this.size >= limits.clientsMax;
+      const isFull = this.size >= this.#clientsMax;
       if (isFull && clusterVersion < clusterVersions.guarded) this.#forgetOldestBut(client);
       held = this.#hold({ client, firstOpen: 0, seenMs, requests: [] });
     } else if (held.seenMs !== seenMs) {
@@ -214,17 +230,17 @@ export class ClientSessions {
     this.#count(held, -bytes);
   }
 
-  #shareMemory(writer: UserSessions): void {
-    if (this.#answered > limits.clientsMax) {
+  #shareMemory(writer: UserSessions | undefined): void {
+    if (this.#answered > this.#clientsMax) {
       this.#forgetAnswers(
         this.#users.greatest(writer, this.#answered, ({ answered }) => answered.size),
       );
     }
     const names = this.size - this.#answered;
-    if (names > limits.namesMax) {
+    if (names > this.#namesMax) {
       this.#forgetName(this.#users.greatest(writer, names, (user) => user.names.size));
     }
-    while (this.#bytes > limits.bytesMax) {
+    while (this.#bytes > this.bytesMax) {
       const greatest = this.#users.greatest(writer, this.#bytes, ({ bytes }) => bytes);
       if (greatest.answered.size > 0) this.#forgetAnswers(greatest);
       else this.#forgetName(greatest);

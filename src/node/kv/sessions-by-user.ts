@@ -1,4 +1,5 @@
 import type { ByteString } from '../../shared/byte-string.ts';
+import { invariant } from '../../shared/invariant.ts';
 import { byTimeAndId, type Timed, TimeOrder } from './ordered-map.ts';
 
 /** The sessions of one user's clients. Both queues begin with the client that was seen the longest time ago. */
@@ -36,12 +37,13 @@ export class SessionsByUser {
    * at least the average.
    */
   greatest(
-    writer: UserSessions,
+    writer: UserSessions | undefined,
     total: number,
     share: (user: UserSessions) => number,
   ): UserSessions {
-    let greatest = writer;
-    if (share(writer) * this.#users.size >= total) return greatest;
+    if (writer && share(writer) * this.#users.size >= total) return writer;
+    let greatest = writer ?? this.#users.values().next().value;
+    invariant(greatest !== undefined, 'sessions have a user');
     for (const user of this.#users.values()) {
       const more = share(user) - share(greatest);
       if (more > 0 || (more === 0 && user.name < greatest.name)) greatest = user;

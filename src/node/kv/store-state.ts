@@ -4,6 +4,7 @@ import { ClientSessions, type SessionsView } from './client-sessions.ts';
 import { type HistoryState, noHistory } from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { emptyHash } from './running-hash.ts';
+import { defaultStateLimits, type StateLimits } from './state-limits.ts';
 import { Items, type ItemsView } from './tree/items.ts';
 
 /** The whole replicated state. */
@@ -18,6 +19,7 @@ export interface StoreState {
   readonly timeMs: number;
   /** The clock that leases run by (keyspace.ts). */
   readonly leaseClockMs: number;
+  readonly limits: StateLimits;
   readonly history: HistoryState;
   /** The last id that the store chose for a lease. */
   readonly lastLeaseId: number;
@@ -55,6 +57,7 @@ export function emptyState(): StoreState {
     cluster: undefined,
     timeMs: 0,
     leaseClockMs: 0,
+    limits: defaultStateLimits,
     history: noHistory(0),
     lastLeaseId: 0,
     leases: noLeases(),

@@ -25,6 +25,7 @@ import { Keyspace } from './keyspace.ts';
 import { type Lease, noLeases } from './leases.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
+import type { StateLimits } from './state-limits.ts';
 import { emptyState, type StateView, type StoreState, type StoreView } from './store-state.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
@@ -50,6 +51,7 @@ export class Store {
   readonly #sessions: ClientSessions;
   readonly #staged: StagedRestore;
   readonly #past = new PastViews();
+  #limits: StateLimits;
   #appliedIndex: number;
   #appliedHash: number;
   #cluster: ClusterIdentity | undefined;
@@ -60,8 +62,10 @@ export class Store {
   /** The store changes this state, so nothing else may use it. */
   constructor(state: StoreState = emptyState()) {
     this.#keys = new Keyspace(state);
-    this.#history = new RecentChanges(state.history);
+    this.#limits = state.limits;
+    this.#history = new RecentChanges(state.history, state.limits.historyBytes);
     this.#sessions = state.sessions;
+    this.#sessions.bytesMax = state.limits.sessionsBytes;
     this.#staged = new StagedRestore(state.restoreId, state.staged);
     this.#appliedIndex = state.appliedIndex;
     this.#appliedHash = state.appliedHash;
@@ -114,6 +118,10 @@ export class Store {
   /** The cluster of this store; undefined until an entry names it. */
   get cluster(): ClusterIdentity | undefined {
     return this.#cluster;
+  }
+
+  get limits(): StateLimits {
+    return this.#limits;
   }
 
   /** Ask for it anew each time: a restore replaces it. */
@@ -239,6 +247,7 @@ export class Store {
       appliedIndex: this.#appliedIndex,
       appliedHash: this.#appliedHash,
       cluster: this.#cluster,
+      limits: this.#limits,
       history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
       sessions: this.#sessions.view(),
       staged: this.#staged.view(),
@@ -304,6 +313,8 @@ export class Store {
         return { type: 'staged', keys: this.#staged.add(command) };
       case 'finishRestore':
         return this.#finishRestore(command);
+      case 'setLimits':
+        return this.#setLimits(command.limits);
       case 'compact':
         return this.#compact(command.revision);
       default: {
@@ -312,6 +323,13 @@ export class Store {
         return outcome;
       }
     }
+  }
+
+  #setLimits(limits: StateLimits): CommandOutcome {
+    this.#limits = limits;
+    this.#history.resize(limits.historyBytes);
+    this.#sessions.resize(limits.sessionsBytes);
+    return { type: 'done', revision: this.revision };
   }
 
   /** It is no failure that the limits of the history have dropped the revision already. */
@@ -333,7 +351,7 @@ export class Store {
       leases: noLeases(),
       revision: restoredRevision,
     });
-    this.#history = new RecentChanges(noHistory(restoredRevision));
+    this.#history = new RecentChanges(noHistory(restoredRevision), this.#limits.historyBytes);
     this.#changes = [];
     this.#restored = true;
     return { type: 'restored', revision: restoredRevision, keys };

@@ -31,6 +31,8 @@ export const gossipTags = {
   backup: 'backup',
   /** The hashes of the node's store at one index (verification/contents-report.ts). */
   contents: 'contents',
+  /** What the node has room for (member-memory.ts). */
+  memory: 'memory',
 } as const;
 
 /** A difference between gossip and the Raft configuration that the leader corrects. */

@@ -29,7 +29,7 @@ const limits = {
   /** Within this time a new leader has learned from gossip which nodes its predecessor has made voters. */
   emptyVoterMs: 3000,
   /** A tag with this many tokens fits into the 512 bytes that a member has for all of its tags. */
-  joinedTokensMax: 12,
+  joinedTokensMax: 8,
   /** This many members can be checked or changed, or wait for that, at the same time. */
   stepsMax: 16,
 } as const;
@@ -54,6 +54,7 @@ export interface NodeTags {
   /** The value of the tag `founding`, while the node bootstraps a cluster that has no leader yet. */
   readonly founding?: string | undefined;
   readonly clusterId?: string | undefined;
+  readonly memory?: string;
 }
 
 export interface ReconcilerOptions {
@@ -300,7 +301,7 @@ function placeTaken({ id, address }: Step & { readonly type: 'move' }): MokvErro
 
 /** The tags that this node shows to the pool. */
 export function tagsOf(
-  { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId }: NodeTags,
+  { rpcAddress, clientAddress, joinToken, nonVoter, founding, clusterId, memory }: NodeTags,
   joined: readonly string[],
 ): ReadonlyMap<string, string> {
   const tags = new Map<string, string>([
@@ -313,6 +314,7 @@ export function tagsOf(
   if (joinToken !== undefined) tags.set(join, joinToken);
   if (founding !== undefined) tags.set(gossipTags.founding, founding);
   if (clusterId !== undefined) tags.set(gossipTags.cluster, clusterId);
+  if (memory !== undefined) tags.set(gossipTags.memory, memory);
   if (joined.length > 0) tags.set(gossipTags.joined, joined.join(','));
   return tags;
 }

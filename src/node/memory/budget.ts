@@ -1,4 +1,5 @@
 import type { Footprint } from '../kv/footprint.ts';
+import type { StateLimits } from '../kv/state-limits.ts';
 
 const mebibyte = 1024 * 1024;
 const gibibyte = 1024 * mebibyte;
@@ -22,7 +23,7 @@ export interface MemoryBudget extends Memory {
   readonly responseBytes: number;
   /** The entries of the log, also on their way to the disk and to peers. */
   readonly logBytes: number;
-  /** The store with its history and sessions. */
+  /** The rest: history, sessions and twice the store. */
   readonly stateBytes: number;
 }
 
@@ -30,7 +31,7 @@ const costs = {
   /** An idle node, with the space for new objects. */
   runtimeBytes: 80 * mebibyte,
   /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
-  statesAtOnce: 2,
+  storesAtOnce: 2,
   /** The store gets this share of the memory even if history and sessions leave less. */
   storeShareMin: 1 / 8,
   /** The share of the heap that one store may take. */
@@ -48,14 +49,14 @@ export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
     logBytes: share(1 / 10, 2 * gibibyte),
   };
   const left = Object.values(own).reduce((rest, taken) => rest - taken, bytes - costs.runtimeBytes);
-  const stateBytes = Math.floor(Math.max(left, 0) / costs.statesAtOnce);
-  return { bytes, heapBytes, ...own, stateBytes };
+  return { bytes, heapBytes, ...own, stateBytes: Math.max(left, 0) };
 }
 
-/** What keys, values and leases may take, beside history and sessions of `keptBytes`. */
-export function storeBudgetOf(memory: MemoryBudget, keptBytes: number): Footprint {
+/** What keys, values and leases may take, beside history and sessions. */
+export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
+  const left = memory.stateBytes - limits.historyBytes - limits.sessionsBytes;
   return {
-    bytes: Math.floor(Math.max(memory.stateBytes - keptBytes, costs.storeShareMin * memory.bytes)),
+    bytes: Math.floor(Math.max(left / costs.storesAtOnce, costs.storeShareMin * memory.bytes)),
     heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
   };
 }

@@ -1,6 +1,12 @@
 import type { Logger } from '../../shared/logger.ts';
 import type { Journal } from './journal.ts';
 
+const limits = {
+  pollMs: 500,
+  /** An alarm ends when its cause has been gone for this long, so that one that comes and goes is logged once. */
+  calmMs: 5000,
+} as const;
+
 type Severity = 'warning' | 'critical';
 
 /** Every kind of alarm, with its severity. The names are part of the API: docs/running/alarms.md lists them. */
@@ -15,6 +21,8 @@ const severities = {
   'file-hangs': 'warning',
   'log-not-written': 'warning',
   'mended-file': 'warning',
+  'store-full': 'critical',
+  'store-nearly-full': 'warning',
 } as const satisfies Record<string, Severity>;
 
 export type AlarmKind = keyof typeof severities;
@@ -100,4 +108,27 @@ export class Alarms {
     const fields = { kind, state, ...(subject === undefined ? {} : { subject }) };
     this.#journal.record({ type: 'alarm', text, fields });
   }
+}
+
+/** Keeps the alarms raised that `diagnose` returns. @returns a function that ends this. */
+export function pollAlarms(alarms: Alarms, diagnose: () => readonly Alarm[]): () => void {
+  const seenAt = new Map<string, number>();
+  const timer = setInterval(() => {
+    const now = performance.now();
+    for (const alarm of diagnose()) {
+      alarms.raise(alarm);
+      seenAt.set(keyOf(alarm), now);
+    }
+    for (const alarm of alarms.raised) {
+      const isOver = now - (seenAt.get(keyOf(alarm)) ?? now) >= limits.calmMs;
+      if (!isOver) continue;
+      seenAt.delete(keyOf(alarm));
+      alarms.clear(alarm.kind, alarm.subject);
+    }
+  }, limits.pollMs).unref();
+  return () => clearInterval(timer);
+}
+
+function keyOf({ kind, subject = '' }: Alarm): string {
+  return `${kind} ${subject}`;
 }

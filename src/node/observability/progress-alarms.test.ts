@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import { leaderStatus } from '../../../test/support/raft/leader-status.ts';
-import { Alarms } from './alarms.ts';
+import { Alarms, pollAlarms } from './alarms.ts';
 import { Journal } from './journal.ts';
-import { watchProgress } from './progress-alarms.ts';
+import { diagnose } from './progress-alarms.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -13,8 +13,8 @@ it('logs a cause that comes and goes once, and leaves other alarms alone', () =>
   const alarms = new Alarms(log, new Journal(Date.now));
   alarms.raise({ kind: 'damaged-file', message: 'damaged', remedy: 'mend it' });
   let unreachedMs = 0;
-  const stop = watchProgress(alarms, () =>
-    leaderStatus('n1', ['n1', 'n2'], { n2: { unreachedMs } }),
+  const stop = pollAlarms(alarms, () =>
+    diagnose(leaderStatus('n1', ['n1', 'n2'], { n2: { unreachedMs } })),
   );
   for (unreachedMs of [3000, 0, 3000, 0]) vi.advanceTimersByTime(2000);
   expect(alarms.raised.at(-1)?.message).toBe('entries do not reach n2, heartbeats do');

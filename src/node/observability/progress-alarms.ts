@@ -1,38 +1,12 @@
 import type { Currency, RaftStatus } from '../raft/status.ts';
-import type { Alarm, Alarms } from './alarms.ts';
+import type { Alarm } from './alarms.ts';
 
 const limits = {
-  pollMs: 500,
   /** A write that waits this long hangs. One on a slow disk has three syncs of 5 s, but for a node's first. */
   hangMs: 20_000,
   /** A write that waits this long, or a commit, is worth a word before it has ended. */
   waitMs: 3000,
-  /** An alarm ends when its cause has been gone for this long, so that one that comes and goes is logged once. */
-  calmMs: 5000,
 } as const;
-
-/** Keeps the alarms that say why this node, or its cluster, makes no progress. @returns a function that ends this. */
-export function watchProgress(alarms: Alarms, status: () => RaftStatus): () => void {
-  const seenAt = new Map<string, number>();
-  const timer = setInterval(() => {
-    const now = performance.now();
-    for (const alarm of diagnose(status())) {
-      alarms.raise(alarm);
-      seenAt.set(keyOf(alarm), now);
-    }
-    for (const alarm of alarms.raised) {
-      const isOver = now - (seenAt.get(keyOf(alarm)) ?? now) >= limits.calmMs;
-      if (!isOver) continue;
-      seenAt.delete(keyOf(alarm));
-      alarms.clear(alarm.kind, alarm.subject);
-    }
-  }, limits.pollMs).unref();
-  return () => clearInterval(timer);
-}
-
-function keyOf({ kind, subject = '' }: Alarm): string {
-  return `${kind} ${subject}`;
-}
 
 /** Names each cause once, on the node that can see it. A silent peer and a missing leader are reported elsewhere. */
 export function diagnose(status: RaftStatus): Alarm[] {

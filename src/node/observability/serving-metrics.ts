@@ -2,6 +2,7 @@ import type { StatsFs } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { within } from '../../shared/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
@@ -14,7 +15,8 @@ const limits = {
 
 export interface ServingNode {
   readonly logger: Pick<NodeLogger, 'droppedLines'>;
-  readonly config: Pick<NodeConfig, 'dataDir' | 'limits' | 'memory'>;
+  readonly config: Pick<NodeConfig, 'dataDir' | 'memory'>;
+  readonly node: { readonly quota: Pick<StoreQuota, 'bytesMax'> };
   readonly statistics: { totals(): readonly OperationTotals[] };
   readonly authorization: { readonly inForce: { readonly refusal: unknown } };
   readonly listener: { connections(): readonly { limit: string; open: number; max: number }[] };
@@ -92,7 +94,7 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
   ];
 }
 
-function spaceMetrics({ config }: ServingNode): MetricFamily[] {
+function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
   // The other metrics are most wanted when the disk gives no answer. It is not asked again before it has answered.
   let asked: Promise<StatsFs | undefined> | undefined;
   const ask = () =>
@@ -109,8 +111,13 @@ function spaceMetrics({ config }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_store_max_bytes',
-      help: 'The value of store-bytes-max; absent without a limit.',
-      read: () => config.limits.storeBytesMax || undefined,
+      help: 'The size at which the store is full; absent without a limit.',
+      read: () => node.quota.bytesMax || undefined,
+    },
+    {
+      name: 'mokv_memory_max_bytes',
+      help: 'The memory that the node may take.',
+      read: () => config.memory.bytes,
     },
     {
       name: 'mokv_heap_max_bytes',

@@ -5,6 +5,7 @@ import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Lease } from '../kv/leases.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Item } from '../kv/tree/items.ts';
+import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { Leader } from '../raft/output.ts';
 import type { OwnCurrency, RaftStatus } from '../raft/status.ts';
@@ -65,6 +66,7 @@ export interface LocalNode extends StoreClock {
   readonly clusterVersion: number;
   /** Bytes of the keys and values in the store. */
   readonly storeBytes: number;
+  readonly quota: StoreQuota;
   get(key: ByteString): Item | undefined;
   /** Whether the store has a key from `start` to before `end` whose time to live is over at `timeMs`. */
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean;

@@ -1,4 +1,4 @@
-import { type ErrorCode, type ErrorDetails, MokvError } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { LocalNode } from './local-node.ts';
 
@@ -43,17 +43,4 @@ export function behindNode({ id, leader }: LocalNode): MokvError {
 
 export function invalid(message: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', message);
-}
-
-/**
- * An error that is an everyday answer, of which one batch can have a thousand. Nobody reads its stack, and to record
- * that would cost more than several calls.
- */
-export function withoutStack(code: ErrorCode, message: string, details?: ErrorDetails): MokvError {
-  const { stackTraceLimit } = Error;
-  // A program that embeds a node may have frozen Error. An assignment would throw then.
-  Reflect.set(Error, 'stackTraceLimit', 0);
-  const error = new MokvError(code, message, details);
-  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
-  return error;
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
+import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
 import { ChangeFeed, localNodeOf } from './local-node.ts';
 
@@ -8,6 +9,7 @@ it('an outvoted leader proposes nothing, because the outcome would come from its
   harness.lead();
   let isOutvoted = true;
   const node = localNodeOf('n1', harness.replica, new ChangeFeed(), {
+    quota: fixedQuota(() => harness.replica.store),
     clientAddressOf: ({ address }) => address,
     isOutvoted: () => isOutvoted,
   });

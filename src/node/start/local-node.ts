@@ -3,12 +3,14 @@ import { leaderChange, outvotedNode } from '../../shared/leader-errors.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { RevisionChange } from '../kv/history/history.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
+import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Done } from '../replica/ports.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ChangeListener, LocalNode } from '../server/local-node.ts';
 
 interface Surroundings {
   readonly clientAddressOf: LocalNode['clientAddressOf'];
+  readonly quota: StoreQuota;
   isOutvoted(): boolean;
 }
 
@@ -17,7 +19,7 @@ export function localNodeOf(
   id: string,
   replica: Replica,
   changes: ChangeFeed,
-  { clientAddressOf, isOutvoted }: Surroundings,
+  { clientAddressOf, quota, isOutvoted }: Surroundings,
 ): LocalNode {
   const leads = (): boolean => replica.leader?.id === id;
   // The outcome of a command comes from the store of the leader. An outvoted one is handing over.
@@ -28,6 +30,7 @@ export function localNodeOf(
   return {
     id,
     pacer: replica.pacer,
+    quota,
     clientAddressOf,
     get isOutvoted() {
       return isOutvoted();

@@ -4,6 +4,7 @@ import { outvotedNode } from '../../shared/leader-errors.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import type { Store } from '../kv/store.ts';
+import { checkFit } from '../memory/check-fit.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -32,9 +33,8 @@ export function startPeerTransport(
 ): RaftTransport {
   const { config, log, storage, replica, gossip, onFailure } = options;
   const { certificates, authorization, revocations } = options;
-  // The cluster is one of mökv whose data this node cannot take.
-  const onCannotJoin = (reason: MokvError) =>
-    void gossip.withdraw().finally(() => onFailure(reason));
+  // This node cannot take the data of the cluster.
+  const onCannotJoin = (reason: unknown) => void gossip.withdraw().finally(() => onFailure(reason));
   // A cluster with an id has no nodes of mökv, and the core refuses their requests.
   const isGoMember = (id: string) =>
     !transport.speaksMokv(id) && replica().status().cluster === undefined;
@@ -54,7 +54,8 @@ export function startPeerTransport(
       if (options.isOutvoted()) throw outvotedNode(config.nodeName);
       return { sizeBytes: await storage.snapshotSize(meta), chunks: storage.readSnapshot(meta) };
     },
-    receiveSnapshot: async (meta, _sizeBytes, chunks) => {
+    receiveSnapshot: async (meta, sizeBytes, chunks) => {
+      checkRoom(options, sizeBytes, onCannotJoin);
       const store = await receiveSnapshot(storage, meta, chunks, (reason) => {
         // A member that lags can still get a snapshot from a later mokv leader.
         if (replica().status().lastIndex === 0) onCannotJoin(reason);
@@ -76,6 +77,21 @@ export function startPeerTransport(
   });
   shutdown.add(() => transport.close());
   return transport;
+}
+
+/** A snapshot is loaded beside the store. A node that has no room for it fails, and a new one leaves the cluster. */
+function checkRoom(
+  { config, replica, onFailure }: PeerTransportOptions,
+  snapshotBytes: number,
+  onCannotJoin: (reason: unknown) => void,
+): void {
+  try {
+    checkFit(config.memory, { bytes: replica().store.bytes + snapshotBytes, heapBytes: 0 });
+  } catch (error) {
+    if (replica().status().lastIndex === 0) onCannotJoin(error);
+    else onFailure(error);
+    throw error;
+  }
 }
 
 /** Stores a snapshot only if it can be loaded, because a node with a broken snapshot could not start. */

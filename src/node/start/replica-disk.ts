@@ -2,13 +2,16 @@ import type { Logger } from '../../shared/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { SnapshotReader } from '../kv/snapshot/snapshot-reader.ts';
 import { Store } from '../kv/store.ts';
+import { checkFit } from '../memory/check-fit.ts';
 import type { NodeLogger } from '../observability/logger.ts';
 import type { Pacer } from '../pacer/pacer.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
+import type { DurableState } from '../raft/persistence.ts';
 import type { Done, ReplicaDisk } from '../replica/ports.ts';
-import { type OpenedStorage, openStorage } from '../storage/open-storage.ts';
+import { type OpenedStorage, openStorage, segmentBytesIn } from '../storage/open-storage.ts';
 import { finishSettingAside, setAside } from '../storage/set-aside.ts';
 import type { Storage } from '../storage/storage.ts';
+import type { BaseParts } from './node-parts.ts';
 
 const limits = {
   /** The interval between two log lines. A snapshot that is loaded faster gets none. */
@@ -16,7 +19,7 @@ const limits = {
 } as const;
 
 interface OpenDataOptions {
-  readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'setAside'>;
+  readonly config: Pick<NodeConfig, 'dataDir' | 'nodeName' | 'setAside' | 'memory'>;
   readonly logger: NodeLogger;
   onFailure(error: unknown): void;
 }
@@ -29,6 +32,7 @@ export async function openData(options: OpenDataOptions): Promise<OpenedStorage>
   const { config, logger } = options;
   const { dataDir, setAside: clusterId } = config;
   if (clusterId !== undefined) await finishSettingAside(dataDir, clusterId);
+  checkFit(config.memory, { bytes: await segmentBytesIn(dataDir), heapBytes: 0 });
   let opened = await open(options);
   if (clusterId !== undefined && opened.durable.hardState.cluster?.id === clusterId) {
     await opened.storage.close();
@@ -51,6 +55,8 @@ export interface LoadProgress {
   readonly keys: number;
   readonly bytes: number;
   readonly bytesTotal: number;
+  /** What the whole store will take on the heap. */
+  readonly heapBytes: number;
 }
 
 type NoteProgress = (progress: LoadProgress) => void;
@@ -96,9 +102,25 @@ export async function loadStore(
   for await (const chunk of storage.readSnapshot(meta)) {
     reader.push(chunk);
     bytes += chunk.length;
-    note({ keys: reader.keys, bytes, bytesTotal });
+    note({ keys: reader.keys, bytes, bytesTotal, heapBytes: reader.heapBytes });
   }
   return reader.finish();
+}
+
+/** Loads the store of a node that starts. @throws CONFIG if it does not fit beside the log. */
+export function loadFittingStore(
+  { config, storage, log }: Pick<BaseParts, 'config' | 'storage' | 'log'>,
+  { snapshot, entries }: DurableState,
+): Promise<Store> {
+  const logBytes = entries.reduce((sum, { data }) => sum + data.length, 0);
+  const note = loadingLog(log, () => performance.now());
+  return loadStore(storage, snapshot, (progress) => {
+    checkFit(config.memory, {
+      bytes: logBytes + progress.bytesTotal,
+      heapBytes: progress.heapBytes,
+    });
+    note(progress);
+  });
 }
 
 function ignored(): void {}
@@ -139,7 +161,10 @@ function settle<Result>(work: Promise<Result>, done: Done<Result>): void {
 }
 
 /** Logs the progress of loading snapshots, one after the other. */
-export function loadingLog(log: Logger, now: () => number): (progress: LoadProgress) => void {
+export function loadingLog(
+  log: Logger,
+  now: () => number,
+): (progress: Omit<LoadProgress, 'heapBytes'>) => void {
   let lastBytes = Number.POSITIVE_INFINITY;
   let loggedMs = 0;
   return ({ keys, bytes, bytesTotal }) => {

@@ -17,10 +17,12 @@ import {
   startBootstrap,
 } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
+import { followMemberMemory, memoryTagOf } from '../membership/member-memory.ts';
 import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
+import { storeBudgetOf } from '../memory/budget.ts';
 import type { Journal } from '../observability/journal.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
@@ -54,6 +56,10 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
+    memory: memoryTagOf({
+      ...storeBudgetOf(config.memory, config.stateLimits),
+      ...config.stateLimits,
+    }),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({
@@ -83,6 +89,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     removeDeadAfterMs: config.removeDeadAfterMs,
   });
   shutdown.add(() => following.close());
+  shutdown.add(followMemberMemory({ ...parts, id, pool, quota: parts.node.quota }));
   shutdown.add(reconnectPool({ ...parts, id, raft, pool }));
   gossip.open({ pool, leave: () => leave(pool, parts) });
   shutdown.add(() => gossip.close());

@@ -1,25 +1,29 @@
 import { join } from 'node:path';
-import { getHeapStatistics } from 'node:v8';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/host-port.ts';
 import type { Logger } from '../../shared/logger.ts';
+import { formatBytes } from '../../shared/quantity.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { Shutdown } from '../../shared/shutdown.ts';
 import { buildText } from '../../shared/version.ts';
 import { openAudit } from '../audit/open-audit.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { heapShortage } from '../config/warnings.ts';
+import { memoryWarnings } from '../config/warnings.ts';
 import { Forwarding } from '../forwarding/forwarding.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
+import { storeBudgetOf } from '../memory/budget.ts';
+import { StoreQuota } from '../memory/store-quota.ts';
+import { pollAlarms } from '../observability/alarms.ts';
 import { watchFilesBeside } from '../observability/file-alarms.ts';
 import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
-import { watchProgress } from '../observability/progress-alarms.ts';
+import { diagnose } from '../observability/progress-alarms.ts';
 import { logCatchUp, Readiness, type ReadinessState } from '../observability/readiness.ts';
 import { type ForeignCluster, replicaObserver } from '../observability/replica-observer.ts';
+import { storeAlarms } from '../observability/store-alarms.ts';
 import { Pacer } from '../pacer/pacer.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import { Raft } from '../raft/raft.ts';
@@ -42,8 +46,8 @@ import { ChangeFeed, clientAddresses, localNodeOf } from './local-node.ts';
 import type { BaseParts, NodeParts, StartNodeOptions } from './node-parts.ts';
 import { startPeerTransport } from './peer-transport.ts';
 import {
+  loadFittingStore,
   loadingLog,
-  loadStore,
   openData,
   type ReceivedStores,
   replicaDisk,
@@ -144,7 +148,8 @@ async function startParts(
   shutdown.add(startTicking(monotonicMs, () => replica.tick()));
   const membership = new MemberChanges(replica, (peer, term) => transport.probe(peer, term));
   const clientAddressOf = clientAddresses(config, base.gossip);
-  const node = localNodeOf(id, replica, changes, { clientAddressOf, isOutvoted });
+  const quota = quotaOf(config, replica);
+  const node = localNodeOf(id, replica, changes, { clientAddressOf, quota, isOutvoted });
   base.audit.clusterId = () => node.clusterId;
   const readiness = new Readiness(node);
   const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
@@ -185,7 +190,7 @@ async function openBase(
 ): Promise<{ readonly base: BaseParts; readonly durable: DurableState }> {
   const { config, logger } = options;
   const first = { ...options, log: logger.log, metrics: createMetrics(), reloads: [] };
-  warnOfShortHeap(config, logger.log);
+  logMemory(config, logger.log);
   await checkGossipKey(config);
   const { storage, durable } = await openData(options);
   shutdown.addWriter(() => storage.close());
@@ -214,7 +219,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
   const pacer = new Pacer();
   const replica: Replica = new Replica({
     id: config.nodeName,
-    store: await loadStore(storage, durable.snapshot, loadingLog(log, monotonicMs)),
+    store: await loadFittingStore(parts, durable),
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
     snapshotLimits: snapshotLimitsOf(config.memory.logBytes),
@@ -254,12 +259,17 @@ function startForwarding(shutdown: Shutdown, parts: NodeParts): Forwarding {
 }
 
 function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
-  const { node, log, alarms, readiness } = parts;
+  const { config, node, log, alarms, readiness } = parts;
   shutdown.add(() => readiness.close());
   shutdown.add(
     logCatchUp({ log, status: () => node.status(), isOver: () => readiness.hasCaughtUp }),
   );
-  shutdown.add(watchProgress(alarms, () => node.status().raft));
+  shutdown.add(
+    pollAlarms(alarms, () => [
+      ...diagnose(node.status().raft),
+      ...storeAlarms(node, config.memory),
+    ]),
+  );
   const statistics = new Statistics(() => node.status());
   shutdown.add(() => statistics.close());
   return statistics;
@@ -287,9 +297,19 @@ function accessControlOf(
   });
 }
 
-function warnOfShortHeap({ limits }: NodeConfig, log: Logger): void {
-  const reason = heapShortage(limits.storeBytesMax, getHeapStatistics().heap_size_limit);
-  if (reason !== undefined) log.warn({ reason }, 'the store may outgrow the heap');
+function logMemory(config: NodeConfig, log: Logger): void {
+  const { bytes, source } = config.memory;
+  const store = formatBytes(storeBudgetOf(config.memory, config.stateLimits).bytes);
+  log.info({ memory: formatBytes(bytes), source, store }, 'memory budget');
+  for (const reason of memoryWarnings(config)) log.warn({ reason }, 'the memory may not be enough');
+}
+
+function quotaOf(
+  { nodeName, memory, stateLimits, storeBytesMax }: NodeConfig,
+  replica: Replica,
+): StoreQuota {
+  const own = { member: nodeName, ...storeBudgetOf(memory, stateLimits) };
+  return new StoreQuota(() => replica.store, own, storeBytesMax);
 }
 
 function raftOf(config: NodeConfig, durable: DurableState): Raft {

@@ -115,7 +115,6 @@ export async function startServices(
         leaderCalls: options.forwarding,
         ...options,
         store,
-        limits: config.limits,
         scheme: certificates ? 'https' : 'http',
       }),
       ...clusterRpcs({
@@ -123,7 +122,7 @@ export async function startServices(
         leaderCalls: options.forwarding,
         tls: () => tlsStatusOf(certificates),
         revocations: () => revocationsOf(options),
-        storeBytesMax: config.limits.storeBytesMax,
+
         ownElectionTimeoutMs: config.electionTimeoutMs,
         auditFailure: () => options.audit.failure,
       }),

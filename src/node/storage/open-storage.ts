@@ -1,3 +1,4 @@
+import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
@@ -18,7 +19,7 @@ import type { Head } from './log-records.ts';
 import { LogStore, markOf } from './log-store.ts';
 import { checkNodeFile, DirectoryFormat, nodeFileIn, otherNode } from './node-file.ts';
 import { type FoundLog, readLog } from './read-log.ts';
-import { Segments } from './segments.ts';
+import { Segments, segmentNumberOf } from './segments.ts';
 import { chooseSnapshot, SnapshotDirectory } from './snapshot-directory.ts';
 import { Storage } from './storage.ts';
 import { verifyTables } from './verify-tables.ts';
@@ -59,6 +60,17 @@ export async function openStorage(options: StorageOptions): Promise<OpenedStorag
     for (const resource of opening.opened.reverse()) await resource.close();
     throw diskError(dir, error);
   }
+}
+
+/** What `openStorage` will read into memory. It counts no file that cannot be read: opening tells what is wrong. */
+export async function segmentBytesIn(dir: string): Promise<number> {
+  const { log } = pathsIn(dir);
+  let bytes = 0;
+  for (const name of await readdir(log).catch(() => [])) {
+    if (segmentNumberOf(name) === undefined) continue;
+    bytes += (await stat(join(log, name)).catch(() => undefined))?.size ?? 0;
+  }
+  return bytes;
 }
 
 interface Paths {

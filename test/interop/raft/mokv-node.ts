@@ -24,6 +24,7 @@ import { byteStringOfText, bytesOf } from '../../../src/shared/byte-string.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { bootstrapWrite } from '../../support/raft/raft-disk.ts';
+import { fixedQuota } from '../../support/server/quota.ts';
 import { peersOnly } from '../../support/transport/test-transport.ts';
 import type { Contents, ControlRequest, NodeState } from './control-protocol.ts';
 
@@ -149,6 +150,7 @@ async function startNode(options: Options) {
   return {
     replica,
     port: localNodeOf(id, replica, new ChangeFeed(), {
+      quota: fixedQuota(() => replica.store),
       clientAddressOf: (server) => server.address,
       isOutvoted: () => false,
     }),

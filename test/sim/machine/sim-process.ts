@@ -20,6 +20,7 @@ import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
 import type { Storage } from '../../../src/node/storage/storage.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { seededRandom } from '../../../src/shared/random.ts';
+import { fixedQuota } from '../../support/server/quota.ts';
 import { check } from '../checkers/violation.ts';
 import type { Found, RunningProcess, SimMachine, World } from '../world.ts';
 import { ProcessDisk } from './process-disk.ts';
@@ -89,6 +90,7 @@ export class SimProcess implements RunningProcess {
       },
     });
     const node = localNodeOf(machine.id, this.replica, this.changes, {
+      quota: fixedQuota(() => this.replica.store),
       clientAddressOf: ({ address }) => address,
       isOutvoted: () => false,
     });

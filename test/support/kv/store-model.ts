@@ -155,6 +155,8 @@ export class StoreModel {
       case 'compact':
       case 'firstRevision':
         throw new Error("the model of etcd's commands is etcd, in test/interop");
+      case 'setLimits':
+        return { type: 'done', revision: this.revision };
       case 'expire':
         return this.#expire(command.keysMax);
       case 'stageRestore':

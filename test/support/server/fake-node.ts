@@ -20,11 +20,13 @@ import { type ByteString, byteStringOfText } from '../../../src/shared/byte-stri
 import { MokvError } from '../../../src/shared/errors.ts';
 import { raiseVersion } from '../kv/store-model.ts';
 import { nodeInOrder } from '../raft/leader-status.ts';
+import { fixedQuota } from './quota.ts';
 
 /** A cluster of one that applies each proposal at once: what the services need, without Raft and disk. */
 export class FakeNode implements LocalNode {
   readonly id = 'n1';
   readonly pacer = new Pacer();
+  quota = fixedQuota(() => this.#store);
   term = 3;
   electionTimeoutMs = 1000;
   clusterId: string | undefined;
@@ -134,6 +136,10 @@ export class FakeNode implements LocalNode {
 
   get clusterVersion(): number {
     return this.#store.clusterVersion;
+  }
+
+  limitStore(bytesMax: number): void {
+    this.quota = fixedQuota(() => this.#store, bytesMax);
   }
 
   get storeBytes(): number {

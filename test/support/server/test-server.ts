@@ -63,7 +63,6 @@ export interface TestServerOptions {
 }
 
 const serviceLimits: ServiceLimits = {
-  storeBytesMax: 0,
   writesPerUserMax: 4096,
   listsPerUserMax: 4,
   watchesPerUserMax: 10_000,
@@ -131,7 +130,6 @@ export class TestServer {
         ...operators,
         store,
         authorization: this.#access,
-        limits: this.limits,
         scheme: 'https',
         leaderCalls: { execute: (call) => started(this.#ownCalls).execute(call, undefined) },
       }),
@@ -140,7 +138,6 @@ export class TestServer {
           ...operators,
           tls: () => ({ certificateExpiryMs: 42 }),
           revocations: () => undefined,
-          storeBytesMax: 0,
           ownElectionTimeoutMs: 1000,
         },
         authorization: this.#access,

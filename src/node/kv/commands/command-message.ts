@@ -5,6 +5,7 @@ import { limits } from '../../../shared/size-limits.ts';
 import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseName } from '../leases.ts';
+import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import type {
   Command,
   DeleteRangeWrite,
@@ -44,6 +45,8 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { compact: command.revision };
     case 'firstRevision':
       return { firstRevision: true };
+    case 'setLimits':
+      return { setLimits: command.limits };
     case 'keepLease':
       return { keepLease: { leaseId: command.leaseId } };
     case 'revokeLease':
@@ -119,6 +122,7 @@ export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
     if (!message.request) return command;
+    if (command.type === 'setLimits') throw broken('a request key on new limits');
     if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
@@ -140,6 +144,7 @@ function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 
   if (finishRestore) return readFinishRestore(finishRestore);
   if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
   if (message.firstRevision) return { type: 'firstRevision' };
+  if (message.setLimits) return { type: 'setLimits', limits: readLimits(message.setLimits) };
   throw broken('a command of no known kind');
 }
 
@@ -307,4 +312,12 @@ function readBytes(bytes: Bytes): ByteString {
 /** Only bytes that no version of mokv writes break a rule. */
 function broken(rule: string): MokvError {
   return new MokvError('INVALID_ARGUMENT', rule);
+}
+
+/** A limit that is too low counts as the lowest. */
+export function readLimits({ historyBytes, sessionsBytes }: mokv.v1.IStateLimits): StateLimits {
+  return {
+    historyBytes: Math.max(historyBytes ?? 0, stateBytesMin),
+    sessionsBytes: Math.max(sessionsBytes ?? 0, stateBytesMin),
+  };
 }

@@ -16,6 +16,7 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
+  if (version < clusterVersions.longRun && command.type === 'setLimits') return 'new limits';
   if (version >= clusterVersions.etcd) return undefined;
   return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
 }

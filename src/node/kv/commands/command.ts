@@ -2,6 +2,7 @@ import type { ByteString } from '../../../shared/byte-string.ts';
 import type { StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import type { LeaseName } from '../leases.ts';
+import type { StateLimits } from '../state-limits.ts';
 import type { Item, ItemEntry } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
@@ -54,6 +55,7 @@ type Change<Value> =
   | { readonly type: 'compact'; readonly revision: number }
   /** Takes a store from revision 0 to 1, at which an empty etcd is. */
   | { readonly type: 'firstRevision' }
+  | { readonly type: 'setLimits'; readonly limits: StateLimits }
   | {
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;

@@ -1,4 +1,5 @@
 import { invariant } from '../../../shared/invariant.ts';
+import { defaultStateLimits } from '../state-limits.ts';
 import { Events, type PackedEvent } from './events.ts';
 import { HistoryBlock } from './history-block.ts';
 
@@ -35,14 +36,15 @@ export function noHistory(revision: number): HistoryState {
 
 /** These are rules of the state machine: other numbers need another cluster version. */
 const limits = {
+  /** For a history of the default size, or a smaller one. */
   revisionsMax: 100_000,
-  /** The size of all events together. */
-  bytesMax: 64 * 1024 * 1024,
   /** What an event takes beside keys and values, about. */
   eventBytes: 200,
 } as const;
 
-export const { revisionsMax } = limits;
+export function revisionsMaxOf(bytesMax: number): number {
+  return Math.floor(limits.revisionsMax * Math.max(bytesMax / defaultStateLimits.historyBytes, 1));
+}
 
 /** The changes of the last revisions, as many as the limits allow. */
 export class RecentChanges implements History {
@@ -51,11 +53,17 @@ export class RecentChanges implements History {
   #compactedRevision: number;
   #revision: number;
   #bytes = 0;
+  /** The limit for all events together. */
+  #bytesMax: number;
   #compaction: number;
   /** Other nodes may not know the changes up to this revision. */
   #unsharedRevision = 0;
 
-  constructor({ compactedRevision, compaction, revision: last, eventsAt }: HistoryState) {
+  constructor(
+    { compactedRevision, compaction, revision: last, eventsAt }: HistoryState,
+    bytesMax = defaultStateLimits.historyBytes,
+  ) {
+    this.#bytesMax = bytesMax;
     this.#compactedRevision = compactedRevision;
     this.#revision = compactedRevision;
     this.#compaction = compaction;
@@ -99,7 +107,7 @@ export class RecentChanges implements History {
   add({ revision, events }: RevisionChange): void {
     const bytes = events.length * limits.eventBytes + events.bytes;
     this.#revision = revision;
-    if (bytes > limits.bytesMax) {
+    if (bytes > this.#bytesMax) {
       this.#forgetAll();
       return;
     }
@@ -107,8 +115,12 @@ export class RecentChanges implements History {
       this.#blocks.push(new HistoryBlock(revision, events, bytes));
     }
     this.#bytes += bytes;
-    if (revision - this.#compactedRevision > limits.revisionsMax) this.#forgetOldest();
-    while (this.#bytes > limits.bytesMax) this.#forgetOldest();
+    this.#trim();
+  }
+
+  resize(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
+    this.#trim();
   }
 
   /** Keeps the change of this revision, so that a watch can begin there, and the later ones. */
@@ -132,6 +144,11 @@ export class RecentChanges implements History {
       events: blocks.reduce((sum, block) => sum + block.eventsAfter(compactedRevision), 0),
       eventsAt: (revision) => eventsIn(blocks, revision),
     };
+  }
+
+  #trim(): void {
+    const oldest = this.#revision - revisionsMaxOf(this.#bytesMax);
+    while (this.#compactedRevision < oldest || this.#bytes > this.#bytesMax) this.#forgetOldest();
   }
 
   /** A change that alone is too large leaves no history. */

@@ -5,10 +5,13 @@ import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../share
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
+import { readLimits } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';
-import { revisionsMax } from '../history/history.ts';
+import { footprintOf } from '../footprint.ts';
+import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
 import { stagedItem } from '../staged-restore.ts';
+import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
 import { Items } from '../tree/items.ts';
@@ -50,6 +53,12 @@ export class SnapshotReader {
   /** The number of keys read so far. */
   get keys(): number {
     return this.#keys.size;
+  }
+
+  /** What the keys and leases that the header announces will take on the heap. */
+  get heapBytes(): number {
+    const { keys = 0, leases = 0 } = this.#header?.counts ?? {};
+    return footprintOf({ keys, leases, bytes: 0 }).heapBytes;
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */
@@ -209,7 +218,14 @@ export class SnapshotReader {
 interface Header {
   readonly state: Pick<
     StoreState,
-    'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'restoreId' | 'cluster'
+    | 'revision'
+    | 'appliedHash'
+    | 'timeMs'
+    | 'leaseClockMs'
+    | 'lastLeaseId'
+    | 'restoreId'
+    | 'cluster'
+    | 'limits'
   >;
   readonly history: Pick<StoreState['history'], 'compactedRevision' | 'compaction'>;
   readonly counts: Counts;
@@ -265,13 +281,16 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
   } = header;
   const fault = faultOfFormat(format);
   if (fault !== undefined) throw corrupt(fault);
-  if (historyRevisions > Math.min(revision, revisionsMax)) throw corrupt('its history is too long');
+  const limits = header.limits ? readLimits(header.limits) : defaultStateLimits;
+  if (historyRevisions > Math.min(revision, revisionsMaxOf(limits.historyBytes)))
+    throw corrupt('its history is too long');
   return {
     state: {
       revision,
       appliedHash: header.appliedHash,
       timeMs,
       leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
+      limits,
       lastLeaseId: header.lastLeaseId,
       restoreId: byteStringOf(header.restoreId),
       // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.

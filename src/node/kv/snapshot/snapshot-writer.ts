@@ -6,6 +6,7 @@ import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-f
 import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
 import { keyOfEvent } from '../history/events.ts';
 import { type Undo, undoLogOf } from '../history/history.ts';
+import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import type { StateView, StoreView } from '../store-state.ts';
 import {
   contentFieldsOf,
@@ -222,7 +223,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
 }
 
 /** The oldest format that holds the state, with the fields that only this one has. */
-function formatOf({ cluster, leaseClockMs, history }: StateView): mokv.v1.ISnapshotHeader {
+function formatOf({ cluster, leaseClockMs, history, limits }: StateView): mokv.v1.ISnapshotHeader {
   if (cluster === undefined) return { format: snapshotFormats.first };
   if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
   return {
@@ -231,6 +232,7 @@ function formatOf({ cluster, leaseClockMs, history }: StateView): mokv.v1.ISnaps
     historyRevisions: history.revision - history.compactedRevision,
     events: history.events,
     compaction: history.compaction,
+    limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
   };
 }
 

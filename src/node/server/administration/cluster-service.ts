@@ -29,7 +29,6 @@ export interface ClusterServiceOptions {
   readonly statistics: Statistics;
   readonly journal: Journal;
   readonly alarms: Alarms;
-  readonly storeBytesMax: number;
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'inForce'>;
   readonly tls: () => TlsStatus;
@@ -164,7 +163,7 @@ export async function transferLeadership(
 }
 
 function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.v1.IStatusResponse {
-  const { node, readiness, statistics, storeBytesMax } = options;
+  const { node, readiness, statistics } = options;
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const { refusal = '', ...rules } = options.authorization.inForce;
   return {
@@ -201,7 +200,7 @@ function statusResponse(options: ClusterServiceOptions, uptimeMs: number): mokv.
     ready: readiness.state().type === 'ready',
     drained: readiness.isDrained,
     rssBytes: process.memoryUsage.rss(),
-    storeBytesMax,
+    storeBytesMax: node.quota.bytesMax,
     compactedRevision: node.history.compactedRevision,
     operationsPerSecond: operationsIn(statistics.last(1)),
     clusterId: raft.cluster?.id ?? '',

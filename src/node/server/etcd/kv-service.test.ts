@@ -21,8 +21,8 @@ describe("the keys of etcd's API", () => {
     server = await TestServer.start({
       policy: 'p, app, app/*, consume\np, app, app/*, produce\np, other, x, produce\n',
       audit: new FakeAudit(['*'], ['app/']),
-      limits: { storeBytesMax: 1_000_000 },
     });
+    server.node.limitStore(1_000_000);
     client = await server.connectAs('app');
   });
 

@@ -10,7 +10,6 @@ import { type Authorization, permissionDenied } from '../access/authorization.ts
 import { clusterObject } from '../access/policy-file.ts';
 import { transferLeadership } from '../administration/cluster-service.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
-import type { ServiceLimits } from '../store/store-limits.ts';
 import { type ClusterContext, serverOfMember } from './cluster-service.ts';
 import { etcdError, noRevision } from './errors.ts';
 import { memberIdOf } from './member.ts';
@@ -37,7 +36,6 @@ export interface MaintenanceContext extends ClusterContext {
   readonly authorization: Pick<Authorization, 'policy'>;
   readonly journal: Journal;
   readonly alarms: Pick<Alarms, 'raised'>;
-  readonly limits: ServiceLimits;
 }
 
 const { AlarmAction } = pb.AlarmRequest;
@@ -104,13 +102,15 @@ export function corruptMembers({ alarms }: Pick<MaintenanceContext, 'alarms'>): 
 
 function raisedAlarms(context: MaintenanceContext): { memberID: bigint; alarm: pb.AlarmType }[] {
   return [
-    ...(context.store.isFull ? [{ memberID: context.member.id, alarm: pb.AlarmType.NOSPACE }] : []),
+    ...(context.node.quota.isFull
+      ? [{ memberID: context.member.id, alarm: pb.AlarmType.NOSPACE }]
+      : []),
     ...corruptMembers(context).map((memberID) => ({ memberID, alarm: pb.AlarmType.CORRUPT })),
   ];
 }
 
 async function status(context: MaintenanceContext, call: ServedCall): Promise<pb.IStatusResponse> {
-  const { node, member, limits } = context;
+  const { node, member } = context;
   const errors: string[] = [];
   if (node.leader === undefined) errors.push('etcdserver: no leader');
   else await member.ready(call).catch((error: unknown) => errors.push(messageOf(error)));
@@ -126,7 +126,7 @@ async function status(context: MaintenanceContext, call: ServedCall): Promise<pb
     storageVersion: etcdVersion,
     dbSize,
     dbSizeInUse: dbSize,
-    dbSizeQuota: limits.storeBytesMax,
+    dbSizeQuota: node.quota.bytesMax,
     leader: raft.leader === undefined ? 0n : memberIdOf(raft.leader.id),
     raftIndex: raft.commitIndex,
     raftTerm: raft.term,
@@ -163,7 +163,7 @@ async function alarm(
     });
   }
   throw new MokvError('CONDITION_FAILED', 'the store is still full', {
-    hint: 'delete keys, or raise store-bytes-max on every node; then the alarm ends by itself',
+    hint: `${node.quota.remedy}; then the alarm ends by itself`,
   });
 }
 

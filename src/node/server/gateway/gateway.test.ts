@@ -17,7 +17,8 @@ const watchKey = JSON.stringify({ create_request: { key } });
 let server: TestServer;
 
 beforeEach(async () => {
-  server = await TestServer.start({ policy, limits: { storeBytesMax: 5_000_000 } });
+  server = await TestServer.start({ policy });
+  server.node.limitStore(5_000_000);
   await server.untilCaughtUp();
 });
 

@@ -99,7 +99,7 @@ async function illnessOf(
   options: ProbeOptions,
   query: URLSearchParams,
 ): Promise<string | undefined> {
-  if (options.store.isFull && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
+  if (options.node.quota.isFull && !query.has('exclude', 'NOSPACE')) return 'ALARM NOSPACE';
   if (mayBeCorrupt(options) && !query.has('exclude', 'CORRUPT')) return 'ALARM CORRUPT';
   const isLocal = query.get('serializable') === 'true';
   if (!isLocal && options.node.leader === undefined) return 'RAFT NO LEADER';

@@ -1,9 +1,8 @@
-import { MokvError } from '../../../shared/errors.ts';
+import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Item } from '../../kv/tree/packed-item.ts';
-import { withoutStack } from '../refusals.ts';
 
 export type Outcome<Type extends CommandOutcome['type']> = Extract<CommandOutcome, { type: Type }>;
 

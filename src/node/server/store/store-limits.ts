@@ -10,10 +10,8 @@ const limits = {
   ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
 } as const;
 
-/** The limits that the configuration sets. Only for store-bytes-max, 0 means no limit. */
+/** The limits that the configuration sets. */
 export interface ServiceLimits {
-  /** Writes that would make the store larger than this are refused. */
-  readonly storeBytesMax: number;
   readonly writesPerUserMax: number;
   /** The number of lists and ranges that one user may have under way. */
   readonly listsPerUserMax: number;

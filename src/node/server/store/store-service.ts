@@ -103,10 +103,6 @@ export class StoreService {
     return this.#reads;
   }
 
-  get isFull(): boolean {
-    return this.#writes.isFull;
-  }
-
   /** Checks an operation without doing it, and records a refusal. @throws PERMISSION_DENIED, and like `checkOperation` */
   admit(caller: Caller, operation: TransactionOperation): void {
     const uses = usesOf(operation);

@@ -6,7 +6,6 @@ import type { Command } from '../../kv/commands/command.ts';
 import { StoreWrites } from './store-writes.ts';
 
 const limits = {
-  storeBytesMax: 0,
   writesPerUserMax: 2,
   listsPerUserMax: 1,
   watchesPerUserMax: 1,
@@ -93,7 +92,8 @@ describe('StoreWrites', () => {
   });
 
   it('takes nothing that adds to a store that is full, and everything that does not', async () => {
-    const writes = new StoreWrites(node, { ...limits, storeBytesMax: 12 }, anyLease);
+    node.limitStore(12);
+    const writes = new StoreWrites(node, limits, anyLease);
     await writes.propose('a', set('key 1'));
     await writes.propose('a', set('key 2'));
     const full = {

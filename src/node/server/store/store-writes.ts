@@ -1,11 +1,9 @@
-import { MokvError } from '../../../shared/errors.ts';
+import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
-import type { Command, CommandOutcome } from '../../kv/commands/command.ts';
-import { operationsOf } from '../../kv/transaction.ts';
+import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
-import { withoutStack } from '../refusals.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import { faultOfRequest } from './sessions.ts';
 import type { ServiceLimits } from './store-limits.ts';
@@ -40,6 +38,8 @@ export class StoreWrites {
   readonly #leases: Pick<LeaseRights, 'refusalOf'>;
   readonly #inFlightOf = new Map<string, number>();
   #inFlight = 0;
+  /** What the writes in flight add to the store, if none of them overwrites. */
+  #addingBytes = 0;
   /** Late writes count against the limits until the node answers. */
   readonly #waits = new Waits<WriteListener>((listener) => listener.failed(late()));
   #decisions: Decision[] = [];
@@ -72,18 +72,15 @@ export class StoreWrites {
     }
     this.#inFlightOf.set(user, (this.#inFlightOf.get(user) ?? 0) + 1);
     this.#inFlight += 1;
+    const bytes = addedBytes(command);
+    this.#addingBytes += bytes;
     const wait = this.#waits.begin(listener);
     const decided = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
+      this.#addingBytes -= bytes;
       if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
       this.#decisions.push({ user, wait, error, outcome });
     };
     this.#node.submit(command, decided, sequence);
-  }
-
-  /** Whether writes that add to the store are refused. */
-  get isFull(): boolean {
-    const { storeBytesMax } = this.#limits;
-    return storeBytesMax > 0 && this.#node.storeBytes >= storeBytesMax;
   }
 
   /** To be called when the node has answered every write. */
@@ -100,18 +97,10 @@ export class StoreWrites {
       const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
       return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
-    return this.#refusalToGrow(command) ?? this.#leases.refusalOf(user, command);
-  }
-
-  #refusalToGrow(command: Command): MokvError | undefined {
-    if (!(this.isFull && grows(command))) return undefined;
-    return withoutStack(
-      'RESOURCE_EXHAUSTED',
-      `the store holds ${this.#node.storeBytes} bytes, at most ${this.#limits.storeBytesMax} are allowed`,
-      {
-        hint: 'delete keys or leases, or raise store-bytes-max on every node',
-        metadata: { reason: 'store-full' },
-      },
+    const isAdding = addedBytes(command) > 0;
+    return (
+      (isAdding ? this.#node.quota.refusalToGrow(this.#addingBytes) : undefined) ??
+      this.#leases.refusalOf(user, command)
     );
   }
 
@@ -137,16 +126,17 @@ export class StoreWrites {
   }
 }
 
-/** Whether the command adds to the store. When the store is full, all others are still allowed. */
-function grows(command: Command): boolean {
+/** About how much the command can add to the store. When that is full, those that add nothing are still allowed. */
+function addedBytes(command: Command | TransactionOperation): number {
   switch (command.type) {
     case 'set':
+      return command.key.length + command.value.length;
     case 'grantLease':
-      return true;
+      return 1;
     case 'txn':
-      return operationsOf(command).some(({ type }) => type === 'set');
+      return command.success.concat(command.failure).reduce((sum, one) => sum + addedBytes(one), 0);
     default:
-      return false;
+      return 0;
   }
 }
 

@@ -68,7 +68,6 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
       node,
       hasCaughtUp: () => true,
       limits: {
-        storeBytesMax: 0,
         writesPerUserMax: 10,
         listsPerUserMax: 1,
         watchesPerUserMax: 1,

@@ -1,0 +1,89 @@
+import { clusterVersions } from '../../shared/cluster-identity.ts';
+import type { Logger } from '../../shared/logger.ts';
+import type { Footprint } from '../kv/footprint.ts';
+import { areSameLimits, type StateLimits, stateBytesMin } from '../kv/state-limits.ts';
+import type { StoreQuota } from '../memory/store-quota.ts';
+import type { Replica } from '../replica/replica.ts';
+import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';
+import type { GossipPool } from './reconciler.ts';
+
+const limits = {
+  pollMs: 250,
+  /** To forget this much takes every node some tens of milliseconds, in one step. */
+  shrinkBytesMax: 16 * 1024 * 1024,
+} as const;
+
+/** What a member has room for: the budget of its store, and the limits that it is configured with. */
+export interface MemberMemory extends Footprint, StateLimits {}
+
+export function memoryTagOf({
+  bytes,
+  heapBytes,
+  historyBytes,
+  sessionsBytes,
+}: MemberMemory): string {
+  return [bytes, heapBytes, historyBytes, sessionsBytes].join(',');
+}
+
+/** Undefined for a member that does not tell, such as one of an older release. */
+function memoryOfTag(tag = ''): MemberMemory | undefined {
+  const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
+  const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0] = numbers;
+  const isValid =
+    bytes > 0 && heapBytes > 0 && Math.min(historyBytes, sessionsBytes) >= stateBytesMin;
+  return isValid ? { bytes, heapBytes, historyBytes, sessionsBytes } : undefined;
+}
+
+export interface MemberMemoryOptions {
+  readonly id: string;
+  readonly pool: Pick<GossipPool, 'members'>;
+  readonly replica: Pick<Replica, 'status' | 'store' | 'propose'>;
+  readonly quota: Pick<StoreQuota, 'others'>;
+  readonly log: Logger;
+}
+
+/**
+ * Keeps the cluster within the memory of its smallest member: the quota learns the budgets of all, and the leader logs
+ * the lowest limits for history and sessions. @returns a function that ends this.
+ */
+export function followMemberMemory(options: MemberMemoryOptions): () => void {
+  const { id, pool, replica, quota, log } = options;
+  /** A member that is down keeps its last word, because it must hold the store when it is back. */
+  const known = new Map<string, MemberMemory>();
+  let isProposing = false;
+  const learn = (members: readonly string[], clusterId: string | undefined): void => {
+    for (const member of pool.members()) {
+      const memory = memoryOfTag(member.tags.get(gossipTags.memory));
+      if (memory && !isOfOtherCluster(member, clusterId)) known.set(member.name, memory);
+    }
+    for (const name of known.keys()) if (!members.includes(name)) known.delete(name);
+    quota.others = [...known].flatMap(([member, memory]) =>
+      member === id ? [] : { member, ...memory },
+    );
+  };
+  const poll = (): void => {
+    const { configuration, cluster, role } = replica.status();
+    const members = configuration.servers.map((server) => server.id);
+    learn(members, cluster?.id);
+    const { clusterVersion, limits: inForce } = replica.store;
+    if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
+    const next = nextLimits(
+      inForce,
+      members.map((name) => known.get(name) ?? inForce),
+    );
+    if (areSameLimits(next, inForce)) return;
+    isProposing = true;
+    replica.propose({ type: 'setLimits', limits: next }, (error) => {
+      isProposing = false;
+      if (error === undefined) log.info({ ...next }, 'history and sessions have new limits');
+    });
+  };
+  const timer = setInterval(poll, limits.pollMs).unref();
+  return () => clearInterval(timer);
+}
+
+function nextLimits(inForce: StateLimits, wanted: readonly StateLimits[]): StateLimits {
+  const next = (name: keyof StateLimits): number =>
+    Math.max(Math.min(...wanted.map((one) => one[name])), inForce[name] - limits.shrinkBytesMax);
+  return { historyBytes: next('historyBytes'), sessionsBytes: next('sessionsBytes') };
+}

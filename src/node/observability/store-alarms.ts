@@ -1,0 +1,32 @@
+import { formatBytes } from '../../shared/quantity.ts';
+import { wayToMoreMemory } from '../memory/check-fit.ts';
+import type { FoundMemory } from '../memory/find-memory.ts';
+import type { StoreQuota } from '../memory/store-quota.ts';
+import type { Alarm } from './alarms.ts';
+
+/** The same as in the alert MokvStoreNearlyFull. */
+const nearlyFullShare = 0.8;
+
+/** Each node judges the store by its own setting and its own memory, so the smallest member speaks up. */
+export function storeAlarms(
+  { storeBytes: bytes, quota }: { readonly storeBytes: number; readonly quota: StoreQuota },
+  memory: FoundMemory,
+): Alarm[] {
+  const { isSet, bytesMax, ownBytesMax } = quota;
+  const holds = `the store holds ${formatBytes(bytes)}`;
+  const ofSetting = {
+    message: `${holds}, and store-bytes-max is ${formatBytes(bytesMax)}`,
+    remedy: quota.remedy,
+  };
+  const ofMemory = {
+    message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory are enough for ${formatBytes(ownBytesMax)}`,
+    remedy: `delete keys or leases, or ${wayToMoreMemory(memory)}`,
+  };
+  if (isSet ? quota.isFull : bytes >= ownBytesMax) {
+    const { message, remedy } = isSet ? ofSetting : ofMemory;
+    return [{ kind: 'store-full', message: `writes that add are refused: ${message}`, remedy }];
+  }
+  if (bytes >= nearlyFullShare * ownBytesMax) return [{ kind: 'store-nearly-full', ...ofMemory }];
+  const isNear = isSet && bytesMax > 0 && bytes >= nearlyFullShare * bytesMax;
+  return isNear ? [{ kind: 'store-nearly-full', ...ofSetting }] : [];
+}
