@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
+import { keepHeapSteady } from '../../../node/memory/steady-heap.ts';
 import {
   createLogger,
   type LogDestination,
@@ -13,7 +14,6 @@ import {
 import type { StartNodeOptions } from '../../../node/start/node-parts.ts';
 import { prepareStart } from '../../../node/start/prepare-start.ts';
 import { type RunningNode, startNode } from '../../../node/start/start-node.ts';
-import { keepHeapSteady } from '../../../node/start/steady-heap.ts';
 import { ownerOfData } from '../../../node/storage/node-file.ts';
 import { Reserve } from '../../../node/storage/reserve.ts';
 import { makePrivateDirectory } from '../../../pki/private-file.ts';
@@ -98,7 +98,7 @@ async function runUntilEnd(
   process.on('uncaughtException', (error) => (node?.fail ?? failure.reject)(error));
   process.umask(privateFiles);
   flagChange.publish(undefined);
-  keepHeapSteady();
+  keepHeapSteady(config.memory);
   const systemd = SystemdNotifier.open(log);
   const ending = new AbortController();
   let beside: Promise<number> | undefined;

@@ -1,0 +1,81 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+
+const mebibyte = 2 ** 20;
+
+/** Runs a load that calls `look` in place of the timer, so that it goes by work and not by time. Returns its `result`. */
+async function run(load: string, heapMebibytes: number, garbageMebibytes?: number) {
+  const budget = garbageMebibytes && {
+    garbageBytes: garbageMebibytes * mebibyte,
+    heapBytes: heapMebibytes * mebibyte,
+  };
+  const program = `
+    import v8 from 'node:v8';
+    import { keepHeapSteady } from '${new URL('steady-heap.ts', import.meta.url)}';
+    let timer;
+    globalThis.setTimeout = (work, _, ...words) => ({ unref: () => { timer = () => work(...words); } });
+    const look = () => new Promise(setImmediate).then(() => timer?.());
+    ${budget ? `keepHeapSteady(${JSON.stringify(budget)});` : ''}
+    const result = {};
+    ${load}
+    console.log(JSON.stringify(result));
+  `;
+  // These make V8 behave as on a large machine, whichever this one is.
+  const flags = [
+    `--max-old-space-size=${heapMebibytes}`,
+    '--max-semi-space-size=64',
+    '--heap-growing-percent=300',
+  ];
+  const words = [...flags, '--expose-gc', '--input-type=module', '--eval', program];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
+  // V8 would complain of a flag that it does not know.
+  expect(stderr).toBe('');
+  return JSON.parse(stdout);
+}
+
+/** Makes objects that live for a while, and notes the largest size of each space. */
+const objects = `
+  const live = new Array(500_000);
+  for (let count = 0; count < 4_000_000; count += 1) {
+    live[count % live.length] = { count, list: [count] };
+    if (count % 10_000 > 0) continue;
+    await look();
+    // V8 goes by the contents of the heap only after its first full collection.
+    if (count === live.length) gc();
+    for (const { space_name: name, space_size: size } of v8.getHeapSpaceStatistics()) {
+      result[name] = Math.max(result[name] ?? 0, size);
+    }
+  }
+`;
+
+/** Holds 400 MiB in buffers, and replaces them once. They take no memory, because nothing is written to them. */
+const buffers = `
+  const live = new Array(400);
+  const profiler = new v8.GCProfiler();
+  profiler.start();
+  for (let count = 0; count < 2 * live.length; count += 1) {
+    live[count % live.length] = Buffer.allocUnsafeSlow(2 ** 20);
+    await look();
+    result.garbage = Math.max(result.garbage ?? 0, process.memoryUsage().arrayBuffers / 2 ** 20 - live.length);
+  }
+  result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
+`;
+
+it('keeps both generations smaller than V8 would', {
+  timeout: 30_000,
+}, async () => {
+  const [steady, plain] = await Promise.all([run(objects, 4096, 1024), run(objects, 4096)]);
+  expect(steady.new_space).toBeLessThan(plain.new_space / 2);
+  expect(steady.old_space).toBeLessThan(plain.old_space * 0.75);
+});
+
+it('keeps dead buffers within the budget', { timeout: 30_000 }, async () => {
+  expect((await run(buffers, 4096, 32)).garbage).toBeLessThan(32);
+});
+
+it('does not collect all the time when buffers take several times the limit of the heap', {
+  timeout: 30_000,
+}, async () => {
+  expect((await run(buffers, 96, 128)).collections).toBeLessThan(45);
+});
