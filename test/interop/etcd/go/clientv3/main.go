@@ -47,6 +47,7 @@ var scenarios = map[string]func(){
 	"lagging":        lagging,
 	"require-leader": requireLeader,
 	"soak":           soak,
+	"fleet":          fleet,
 }
 
 // ctx ends when the scenario has taken too long, so that whatever waits fails with its stack.

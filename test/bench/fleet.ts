@@ -1,0 +1,77 @@
+// A fleet of etcd's own clients, on mokv and on etcd: npm run bench:fleet -- --help
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { type Figure, figureTitles, measureFleet } from './fleet/measure-fleet.ts';
+import { describeMachine, scratchDirectory } from './measure/machine.ts';
+import { contendersOf, remarking } from './measure/start-systems.ts';
+import { countText, table } from './report/words.ts';
+import { chosen, countOf, orUsageError } from './settings.ts';
+import { stopSystem } from './systems/system.ts';
+
+const usage = `Connects a fleet of clientv3, kills the leader and restarts every node, on mokv and then on etcd.
+Ends with 1 if mokv loses a lease, leaves a gap in a watch, or holds an election while clients connect.
+  --clients N      each with a connection to every node, a watch and a lease (10000)
+  --nodes N        of the cluster (3)
+  --systems NAMES  with commas between them: mokv, etcd
+  --program FILE   another build of mokv than dist/mokv.js
+`;
+
+const settings = orUsageError(() => {
+  const text = { type: 'string' } as const;
+  const { values } = parseArgs({
+    options: {
+      clients: text,
+      nodes: text,
+      systems: text,
+      program: text,
+      help: { type: 'boolean' },
+    },
+  });
+  return {
+    ...values,
+    clients: countOf('--clients', values.clients ?? '10000'),
+    nodes: countOf('--nodes', values.nodes ?? '3'),
+    systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),
+  };
+});
+process.stdout.write(settings.help ? usage : await measure());
+
+async function measure(): Promise<string> {
+  const { clients, nodes } = settings;
+  const directory = await scratchDirectory();
+  const remarks: string[] = [];
+  const run = { settings, remarks, progress: (line: string) => process.stderr.write(`${line}\n`) };
+  const figures = new Map<string, number>();
+  for (const { name, description, start } of await contendersOf(run, settings.systems)) {
+    remarks.push(`**${name}**: ${description}`);
+    const system = await start({ nodes, security: 'TLS', directory: join(directory, name) });
+    const hasHeld = await remarking(run, `${name} failed`, async () => {
+      const { broken, repeated } = await measureFleet(system, clients, (figure, value) => {
+        figures.set(`${name} ${figure}`, value);
+        run.progress(`${name}: ${figureTitles[figure]}: ${countText(value)}`);
+      });
+      remarks.push(...repeated.map((error) => `${name} made programs repeat a call: ${error}`));
+      if (broken.length > 0) throw new Error(broken.join('; '));
+      remarks.push(
+        `${name} lost no lease and no change, and held no election while clients connected.`,
+      );
+    });
+    if (!hasHeld && name === 'mokv') process.exitCode = 1;
+    await stopSystem(system);
+  }
+  const rows = (Object.keys(figureTitles) as Figure[]).map((figure) => [
+    figureTitles[figure],
+    ...cellsOf(figures.get(`mokv ${figure}`), figures.get(`etcd ${figure}`)),
+  ]);
+  const sections = [
+    `${describeMachine()}. Clients: ${countText(clients)}. Nodes: ${nodes}.`,
+    table(['figure', 'mokv', 'etcd', 'mokv / etcd'], rows),
+    remarks.map((remark) => `- ${remark}`).join('\n'),
+  ];
+  return `${sections.join('\n\n')}\n`;
+}
+
+function cellsOf(mokv: number | undefined, etcd: number | undefined): string[] {
+  const ratio = mokv && etcd ? (mokv / etcd).toFixed(2) : '';
+  return [...[mokv, etcd].map((value) => (value === undefined ? '' : countText(value))), ratio];
+}

@@ -1,0 +1,163 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/stats"
+)
+
+const (
+	settingsPrefix = "fleet/settings/"
+	// The default of concurrency.Session.
+	fleetLeaseSeconds = 60
+)
+
+// fleet runs many clients, and does with all of them at once what test/bench/fleet/fleet.ts orders.
+func fleet() {
+	var members []*fleetMember
+	counts := &fleetCounts{Broken: map[string]int{}, Repeated: map[string]int{}}
+	config := configFor(endpoints())
+	config.DialTimeout = fleetLeaseSeconds * time.Second // it also limits the wait for the first renewal
+	each := func(work func(*fleetMember)) {
+		var all sync.WaitGroup
+		for _, member := range members {
+			all.Go(func() { work(member) })
+		}
+		all.Wait()
+	}
+	for orders := json.NewDecoder(stdin); orders.More(); {
+		var order struct {
+			ID, Clients, Connections, Revision int64
+			Type                               string
+		}
+		check(orders.Decode(&order))
+		switch order.Type {
+		case "join":
+			for range order.Clients {
+				members = append(members, &fleetMember{counts: counts})
+			}
+			each(func(member *fleetMember) { member.join(config) })
+		case "list":
+			each(func(member *fleetMember) { member.list() })
+		case "renew":
+			each((*fleetMember).renew)
+		case "awaitConnections":
+			for _, member := range members {
+				until("connections", func() bool { return member.connections.Load() == order.Connections })
+			}
+		case "awaitRevision":
+			for _, member := range members {
+				until("a change", func() bool { return member.revision.Load() >= order.Revision })
+			}
+		}
+		counts.Lock()
+		check(json.NewEncoder(os.Stdout).Encode(map[string]any{"id": order.ID, "result": counts}))
+		counts.Unlock()
+	}
+}
+
+type fleetCounts struct {
+	sync.Mutex
+	Broken   map[string]int `json:"broken"`
+	Repeated map[string]int `json:"repeated"`
+}
+
+func (c *fleetCounts) add(to map[string]int, what string) {
+	c.Lock()
+	defer c.Unlock()
+	to[what]++
+}
+
+// A fleetMember announces itself with a leased key, and follows the settings that all share.
+type fleetMember struct {
+	connectionCounter
+	counts   *fleetCounts
+	client   *clientv3.Client
+	lease    clientv3.LeaseID
+	revision atomic.Int64
+}
+
+func (m *fleetMember) join(config clientv3.Config) {
+	config.DialOptions = []grpc.DialOption{grpc.WithStatsHandler(m)}
+	m.client = must(clientv3.New(config))
+	m.lease = insist(m, func() (*clientv3.LeaseGrantResponse, error) {
+		return m.client.Grant(ctx, fleetLeaseSeconds)
+	}).ID
+	renewals := must(m.client.KeepAlive(ctx, m.lease))
+	insist(m, func() (*clientv3.PutResponse, error) {
+		return m.client.Put(ctx, fmt.Sprint("fleet/members/", m.lease), "here", clientv3.WithLease(m.lease))
+	})
+	listed := m.list()
+	watch := m.client.Watch(ctx, settingsPrefix,
+		clientv3.WithPrefix(), clientv3.WithRev(listed.Header.Revision+1), clientv3.WithCreatedNotify())
+	created := <-watch
+	check(created.Err())
+	<-renewals
+	go m.follow(watch, listed.Kvs[0].Version)
+	go func() {
+		for range renewals {
+		}
+		m.counts.add(m.counts.Broken, "a client gave its lease up")
+	}()
+}
+
+// There is one setting, so its versions show a change that is missing or repeated.
+func (m *fleetMember) follow(watch clientv3.WatchChan, version int64) {
+	for response := range watch {
+		check(response.Err())
+		for _, event := range response.Events {
+			if event.Kv.Version != version+1 {
+				m.counts.add(m.counts.Broken, "a watch missed or repeated a change")
+			}
+			version = event.Kv.Version
+			m.revision.Store(event.Kv.ModRevision)
+		}
+	}
+}
+
+func (m *fleetMember) list() *clientv3.GetResponse {
+	return insist(m, func() (*clientv3.GetResponse, error) {
+		return m.client.Get(ctx, settingsPrefix, clientv3.WithPrefix())
+	})
+}
+
+func (m *fleetMember) renew() {
+	if _, err := m.client.KeepAliveOnce(ctx, m.lease); err != nil {
+		m.counts.add(m.counts.Broken, "a renewal failed: "+err.Error())
+	}
+}
+
+// insist repeats a call that clientv3 has given up, as a program would, and counts that.
+func insist[T any](m *fleetMember, call func() (T, error)) T {
+	for {
+		response, err := call()
+		if err == nil || ctx.Err() != nil {
+			return must(response, err)
+		}
+		m.counts.add(m.counts.Repeated, err.Error())
+		time.Sleep(time.Second)
+	}
+}
+
+// A connectionCounter is a stats.Handler that knows how many connections are past their handshake.
+type connectionCounter struct{ connections atomic.Int64 }
+
+func (c *connectionCounter) HandleConn(_ context.Context, event stats.ConnStats) {
+	if _, begins := event.(*stats.ConnBegin); begins {
+		c.connections.Add(1)
+	} else {
+		c.connections.Add(-1)
+	}
+}
+
+func (*connectionCounter) TagConn(c context.Context, _ *stats.ConnTagInfo) context.Context { return c }
+func (*connectionCounter) TagRPC(c context.Context, _ *stats.RPCTagInfo) context.Context   { return c }
+func (*connectionCounter) HandleRPC(context.Context, stats.RPCStats)                       {}
