@@ -6,9 +6,19 @@ export function issuerOf(
   certificate: X509Certificate,
   authorities: readonly X509Certificate[],
 ): X509Certificate | undefined {
-  return lastToEnd(
-    authorities.filter((one) => certificate.checkIssued(one) && certificate.verify(one.publicKey)),
-  );
+  return lastToEnd(authorities.filter((one) => hasSigned(one, certificate)));
+}
+
+/** A signature takes a tenth of a handshake to verify, and all connections of a fleet have the same. */
+const verdicts = new WeakMap<X509Certificate, WeakMap<X509Certificate, boolean>>();
+
+function hasSigned(authority: X509Certificate, certificate: X509Certificate): boolean {
+  const known = verdicts.get(authority) ?? new WeakMap<X509Certificate, boolean>();
+  const verdict =
+    known.get(certificate) ??
+    (certificate.checkIssued(authority) && certificate.verify(authority.publicKey));
+  verdicts.set(authority, known.set(certificate, verdict));
+  return verdict;
 }
 
 /** The CAs above a certificate, from its issuer upwards, as far as they are among `authorities`. */

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { encodeHeaderBlock } from '../../src/node/http2/hpack-encoder.ts';
 import { Http2Socket } from '../../src/node/http2/http2-socket.ts';
 import type { ServerStream } from '../../src/node/http2/server-stream.ts';
+import { Crowd } from '../../src/node/pacer/crowd.ts';
 import { buildGoProgram, hasGo, hasGoModules } from './go-program.ts';
 
 const what = 'tests of HTTP/2 with h2spec';
@@ -25,7 +26,7 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     server = createServer({ noDelay: true }, (socket) => {
       sockets.add(socket);
       socket.on('error', () => {}); // it closes connections as it likes
-      new Http2Socket(socket, { opened: servePage, settingsReceived: () => {} });
+      new Http2Socket(socket, new Crowd(), { opened: servePage, settingsReceived: () => {} });
     });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -3,6 +3,7 @@ import { connect } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { connect as connectClient } from '../../src/client/index.ts';
 import { hasProgram } from '../support/prerequisites.ts';
 import { NodeProcess } from '../support/processes/mokv-process.ts';
 
@@ -14,15 +15,32 @@ it.runIf(hasProgram('prlimit', 'tests with few open files', '--version'))(
   'leaves open files for its disk, and says so',
   async () => {
     const node = await startNode(['prlimit', '--nofile=256:256']);
-    expect(await acceptedOf(300, node)).toBe(96);
+    expect(await acceptedOf(300, node)).toBe(180);
     await node.logged('too few open files for connections-max');
     expect(await node.isReady()).toBe(true);
   },
 );
 
-async function startNode(prefix: readonly string[]): Promise<NodeProcess> {
+it('tells clients which limit they have met', async () => {
+  const node = await startNode([], ['--connections-per-addr-max', '32']);
+  expect(await acceptedOf(33, node)).toBe(32);
+  const words =
+    'the node has 32 connections from this address, as many as connections-per-addr-max allows';
+  const answer = await fetch(`http://${node.endpoint}/v3/kv/range`, {
+    method: 'POST',
+    body: '{"key":"YQ=="}',
+  });
+  expect([answer.status, await answer.text()]).toEqual([429, expect.stringContaining(words)]);
+  await using client = await connectClient(node.endpoint, { tls: false });
+  await expect(client.set('a', 'b')).rejects.toThrow(words);
+});
+
+async function startNode(
+  prefix: readonly string[],
+  flags: readonly string[] = [],
+): Promise<NodeProcess> {
   const home = await mkdtemp(join(tmpdir(), 'mokv-connections-'));
-  const node = await NodeProcess.create(home, ['--insecure']);
+  const node = await NodeProcess.create(home, ['--insecure', ...flags]);
   onTestFinished(async () => {
     await node.end('SIGKILL');
     await rm(home, { recursive: true });
@@ -32,16 +50,20 @@ async function startNode(prefix: readonly string[]): Promise<NodeProcess> {
   return node;
 }
 
-/** Opens so many connections, one after the other, and counts those that are open in the end. */
+/** Opens so many connections, one after the other, and counts those that are served. */
 async function acceptedOf(count: number, node: NodeProcess): Promise<number> {
-  const sessions = [];
-  while (sessions.length < count) {
-    const session = connect(`http://${node.endpoint}`);
+  let served = 0;
+  for (let opened = 0; opened < count; opened += 1) {
+    const session = connect(`http://${node.endpoint}`).on('error', () => {}); // its request ends, too
     onTestFinished(() => session.destroy());
-    sessions.push(session);
-    await new Promise((settle) => {
-      for (const event of ['remoteSettings', 'error', 'close']) session.on(event, settle);
+    const status = await new Promise((settle) => {
+      const request = session.request({ ':path': '/version' }).resume();
+      request
+        .on('response', (headers) => settle(headers[':status']))
+        .on('error', settle)
+        .on('close', () => settle(0));
     });
+    if (status === 200) served += 1;
   }
-  return sessions.filter(({ destroyed }) => !destroyed).length;
+  return served;
 }

@@ -1,5 +1,6 @@
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../memory/budget.ts';
+import type { FleetLimits } from './fleet-limits.ts';
 import type { ValueRule } from './value-rules.ts';
 
 /** Facts that the default of a key may depend on. */
@@ -11,6 +12,7 @@ export interface DefaultSituation {
   readonly keyless: boolean;
   readonly memory: MemoryBudget;
   readonly stateLimits: StateLimits;
+  readonly fleet: FleetLimits;
 }
 
 /** The headings under which docs/reference/configuration.md lists the keys, in order. */

@@ -61,11 +61,11 @@ it('shows every key with its value and its source', async () => {
     'history-bytes-max         67108864                 default',
     'sessions-bytes-max        134217728                default',
     'writes-per-user-max       4096                     default',
-    'lists-per-user-max        4                        default',
-    'watches-per-user-max      10000                    default',
-    'watches-max               20000                    default',
+    'lists-per-user-max        12                       default',
+    'watches-per-user-max      10922                    default',
+    'watches-max               21845                    default',
     'connections-max           2048                     default',
-    'connections-per-addr-max  1024                     default',
+    'connections-per-addr-max  1920                     default',
   ]);
 });
 

@@ -9,11 +9,11 @@ it('has limits without any setting', async () => {
   expect(await load({ 'memory-max': '1GiB' })).toMatchObject({
     limits: {
       writesPerUserMax: 4096,
-      listsPerUserMax: 4,
-      watchesPerUserMax: 10_000,
-      watchesMax: 20_000,
+      listsPerUserMax: 12,
+      watchesPerUserMax: 10_922,
+      watchesMax: 21_845,
       connectionsMax: 2048,
-      connectionsPerAddressMax: 1024,
+      connectionsPerAddressMax: 1920,
     },
   });
 });

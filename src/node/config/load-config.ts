@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { openFilesMax } from '../../shared/open-files.ts';
 import { defaultStateLimits } from '../kv/state-limits.ts';
 import { budgetOf } from '../memory/budget.ts';
 import { findMemory } from '../memory/find-memory.ts';
@@ -18,6 +19,7 @@ import {
   writtenVariables,
 } from './config-source.ts';
 import { refuseContradictions } from './contradictions.ts';
+import { fleetLimitsOf } from './fleet-limits.ts';
 import {
   auditFileIn,
   type ConfigValues,
@@ -59,7 +61,12 @@ export async function loadConfig(input: ConfigInput): Promise<LoadedConfig> {
   const alone = file === undefined && !clusterKeys.some((key) => isSet(checked, key));
   const keyless = checked.get('insecure')?.value === true && !checked.has('gossip-key-file');
   const { memory, stateLimits } = memoryOf(checked);
-  const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits };
+  const fleet = fleetLimitsOf(
+    memory,
+    (await openFilesMax()).connections,
+    checked.get('connections-max')?.value as number | undefined,
+  );
+  const situation = { hostname: input.hostname, alone, keyless, memory, stateLimits, fleet };
   // Without HOME, cert-dir has no default. That only matters if a file in it is used.
   if (input.home === undefined && !checked.has('cert-dir') && !usesCertDir(checked)) {
     checked.set('cert-dir', { value: '', source: byDefault });

@@ -14,14 +14,13 @@ import {
   leaderWait,
 } from '../server/grpc/leader-calls.ts';
 import type { Rpc } from '../server/grpc/rpc.ts';
-import { UserSemaphore } from '../server/store/store-limits.ts';
+import { UserSemaphore, writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';
 
 const limits = {
-  callsMax: 8192,
-  /** The size of their requests. */
+  /** The size of the requests that wait. */
   requestBytesMax: 256 * 1024 * 1024,
 } as const;
 
@@ -49,7 +48,9 @@ export class Forwarding implements LeaderCalls {
     this.#places = new UserSemaphore({
       what: 'calls for the leader',
       perUserMax: options.callsPerUserMax,
-      totalMax: limits.callsMax,
+      totalMax: writesMaxOf(options.callsPerUserMax),
+      perUserKey: 'writes-per-user-max',
+      totalKey: 'writes-per-user-max',
     });
   }
 

@@ -53,6 +53,7 @@ export class FrameReader {
       at = end;
     }
     if (at < chunk.length) this.#hold(chunk, at);
+    this.#frame.bytes = nothing; // a quiet connection would keep its last chunk
   }
 
   #hold(chunk: Buffer, start: number): void {

@@ -2,8 +2,13 @@ import { noDynamicTable } from './hpack-encoder.ts';
 import { type ErrorCode, flag, frameHeaderBytes, frameType, payloadBytesMax } from './protocol.ts';
 
 const limits = {
-  /** Small frames are copied into buffers of this size. */
-  slabBytes: 16 * 1024,
+  /**
+   * Small frames are copied into slabs. A slab has room for several writes like the one at hand, so that of a
+   * quiet connection is small.
+   */
+  writesPerSlab: 8,
+  slabBytesMin: 1024,
+  slabBytesMax: 16 * 1024,
   /** Payloads from this size on are written as they are, without a copy. */
   ownPieceBytes: 4 * 1024,
 } as const;
@@ -46,7 +51,7 @@ export class FrameWriter {
 
   /** The buffers that were taken have been written, so their memory can be used again. */
   reuse(): void {
-    if (this.#start !== this.#end) return;
+    if (this.sizeBytes > 0) return;
     this.#start = 0;
     this.#end = 0;
   }
@@ -146,7 +151,8 @@ export class FrameWriter {
     }
     if (this.#end + bytes > this.#slab.length) {
       this.#cut();
-      this.#slab = Buffer.allocUnsafeSlow(limits.slabBytes);
+      const wanted = Math.max(limits.writesPerSlab * (this.sizeBytes + bytes), limits.slabBytesMin);
+      this.#slab = Buffer.allocUnsafeSlow(Math.min(wanted, limits.slabBytesMax));
       this.#start = 0;
       this.#end = 0;
     }

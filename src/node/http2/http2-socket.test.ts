@@ -13,6 +13,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { TestAuthority } from '../../../test/support/server/tls-identities.ts';
 import { frame, greeting, requestHeaders } from '../../../test/support/transport/http2-frames.ts';
+import { Crowd } from '../pacer/crowd.ts';
 import { encodeHeaderBlock } from './hpack-encoder.ts';
 import { Http2Socket } from './http2-socket.ts';
 import { frameType } from './protocol.ts';
@@ -40,7 +41,7 @@ class Echo {
     const settled = () => {
       this.settled += 1;
     };
-    this.served.push(new Http2Socket(socket, { opened, settingsReceived: settled }));
+    this.served.push(new Http2Socket(socket, new Crowd(), { opened, settingsReceived: settled }));
   };
 
   #open(stream: ServerStream, { path, timeout }: RequestFields): void {

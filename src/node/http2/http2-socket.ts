@@ -29,6 +29,12 @@ export interface Http2SocketEvents {
   settingsReceived(): void;
 }
 
+/** Says whether a connection is served at once, or after others (pacer/crowd.ts). */
+interface Turns {
+  mayStep(): boolean;
+  later(step: () => void): void;
+}
+
 /**
  * Serves a socket from which nothing has been read: moves bytes between it and a
  * `ServerConnection`, and sets the timers. All output of one turn of the event loop leaves in one
@@ -41,17 +47,27 @@ export class Http2Socket {
   #unansweredPings = 0;
   #isEnding = false;
 
-  constructor(socket: Socket, { opened, settingsReceived }: Http2SocketEvents) {
+  constructor(socket: Socket, turns: Turns, { opened, settingsReceived }: Http2SocketEvents) {
     this.#socket = socket;
     this.#connection = new ServerConnection({
       opened,
       settingsReceived,
-      hasOutput: () => setImmediate(flush, this),
+      hasOutput: () => {
+        // TLS never has written at once, so this is asked before the next output.
+        if (socket.writableLength === 0) this.#connection.outputWritten();
+        setImmediate(flush, this);
+      },
     });
     this.#timers = [setInterval(() => this.#ping(), limits.pingMs).unref()];
-    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
+    socket.on('data', (chunk: Buffer) => {
+      if (turns.mayStep()) this.#receive(chunk);
+      else this.#receiveLater(chunk, turns);
+    });
     socket.on('drain', () => this.#drained());
-    socket.once('close', () => this.#closed());
+    socket.on('close', () => {
+      if (turns.mayStep()) this.#closed();
+      else turns.later(() => this.#closed());
+    });
     socket.resume();
     this.#connection.start();
   }
@@ -87,7 +103,6 @@ export class Http2Socket {
 
   #written(): void {
     const socket = this.#socket;
-    if (socket.writableLength === 0) this.#connection.outputWritten();
     if (!socket.writableNeedDrain) {
       this.#connection.resume();
       return;
@@ -105,6 +120,15 @@ export class Http2Socket {
     this.#unansweredPings = 0;
     this.#connection.receive(chunk, performance.now());
     this.#endIfFinished();
+  }
+
+  #receiveLater(chunk: Buffer, turns: Turns): void {
+    const socket = this.#socket.pause();
+    turns.later(() => {
+      if (socket.destroyed) return;
+      this.#receive(chunk);
+      if (socket.writableLength <= limits.unsentBytesMax) socket.resume();
+    });
   }
 
   #endIfFinished(): void {

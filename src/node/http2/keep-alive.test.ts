@@ -10,6 +10,7 @@ import {
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { greeting } from '../../../test/support/transport/http2-frames.ts';
+import { Crowd } from '../pacer/crowd.ts';
 import { Http2Socket } from './http2-socket.ts';
 
 const pingMs = 25_000;
@@ -25,7 +26,7 @@ describe('Http2Socket in the course of time', () => {
     settled = promise;
     server = createServer((socket) => {
       socket.on('error', () => {}); // clients that are cut off
-      new Http2Socket(socket, {
+      new Http2Socket(socket, new Crowd(), {
         opened: () => {},
         settingsReceived: () => resolve(socket),
       });

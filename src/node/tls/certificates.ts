@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { firstToEnd } from '../../pki/certificate-chain.ts';
 import { endsSoon, notAfterOf, validityOf } from '../../shared/certificate-validity.ts';
@@ -141,11 +141,12 @@ export class FollowedCertificate {
   }
 
   /** Takes a connection on which the other side has shown this certificate, to end it when that no longer counts. */
-  follow(socket: Duplex, certificate: X509Certificate, chain: readonly Buffer[] = []): void {
+  follow(
+    socket: Duplex,
+    certificate: X509Certificate,
+    intermediates: readonly X509Certificate[] = [],
+  ): void {
     const { authorities } = this.content;
-    const intermediates = chain
-      .filter((der) => !authorities.some(({ raw }) => raw.equals(der)))
-      .map((der) => new X509Certificate(der));
     this.#connections.add(socket, { certificate, intermediates }, authorities, Date.now());
   }
 

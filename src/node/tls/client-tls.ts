@@ -18,11 +18,10 @@ export function startTlsGrpcServer(
   const grpc = startGrpcServer({
     ...served,
     credentials: certificate.content.credentials,
-    refusalOf: (socket, chain) => {
-      const shown = socket.getPeerX509Certificate();
-      if (shown !== undefined) certificate.follow(socket, shown, chain);
+    refusalOf: (socket, shown) => {
+      certificate.follow(socket, shown.certificate, shown.intermediates);
       return (
-        refusalOfNode(shown && nodeIdOfCertificate(shown)) ?? revocationOf(socket, revocations)
+        refusalOfNode(nodeIdOfCertificate(shown.certificate)) ?? revocationOf(socket, revocations)
       );
     },
   });

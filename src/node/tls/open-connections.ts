@@ -13,7 +13,7 @@ const limits = {
 /** What the other side has sent in the handshake. */
 interface Shown {
   readonly certificate: X509Certificate;
-  /** CAs above it that are not in the CA file. */
+  /** The CAs that came with it. */
   readonly intermediates: readonly X509Certificate[];
 }
 
@@ -57,7 +57,7 @@ export class OpenConnections {
       issuer: issuerOf(shown.certificate, authorities),
       authorities,
     });
-    socket.once('close', () => this.#open.delete(socket));
+    socket.on('close', () => this.#open.delete(socket));
   }
 
   /** To be called every second, with the CAs that are trusted now. */

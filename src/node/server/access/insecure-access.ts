@@ -7,7 +7,13 @@ import { compilePolicy } from './policy.ts';
 /** The user of every call on a node without TLS, where no certificate names one. */
 const everybody = 'anonymous';
 
-export const anonymousAuthentication: Pick<Authentication, 'userOf'> = { userOf: () => everybody };
+export const anonymousAuthentication: Pick<Authentication, 'userOf'> = {
+  userOf: (call) => {
+    const { refusal } = call.getAuthContext();
+    if (refusal !== undefined) throw refusal;
+    return everybody;
+  },
+};
 
 /** Access control of a node without TLS. Its only user may do everything, and this cannot be changed. */
 export async function allowAll(): Promise<Authorization> {

@@ -256,7 +256,8 @@ class WatchStream {
   #tick(): void {
     const { member, store } = this.#context;
     try {
-      const end = store.watchHub.endOfWatches();
+      // The hub tells its watches, at less cost.
+      const end = this.#open.size === 0 ? store.watchHub.endOfWatches() : undefined;
       if (end !== undefined) throw end;
       member.checkLeader(this.#call);
       for (const open of this.#open.values()) this.#recheck(open);

@@ -6,6 +6,7 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
+import { Crowd } from '../../pacer/crowd.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import type { UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
@@ -24,6 +25,8 @@ const limits = {
    * its place in `LastingCalls` until it is finished.
    */
   abandonedCallsMax: 1000,
+  /** How long a refused caller stays connected, so that it can read the reason. */
+  refusedMs: 5000,
 } as const;
 
 /** What serves a method. The type says which side sends several messages. */
@@ -79,6 +82,7 @@ export class CallServer {
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
   readonly #streamPool: StreamPool;
+  readonly #crowd = new Crowd();
   readonly #methods = new Map<string, Accept>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   /** The memory that each user takes, by the CN of the certificate. */
@@ -118,6 +122,7 @@ export class CallServer {
       socket.destroy();
       return;
     }
+    if (auth.refusal !== undefined) closeSoon(socket);
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const connection: Connection = {
       peer,
@@ -139,7 +144,7 @@ export class CallServer {
       endCalls(connection, `${reason}: call again on a new connection`);
     });
     this.#connections.set(served, connection);
-    socket.once('close', () => this.#connections.delete(served));
+    socket.on('close', () => this.#connections.delete(served));
   }
 
   /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
@@ -152,12 +157,12 @@ export class CallServer {
   }
 
   #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
-    const served = new Http2Socket(socket, {
+    const served = new Http2Socket(socket, this.#crowd, {
       opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
       settingsReceived: () => settled?.(),
     });
     connection.lastingCalls = new LastingCalls(served, this.#streamPool);
-    socket.once('close', () => this.#streamPool.forget(served));
+    socket.on('close', () => this.#streamPool.forget(served));
     return served;
   }
 
@@ -166,7 +171,7 @@ export class CallServer {
     const memory = this.#memory.get(user) ?? new UserMemory();
     this.#memory.set(user, memory);
     memory.connections += 1;
-    socket.once('close', () => {
+    socket.on('close', () => {
       memory.connections -= 1;
       if (memory.connections === 0) this.#memory.delete(user);
     });
@@ -248,6 +253,11 @@ export class CallServer {
     void served.then(() => endless.delete(end));
     if (this.#isClosed) end(stopping);
   }
+}
+
+function closeSoon(socket: Socket): void {
+  const timer = setTimeout(() => socket.destroy(), limits.refusedMs).unref();
+  socket.on('close', () => clearTimeout(timer));
 }
 
 const stopping = 'the node is stopping';

@@ -1,11 +1,6 @@
 import { constants } from 'node:crypto';
-import type { Socket } from 'node:net';
-import {
-  createServer,
-  type DetailedPeerCertificate,
-  type TLSSocket,
-  type TlsOptions,
-} from 'node:tls';
+import { Socket } from 'node:net';
+import { createServer, type TLSSocket, type TlsOptions } from 'node:tls';
 import { defectOf } from '../../../shared/certificate-validity.ts';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/file-error.ts';
@@ -14,12 +9,13 @@ import type { TlsCredentials } from '../access/tls-credentials.ts';
 import type { Gate } from './call-context.ts';
 import { CallServer, type ServeHttp } from './call-server.ts';
 import type { WatchLimits } from './lasting-calls.ts';
+import { type Shown, ShownCertificates } from './listener/shown-certificates.ts';
 import { type Rpc, refuseBy } from './rpc.ts';
 import type { ConnectionHandler } from './rpc-listener.ts';
 
 const limits = {
-  /** How long a refused caller stays connected, so that it can read the reason. */
-  refusedMs: 5000,
+  /** Less than the first buffer that Node has for what arrives on a TLS socket. */
+  helloPieceBytes: 1000,
 } as const;
 
 export interface PlainGrpcServerOptions {
@@ -37,9 +33,9 @@ export interface GrpcServerOptions extends PlainGrpcServerOptions {
   readonly credentials: TlsCredentials;
   /**
    * Why a caller with a valid certificate is refused, for instance because it was revoked. All calls of that connection
-   * end with this error. Undefined when it may call. `chain` has the DER of the CAs above its certificate.
+   * end with this error. Undefined when it may call.
    */
-  readonly refusalOf?: (socket: TLSSocket, chain: readonly Buffer[]) => MokvError | undefined;
+  readonly refusalOf?: (socket: TLSSocket, shown: Shown) => MokvError | undefined;
 }
 
 export interface PlainGrpcServer {
@@ -65,35 +61,43 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
   // It has a limit of its own, so that probes of the port cannot hide a refused certificate.
   const warnOfCertificate = rateLimitedWarning(log, performance.now.bind(performance));
   const sockets = new Set<TLSSocket>();
-  const handshakes = new Map<string, () => void>();
-  const shown = new WeakMap<TLSSocket, Shown>();
+  const handshakes = new Map<string, { established(): void; refusal: MokvError | undefined }>();
+  const certificates = new ShownCertificates();
+  const callers = new WeakMap<TLSSocket, { peer: string | undefined; shown: Shown | undefined }>();
   const listening: TlsOptions = {
     ...tlsOptions(options.credentials),
     // Only here does Node hand over a socket before the end of its handshake. Once it has refused a
     // certificate, the socket tells neither whose that was nor where it came from. Once it has
     // accepted one, the CAs that came with it are gone.
     ALPNCallback(this: TLSSocket, { protocols }) {
-      this.prependOnceListener('secure', () => shown.set(this, shownBy(this)));
+      this.prependOnceListener('secure', () =>
+        callers.set(this, { peer: this.remoteAddress, shown: certificates.of(this) }),
+      );
       return ['h2', 'http/1.1'].find((protocol) => protocols.includes(protocol));
     },
   };
   const tls = createServer(listening, (socket) => {
     sockets.add(socket);
-    socket.once('close', () => sockets.delete(socket));
+    socket.on('close', () => sockets.delete(socket));
     socket.on('error', (error) => log.debug({ reason: messageOf(error) }, 'connection failed'));
-    handshakes.get(remoteName(socket))?.();
-    const { certificate } = shown.get(socket) ?? shownBy(socket);
-    const auth = socket.authorized ? { sslPeerCertificate: certificate } : {};
-    const refusal = options.refusalOf?.(socket, chainOf(certificate));
-    if (refusal !== undefined) setTimeout(() => socket.destroy(), limits.refusedMs).unref();
+    const name = remoteName(socket);
+    const handshake = handshakes.get(name);
+    handshakes.delete(name);
+    handshake?.established();
+    const shown = callers.get(socket)?.shown ?? certificates.of(socket);
+    const auth = socket.authorized && shown ? { sslPeerCertificate: shown.fields } : {};
+    const refusal = (shown && options.refusalOf?.(socket, shown)) ?? handshake?.refusal;
     const protocol = socket.alpnProtocol === 'h2' ? 'h2' : 'http/1.1';
     server.accept(socket, protocol, { ...auth, refusal });
   });
   tls.on('tlsClientError', (error, socket) => {
-    const { peer = socket.remoteAddress, certificate = {} } = shown.get(socket) ?? {};
+    const { peer = socket.remoteAddress, shown } = callers.get(socket) ?? {};
     const code = socket.authorizationError;
     if (code)
-      warnOfCertificate({ peer, reason: defectOf(certificate, `${code}`, Date.now()) }, refused);
+      warnOfCertificate(
+        { peer, reason: defectOf(shown?.fields ?? {}, `${code}`, Date.now()) },
+        refused,
+      );
     // A command that has its answer from another node hangs up in the middle of this handshake.
     else if (errnoCodeOf(error) === 'ECONNRESET')
       log.debug({ peer, reason: messageOf(error) }, 'connection failed');
@@ -101,11 +105,11 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
     socket.destroy();
   });
   return {
-    accept: (socket, established) => {
+    accept: (socket, established, refusal) => {
       const name = remoteName(socket);
-      handshakes.set(name, established);
-      socket.once('close', () => handshakes.delete(name));
-      tls.emit('connection', socket);
+      handshakes.set(name, { established, refusal });
+      socket.on('close', () => handshakes.delete(name));
+      tls.emit('connection', withHelloInPieces(socket));
     },
     replaceCredentials: (credentials) => tls.setSecureContext(tlsOptions(credentials)),
     close: (graceMs) => drain(server, sockets, graceMs),
@@ -114,19 +118,20 @@ export function startGrpcServer(options: GrpcServerOptions): GrpcServer {
 
 const refused = 'TLS handshake refused';
 
-interface Shown {
-  readonly peer: string | undefined;
-  readonly certificate: DetailedPeerCertificate;
+/**
+ * TLS begins by reading what the socket holds. If one read fills its first buffer, as the hello of most clients does,
+ * it adds 16 KiB for the life of the connection, which is a quarter of what that takes.
+ */
+function withHelloInPieces(socket: Socket): Socket {
+  socket.read = readPiece;
+  return socket;
 }
 
-function shownBy(socket: TLSSocket): Shown {
-  return { peer: socket.remoteAddress, certificate: socket.getPeerCertificate(true) };
-}
-
-/** Node makes a root its own issuer. */
-function chainOf(certificate: Partial<DetailedPeerCertificate>): Buffer[] {
-  const { issuerCertificate: issuer } = certificate;
-  return issuer === undefined || issuer === certificate ? [] : [issuer.raw, ...chainOf(issuer)];
+function readPiece(
+  this: Socket,
+  bytes = Math.min(this.readableLength, limits.helloPieceBytes),
+): Buffer | null {
+  return Socket.prototype.read.call(this, bytes);
 }
 
 function tlsOptions(credentials: TlsCredentials): TlsOptions {
@@ -148,10 +153,12 @@ export function startPlainGrpcServer(options: PlainGrpcServerOptions): PlainGrpc
   const server = callServerOf(options);
   const sockets = new Set<Socket>();
   return {
-    accept: (socket, established) => {
+    accept: (socket, established, refusal) => {
       sockets.add(socket);
-      socket.once('close', () => sockets.delete(socket));
-      whenProtocolKnown(socket, (protocol) => server.accept(socket, protocol, {}, established));
+      socket.on('close', () => sockets.delete(socket));
+      whenProtocolKnown(socket, (protocol) =>
+        server.accept(socket, protocol, { refusal }, established),
+      );
     },
     close: (graceMs) => drain(server, sockets, graceMs),
   };

@@ -23,7 +23,7 @@ describe('listenRpc', () => {
       port: 0,
       limits,
       log,
-      tls: (socket) => socket.end('tls'),
+      tls: (socket, _, refusal) => socket.end(refusal?.message ?? 'tls'),
       raft: (socket, established) => raft.push({ socket, established }),
     });
   });
@@ -88,7 +88,7 @@ describe('listenRpc', () => {
   it.each([
     ['connections-per-addr-max', 1, limits.connectionsPerAddressMax],
     ['connections-max', 2, limits.connectionsMax],
-  ])('closes the connection beyond %s, and names the key', async (limit, addresses, max) => {
+  ])('refuses a client beyond %s, and lets a peer in', async (limit, addresses, max) => {
     const dial = (index: number) =>
       connect({
         port: listener.port,
@@ -98,7 +98,12 @@ describe('listenRpc', () => {
     const taken = Array.from({ length: max }, (_, index) => dial(index));
     for (const socket of taken) socket.write(Buffer.from([1]));
     await until('the connections within the limit', () => raft[max - 1]);
-    await closed(dial(max));
+    const [client, peer] = [dial(max), dial(max)];
+    taken.push(client, peer);
+    client.write(Buffer.from([0x16]));
+    expect(`${await once(client, 'data')}`).toContain(`as many as ${limit} allows`);
+    peer.write(Buffer.from([1]));
+    await until('the peer', () => raft[max]);
     expect(log.lines).toMatchObject([{ level: 'warn', facts: { limit } }]);
     for (const socket of taken) socket.destroy();
   });

@@ -1,17 +1,25 @@
-import { readFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
-import { messageOf } from '../../../shared/errors.ts';
+import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { listenOn } from '../../../shared/listen.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
+import {
+  type ConnectionLimits,
+  ConnectionPlaces,
+  type ConnectionUse,
+  tooManyConnections,
+} from './listener/connection-places.ts';
+import { type Handshake, HandshakeQueue } from './listener/handshake-queue.ts';
 
 const limits = {
-  /** The time from accepting a connection to the end of the TLS handshake. */
+  /** The time for the first byte, and for a TLS handshake once it has its turn. */
   handshakeMs: 5000,
+  /** How long a handshake waits for its turn. The clients of gRPC have given up by then. */
+  turnMs: 20_000,
+  /** So much is read of a client meanwhile. */
+  helloBytesMax: 16 * 1024,
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
   tcpKeepAliveMs: 30_000,
-  /** Connections may take this share of the open files. A node stops when none is left for its log or a snapshot. */
-  openFilesShare: 0.75,
 } as const;
 
 const firstByte = { raft: 0x01, tls: 0x16 } as const;
@@ -21,14 +29,13 @@ const firstBytesOfHttp = Buffer.from('DGHOP');
 
 /**
  * Takes over a connection. It must call `established` when the peer has proved its identity. Until then the listener
- * closes the connection at its handshake deadline.
+ * closes the connection at its handshake deadline. With a `refusal`, every call must end with that error.
  */
-export type ConnectionHandler = (socket: Socket, established: () => void) => void;
-
-interface ConnectionLimits {
-  readonly connectionsMax: number;
-  readonly connectionsPerAddressMax: number;
-}
+export type ConnectionHandler = (
+  socket: Socket,
+  established: () => void,
+  refusal?: MokvError,
+) => void;
 
 export interface RpcListenerOptions {
   readonly host: string;
@@ -41,13 +48,6 @@ export interface RpcListenerOptions {
   readonly http?: ConnectionHandler;
   /** Takes connections whose first byte is 1, which has been read: Raft (raft-wire §1). */
   readonly raft?: ConnectionHandler;
-}
-
-interface ConnectionUse {
-  /** The configuration key. Under the limit of one address count the connections of the address with most. */
-  readonly limit: 'connections-max' | 'connections-per-addr-max';
-  readonly open: number;
-  readonly max: number;
 }
 
 export interface RpcListener {
@@ -65,137 +65,142 @@ export interface RpcListener {
 export async function listenRpc(options: RpcListenerOptions): Promise<RpcListener> {
   const { host, port, log } = options;
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
-  const { connectionsMax, connectionsPerAddressMax } = await withinOpenFiles(options.limits, log);
-  const connections = new ConnectionsPerAddress();
-  const unproven = new Set<Socket>();
+  const places = await ConnectionPlaces.within(options.limits, log);
+  const entrance: Entrance = {
+    ...options,
+    warn,
+    places,
+    handshakes: new HandshakeQueue(),
+    unproven: new Set(),
+  };
   const server = createServer({
     noDelay: true,
     keepAlive: true,
     keepAliveInitialDelay: limits.tcpKeepAliveMs,
-  });
-  server.maxConnections = connectionsMax;
-  server.on('drop', (connection) => {
-    warn(
-      { peer: connection?.remoteAddress, limit: 'connections-max' },
-      'connection refused: too many connections',
-    );
   });
   server.on('connection', (socket) => {
     const peer = socket.remoteAddress ?? '';
     socket.on('error', (error) =>
       log.debug({ peer, reason: messageOf(error) }, 'connection failed'),
     );
-    if (!connections.take(socket, peer, connectionsPerAddressMax)) {
-      warn(
-        { peer, limit: 'connections-per-addr-max' },
-        'connection refused: too many connections from one address',
-      );
-      socket.destroy();
-      return;
-    }
-    route(socket, options, warn, untilProven(socket, unproven, warn));
+    entrance.handshakes.noteAccepted();
+    new Arrival(entrance, socket).route(places.take(socket, peer));
   });
   const bound = await listenOn(server, { host, port, backlog: limits.backlog });
   server.on('error', (error) => warn({ reason: messageOf(error) }, 'connection not accepted'));
   return {
     port: bound,
-    connections: () => {
-      const { all, most } = connections.count();
-      return [
-        { limit: 'connections-max', open: all, max: connectionsMax },
-        { limit: 'connections-per-addr-max', open: most, max: connectionsPerAddressMax },
-      ];
-    },
+    connections: () => places.use(),
     close: async () => {
-      for (const socket of unproven) socket.destroy();
+      for (const socket of entrance.unproven) socket.destroy();
       server.close();
     },
   };
 }
 
-/** Lowers both limits alike if the process may not open so many files. Only Linux tells how many it may. */
-async function withinOpenFiles(wanted: ConnectionLimits, log: Logger): Promise<ConnectionLimits> {
-  const table = await readFile('/proc/self/limits', 'latin1').catch(() => '');
-  const openFiles = Number(/^Max open files +(\d+)/m.exec(table)?.[1] ?? Number.POSITIVE_INFINITY);
-  const connectionsMax = Math.floor(openFiles * limits.openFilesShare);
-  if (connectionsMax >= wanted.connectionsMax) return wanted;
-  log.warn(
-    { open_files: openFiles, connections: connectionsMax },
-    'too few open files for connections-max: raise their hard limit (ulimit -Hn)',
-  );
-  const share = wanted.connectionsPerAddressMax / wanted.connectionsMax;
-  return { connectionsMax, connectionsPerAddressMax: Math.ceil(connectionsMax * share) };
+/** What the new connections of a port share. */
+interface Entrance extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
+  readonly warn: Logger['warn'];
+  readonly places: ConnectionPlaces;
+  readonly handshakes: HandshakeQueue;
+  readonly unproven: Set<Socket>;
 }
 
-/** Limits the connections of one address, so that it cannot use up those of others. */
-class ConnectionsPerAddress {
-  readonly #taken = new Map<string, number>();
+/** A connection until the other side has proved its identity. */
+class Arrival {
+  readonly #entrance: Entrance;
+  readonly #socket: Socket;
+  #deadline: NodeJS.Timeout | undefined;
+  #handshake: Handshake | undefined;
 
-  take(socket: Socket, address: string, max: number): boolean {
-    const taken = this.#taken.get(address) ?? 0;
-    if (taken >= max) return false;
-    this.#taken.set(address, taken + 1);
-    socket.once('close', () => this.#release(address));
-    return true;
+  constructor(entrance: Entrance, socket: Socket) {
+    this.#entrance = entrance;
+    this.#socket = socket;
+    entrance.unproven.add(socket);
+    socket.on('close', this.#end);
+    this.#closeAfter(limits.handshakeMs, noHandshake);
   }
 
-  count(): { readonly all: number; readonly most: number } {
-    let all = 0;
-    let most = 0;
-    for (const taken of this.#taken.values()) {
-      all += taken;
-      most = Math.max(most, taken);
+  /** Hands the connection over by its first byte. `met` is the limit that it is beyond. */
+  route(met: ConnectionUse | undefined): void {
+    const { tls, http, raft, places } = this.#entrance;
+    const socket = this.#socket;
+    socket.once('readable', () => {
+      const byte: Buffer | null = socket.read(1);
+      const first = byte?.[0];
+      if (byte === null || first === undefined) {
+        socket.destroy(); // the connection ended before it sent anything
+      } else if (first === firstByte.tls && tls !== undefined) {
+        this.#admit(met, (refusal) => this.#inTurn(byte, () => tls(socket, this.#end, refusal)));
+      } else if (firstBytesOfHttp.includes(first) && http !== undefined) {
+        socket.unshift(byte);
+        this.#admit(met, (refusal) => http(socket, this.#end, refusal));
+      } else if (first === firstByte.raft && raft !== undefined) {
+        places.leaveSpare(socket); // the transport has limits of its own
+        raft(socket, this.#end);
+      } else {
+        this.#close(refusalOf(first, tls !== undefined), { first });
+      }
+    });
+  }
+
+  #admit(met: ConnectionUse | undefined, serve: (refusal?: MokvError) => void): void {
+    if (met === undefined) {
+      serve();
+      return;
     }
-    return { all, most };
+    const { warn, places } = this.#entrance;
+    const socket = this.#socket;
+    const whose = met.limit === 'connections-max' ? '' : ' from one address';
+    warn(
+      { peer: socket.remoteAddress, limit: met.limit },
+      `connection refused: too many connections${whose}`,
+    );
+    if (places.keepForRefusal(socket, performance.now())) serve(tooManyConnections(met));
+    else socket.destroy();
   }
 
-  #release(address: string): void {
-    const taken = this.#taken.get(address) ?? 1;
-    if (taken > 1) this.#taken.set(address, taken - 1);
-    else this.#taken.delete(address);
+  /** The client's hello is read while it waits, because a socket with unread bytes does not tell that it has ended. */
+  #inTurn(firstOfHello: Buffer, shakeHands: () => void): void {
+    const socket = this.#socket;
+    let hello = firstOfHello;
+    const read = (): void => {
+      const more: Buffer | null = hello.length < limits.helloBytesMax ? socket.read() : null;
+      if (more !== null) hello = Buffer.concat([hello, more]);
+    };
+    socket.on('readable', read);
+    read();
+    this.#closeAfter(limits.turnMs, 'connection closed: too many others wait for a handshake');
+    this.#handshake = {
+      start: () => {
+        if (!socket.readable) return;
+        socket.off('readable', read).unshift(hello);
+        this.#closeAfter(limits.handshakeMs, noHandshake);
+        shakeHands();
+      },
+    };
+    this.#entrance.handshakes.add(this.#handshake);
   }
-}
 
-/** Starts the handshake deadline. @returns a function that ends it. */
-function untilProven(socket: Socket, unproven: Set<Socket>, warn: Logger['warn']): () => void {
-  unproven.add(socket);
-  const timer = setTimeout(() => {
-    warn({ peer: socket.remoteAddress }, 'connection closed: no handshake in time');
-    socket.destroy();
-  }, limits.handshakeMs).unref();
-  const end = () => {
-    clearTimeout(timer);
-    unproven.delete(socket);
+  #closeAfter(ms: number, message: string): void {
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(() => this.#close(message), ms).unref();
+  }
+
+  #close(message: string, facts: object = {}): void {
+    this.#entrance.warn({ peer: this.#socket.remoteAddress, ...facts }, message);
+    this.#socket.destroy();
+  }
+
+  readonly #end = (): void => {
+    clearTimeout(this.#deadline);
+    this.#socket.off('close', this.#end);
+    this.#entrance.unproven.delete(this.#socket);
+    if (this.#handshake !== undefined) this.#entrance.handshakes.remove(this.#handshake);
   };
-  socket.once('close', end);
-  return end;
 }
 
-function route(
-  socket: Socket,
-  { tls, http, raft }: RpcListenerOptions,
-  warn: Logger['warn'],
-  established: () => void,
-): void {
-  socket.once('readable', () => {
-    const byte: Buffer | null = socket.read(1);
-    const first = byte?.[0];
-    if (byte === null || first === undefined) {
-      socket.destroy(); // the connection ended before it sent anything
-    } else if (first === firstByte.tls && tls !== undefined) {
-      socket.unshift(byte);
-      tls(socket, established);
-    } else if (firstBytesOfHttp.includes(first) && http !== undefined) {
-      socket.unshift(byte);
-      http(socket, established);
-    } else if (first === firstByte.raft && raft !== undefined) {
-      raft(socket, established);
-    } else {
-      warn({ peer: socket.remoteAddress, first }, refusalOf(first, tls !== undefined));
-      socket.destroy();
-    }
-  });
-}
+const noHandshake = 'connection closed: no handshake in time';
 
 function refusalOf(first: number, requiresTls: boolean): string {
   if (requiresTls) {

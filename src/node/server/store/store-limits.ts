@@ -8,6 +8,11 @@ import { invalid } from '../refusals.ts';
 const limits = {
   /** Ten years of 365 days. */
   ttlMsMax: 10 * 365 * 24 * 3600 * 1000,
+  /** The unanswered writes of all users may be so many, and so many more than those of one. */
+  writesMin: 8192,
+  writesOfOthersMin: 4096,
+  /** Calls wait for a place of their user until none has become free for so long. */
+  standstillMs: 2000,
 } as const;
 
 /** The limits that the configuration sets. */
@@ -17,6 +22,11 @@ export interface ServiceLimits {
   readonly listsPerUserMax: number;
   readonly watchesPerUserMax: number;
   readonly watchesMax: number;
+}
+
+/** How many writes of all users may be unanswered. */
+export function writesMaxOf(writesPerUserMax: number): number {
+  return Math.max(limits.writesMin, writesPerUserMax + limits.writesOfOthersMin);
 }
 
 export interface UserSemaphoreOptions {
@@ -30,10 +40,17 @@ export interface UserSemaphoreOptions {
   readonly totalKey?: string;
 }
 
+/** The calls of a user that wait for a place. Each function takes one, or rejects its call. */
+interface Line {
+  readonly waiting: (() => void)[];
+  readonly standstill: NodeJS.Timeout;
+}
+
 /** Limits the concurrent calls of one kind, for each user and in total. */
 export class UserSemaphore {
   readonly #options: UserSemaphoreOptions;
   readonly #taken = new Map<string, number>();
+  readonly #lines = new Map<string, Line>();
   #total = 0;
 
   constructor(options: UserSemaphoreOptions) {
@@ -65,11 +82,32 @@ export class UserSemaphore {
     return { [Symbol.dispose]: () => this.#release(user) };
   }
 
+  /** Like `take`, but at the user's limit it waits for as long as the line moves. A fleet is one user, and calls at once. */
+  async takeInTurn(user: string): Promise<Disposable> {
+    if ((this.#taken.get(user) ?? 0) < this.#options.perUserMax) return this.take(user);
+    const { waiting } = this.#lines.get(user) ?? this.#beginLine(user);
+    const take = async (): Promise<Disposable> => this.take(user);
+    return new Promise((resolve) => waiting.push(() => resolve(take())));
+  }
+
+  #beginLine(user: string): Line {
+    const giveUp = (): void => {
+      this.#lines.delete(user);
+      for (const take of line.waiting) take();
+    };
+    const line: Line = { waiting: [], standstill: setTimeout(giveUp, limits.standstillMs).unref() };
+    this.#lines.set(user, line);
+    return line;
+  }
+
   #release(user: string): void {
     this.#total -= 1;
     const taken = this.#taken.get(user) ?? 1;
     if (taken > 1) this.#taken.set(user, taken - 1);
     else this.#taken.delete(user);
+    const line = this.#lines.get(user);
+    line?.standstill.refresh();
+    line?.waiting.shift()?.();
   }
 }
 

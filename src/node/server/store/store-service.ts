@@ -155,7 +155,7 @@ export class StoreService {
     try {
       const right = new ReadRight(this.#authorization, caller.user, range, 'leaveOut');
       right.check();
-      using _place = this.lists.take(caller.user);
+      using _place = await this.lists.takeInTurn(caller.user);
       await send({
         ...(await this.#reads.view(consistency, range)),
         right,

@@ -6,13 +6,8 @@ import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import { faultOfRequest } from './sessions.ts';
-import type { ServiceLimits } from './store-limits.ts';
+import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
-
-const limits = {
-  /** Unanswered writes of all callers together. */
-  writesInFlightMax: 8192,
-} as const;
 
 /** Receives the fate of a write: exactly one call. */
 export interface WriteListener {
@@ -89,7 +84,7 @@ export class StoreWrites {
   }
 
   #refusal(user: string, command: Command): MokvError | undefined {
-    if (this.#inFlight >= limits.writesInFlightMax) {
+    if (this.#inFlight >= writesMaxOf(this.#limits.writesPerUserMax)) {
       return overloaded(`${this.#inFlight} writes are waiting for their commit`, tryLater);
     }
     const ofUser = this.#inFlightOf.get(user) ?? 0;
@@ -140,7 +135,7 @@ function addedBytes(command: Command | TransactionOperation): number {
   }
 }
 
-const tryLater = 'nothing was written; try again later';
+const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';
 
 function late(): MokvError {
   return new MokvError('OUTCOME_UNKNOWN', 'the write was not committed in time and may still be');

@@ -1,0 +1,31 @@
+import { Socket } from 'node:net';
+import { expect, it } from 'vitest';
+import { ConnectionPlaces } from './connection-places.ts';
+
+/** One place, which is taken, and two spare ones of each kind. */
+function fullPlaces() {
+  const places = new ConnectionPlaces({ connectionsMax: 1, connectionsPerAddressMax: 1 }, 2);
+  const arrive = (): Socket => {
+    const socket = new Socket();
+    places.take(socket, 'a');
+    return socket;
+  };
+  return { places, arrive, admitted: arrive() };
+}
+
+it('closes the oldest silent connection beyond the limit for a new one, but no peer', () => {
+  const { places, arrive, admitted } = fullPlaces();
+  const peer = arrive();
+  places.leaveSpare(peer);
+  const all = [admitted, peer, arrive(), arrive(), arrive()];
+  expect(all.map(({ destroyed }) => destroyed)).toEqual([false, false, true, false, false]);
+});
+
+it('keeps few clients for their refusal, each for at least a second', () => {
+  const { places, arrive } = fullPlaces();
+  const first = arrive();
+  places.keepForRefusal(first, 0);
+  places.keepForRefusal(arrive(), 1);
+  expect([places.keepForRefusal(arrive(), 999), first.destroyed]).toEqual([false, false]);
+  expect([places.keepForRefusal(arrive(), 1000), first.destroyed]).toEqual([true, true]);
+});

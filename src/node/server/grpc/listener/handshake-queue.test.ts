@@ -1,0 +1,29 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { HandshakeQueue } from './handshake-queue.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+function storm() {
+  const queue = new HandshakeQueue();
+  const started: number[] = [];
+  const all = Array.from({ length: 200 }, (_, at) => ({ start: () => started.push(at) }));
+  for (const handshake of all) queue.add(handshake);
+  vi.advanceTimersByTime(100);
+  return { queue, all, started };
+}
+
+it('begins the newest handshakes, and another for each that ends', () => {
+  const { queue, all, started } = storm();
+  expect([started.length, Math.min(...started)]).toEqual([128, 72]);
+  for (const handshake of all.slice(-3)) queue.remove(handshake);
+  vi.advanceTimersByTime(100);
+  expect(started.slice(128)).toEqual([69, 70, 71]);
+});
+
+it('does not wait for clients that stall, and skips those that have left', () => {
+  const { queue, all, started } = storm();
+  for (const handshake of all.slice(0, 10)) queue.remove(handshake);
+  vi.advanceTimersByTime(600);
+  expect([started.length, Math.min(...started)]).toEqual([190, 10]);
+});

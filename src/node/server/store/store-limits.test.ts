@@ -1,0 +1,24 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { UserSemaphore } from './store-limits.ts';
+
+it('lets calls wait for a place while the line moves, and then names the limit', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const lists = new UserSemaphore({
+    what: 'lists',
+    perUserMax: 1,
+    perUserKey: 'lists-per-user-max',
+  });
+  const places = Array.from({ length: 5 }, () => lists.takeInTurn('fleet'));
+  for (const place of places.slice(0, 3)) {
+    using _ = await place;
+    vi.advanceTimersByTime(1500);
+  }
+  await places[3];
+  await lists.takeInTurn('other');
+  vi.advanceTimersByTime(2000);
+  await expect(places[4]).rejects.toMatchObject({
+    code: 'RESOURCE_EXHAUSTED',
+    hint: 'end some of them, or raise lists-per-user-max',
+  });
+});

@@ -1,0 +1,20 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { measureFleet } from '../bench/fleet/measure-fleet.ts';
+import { startMokv } from '../bench/systems/mokv-system.ts';
+import { stopSystem } from '../bench/systems/system.ts';
+import { buildMs, etcdProgram, hasEtcdPrograms } from './etcd/programs.ts';
+
+describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () => {
+  beforeAll(async () => void (await etcdProgram('clientv3')), buildMs);
+
+  it('keeps its leases and watches through a kill of the leader and restarts of all nodes', async () => {
+    const directory = await mkdtemp(join(tmpdir(), 'mokv-fleet-'));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    const system = await startMokv({ nodes: 3, security: 'TLS', directory });
+    onTestFinished(() => stopSystem(system));
+    expect(await measureFleet(system, 200, () => {})).toEqual({ broken: [], repeated: [] });
+  });
+});
