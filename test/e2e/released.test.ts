@@ -113,7 +113,7 @@ function isAlive({ expires_at_ms: expiresAtMs }: Exported): boolean {
   return expiresAtMs === undefined || expiresAtMs > Date.now();
 }
 
-/** All that is restored is of the revision at which it was restored. */
+/** All that is restored was last changed at the revision at which it was restored. */
 function withoutRevisions(item: Exported): object {
-  return { ...item, rev: 0, create_rev: 0, version: 0 };
+  return { ...item, rev: 0 };
 }

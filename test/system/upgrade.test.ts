@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { errorOfStatus } from '../../src/api/status.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
@@ -12,6 +13,7 @@ import {
   buildReleased,
   hasReleased,
   releasedCommits,
+  releasedSamples,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
 
@@ -115,6 +117,18 @@ function upgradesFrom(commit: string): void {
     },
     timeoutMs,
   );
+
+  it('jumps with the backup of another cluster under a new leader, but cannot keep its versions', async () => {
+    const node = await cluster.follower();
+    await restart(node, presentProgram);
+    await cluster.makeLeader(node);
+    const backup = join(releasedSamples, commit, 'backup.mokv');
+    expect(await node.run(['snapshot', 'restore', backup, '-y'])).toMatchObject({
+      stdout: expect.stringMatching(/^OK rev \d{13}/),
+      stderr: expect.stringContaining('once all members have run this release'),
+    });
+    expect(await cluster.states()).toSatisfy(isOneState);
+  });
 
   if (commit === '321f01d') gainsFeatures();
   else keepsFeatures();

@@ -5915,6 +5915,9 @@ export namespace mokv {
 
             /** RestoreSnapshotResponse keysBefore */
             keysBefore?: (number|null);
+
+            /** RestoreSnapshotResponse keepsVersions */
+            keepsVersions?: (boolean|null);
         }
 
         /** Represents a RestoreSnapshotResponse. */
@@ -5934,6 +5937,9 @@ export namespace mokv {
 
             /** RestoreSnapshotResponse keysBefore. */
             public keysBefore: number;
+
+            /** RestoreSnapshotResponse keepsVersions. */
+            public keepsVersions: boolean;
 
             /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.
@@ -9029,6 +9035,9 @@ export namespace mokv {
 
             /** StageRestoreCommand keys */
             keys?: (mokv.v1.IStagedKey[]|null);
+
+            /** StageRestoreCommand leases */
+            leases?: (mokv.v1.IStagedLease[]|null);
         }
 
         /** Represents a StageRestoreCommand. */
@@ -9045,6 +9054,9 @@ export namespace mokv {
 
             /** StageRestoreCommand keys. */
             public keys: mokv.v1.IStagedKey[];
+
+            /** StageRestoreCommand leases. */
+            public leases: mokv.v1.IStagedLease[];
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.
@@ -9083,6 +9095,18 @@ export namespace mokv {
 
             /** StagedKey expiresAtMs */
             expiresAtMs?: (number|null);
+
+            /** StagedKey createRevision */
+            createRevision?: (number|null);
+
+            /** StagedKey version */
+            version?: (number|null);
+
+            /** StagedKey leaseId */
+            leaseId?: (number|null);
+
+            /** StagedKey leaseAlias */
+            leaseAlias?: (string|null);
         }
 
         /** Represents a StagedKey. */
@@ -9102,6 +9126,18 @@ export namespace mokv {
 
             /** StagedKey expiresAtMs. */
             public expiresAtMs: number;
+
+            /** StagedKey createRevision. */
+            public createRevision: number;
+
+            /** StagedKey version. */
+            public version: number;
+
+            /** StagedKey leaseId. */
+            public leaseId: number;
+
+            /** StagedKey leaseAlias. */
+            public leaseAlias: string;
 
             /**
              * Creates a new StagedKey instance using the specified properties.
@@ -9129,6 +9165,69 @@ export namespace mokv {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedKey;
         }
 
+        /** Properties of a StagedLease. */
+        interface IStagedLease {
+
+            /** StagedLease id */
+            id?: (number|null);
+
+            /** StagedLease alias */
+            alias?: (string|null);
+
+            /** StagedLease ttlMs */
+            ttlMs?: (number|null);
+
+            /** StagedLease leftMs */
+            leftMs?: (number|null);
+        }
+
+        /** Represents a StagedLease. */
+        class StagedLease implements IStagedLease {
+
+            /**
+             * Constructs a new StagedLease.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IStagedLease);
+
+            /** StagedLease id. */
+            public id: number;
+
+            /** StagedLease alias. */
+            public alias: string;
+
+            /** StagedLease ttlMs. */
+            public ttlMs: number;
+
+            /** StagedLease leftMs. */
+            public leftMs: number;
+
+            /**
+             * Creates a new StagedLease instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StagedLease instance
+             */
+            public static create(properties?: mokv.v1.IStagedLease): mokv.v1.StagedLease;
+
+            /**
+             * Encodes the specified StagedLease message. Does not implicitly {@link mokv.v1.StagedLease.verify|verify} messages.
+             * @param message StagedLease message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IStagedLease, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StagedLease message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StagedLease
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StagedLease;
+        }
+
         /** Properties of a FinishRestoreCommand. */
         interface IFinishRestoreCommand {
 
@@ -9140,6 +9239,12 @@ export namespace mokv {
 
             /** FinishRestoreCommand revision */
             revision?: (number|null);
+
+            /** FinishRestoreCommand leases */
+            leases?: (number|null);
+
+            /** FinishRestoreCommand lastLeaseId */
+            lastLeaseId?: (number|null);
         }
 
         /** Represents a FinishRestoreCommand. */
@@ -9159,6 +9264,12 @@ export namespace mokv {
 
             /** FinishRestoreCommand revision. */
             public revision: number;
+
+            /** FinishRestoreCommand leases. */
+            public leases: number;
+
+            /** FinishRestoreCommand lastLeaseId. */
+            public lastLeaseId: number;
 
             /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
@@ -9230,6 +9341,9 @@ export namespace mokv {
 
             /** SnapshotRecord staged */
             staged?: (mokv.v1.IStagedKey|null);
+
+            /** SnapshotRecord stagedLease */
+            stagedLease?: (mokv.v1.IStagedLease|null);
         }
 
         /** Represents a SnapshotRecord. */
@@ -9282,6 +9396,9 @@ export namespace mokv {
 
             /** SnapshotRecord staged. */
             public staged?: (mokv.v1.IStagedKey|null);
+
+            /** SnapshotRecord stagedLease. */
+            public stagedLease?: (mokv.v1.IStagedLease|null);
 
             /**
              * Creates a new SnapshotRecord instance using the specified properties.

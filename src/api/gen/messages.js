@@ -15738,6 +15738,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [revision] RestoreSnapshotResponse revision
              * @property {number|null} [keys] RestoreSnapshotResponse keys
              * @property {number|null} [keysBefore] RestoreSnapshotResponse keysBefore
+             * @property {boolean|null} [keepsVersions] RestoreSnapshotResponse keepsVersions
              */
 
             /**
@@ -15780,6 +15781,14 @@ export const mokv = $root.mokv = (() => {
             RestoreSnapshotResponse.prototype.keysBefore = 0;
 
             /**
+             * RestoreSnapshotResponse keepsVersions.
+             * @member {boolean} keepsVersions
+             * @memberof mokv.v1.RestoreSnapshotResponse
+             * @instance
+             */
+            RestoreSnapshotResponse.prototype.keepsVersions = false;
+
+            /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RestoreSnapshotResponse
@@ -15813,6 +15822,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.keys);
                 if (message.keysBefore != null && Object.hasOwnProperty.call(message, "keysBefore"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keysBefore);
+                if (message.keepsVersions != null && Object.hasOwnProperty.call(message, "keepsVersions"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.keepsVersions);
                 return writer;
             };
 
@@ -15860,6 +15871,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.keysBefore = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.keepsVersions = reader.bool();
                             break;
                         }
                     default:
@@ -24057,6 +24072,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IStageRestoreCommand
              * @property {Uint8Array|null} [restoreId] StageRestoreCommand restoreId
              * @property {Array.<mokv.v1.IStagedKey>|null} [keys] StageRestoreCommand keys
+             * @property {Array.<mokv.v1.IStagedLease>|null} [leases] StageRestoreCommand leases
              */
 
             /**
@@ -24069,6 +24085,7 @@ export const mokv = $root.mokv = (() => {
              */
             function StageRestoreCommand(properties) {
                 this.keys = [];
+                this.leases = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -24090,6 +24107,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             StageRestoreCommand.prototype.keys = $util.emptyArray;
+
+            /**
+             * StageRestoreCommand leases.
+             * @member {Array.<mokv.v1.IStagedLease>} leases
+             * @memberof mokv.v1.StageRestoreCommand
+             * @instance
+             */
+            StageRestoreCommand.prototype.leases = $util.emptyArray;
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.
@@ -24124,6 +24149,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         $root.mokv.v1.StagedKey.encode(message.keys[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.leases != null && message.leases.length)
+                    for (let i = 0; i < message.leases.length; ++i)
+                        $root.mokv.v1.StagedLease.encode(message.leases[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -24171,6 +24199,12 @@ export const mokv = $root.mokv = (() => {
                             message.keys.push($root.mokv.v1.StagedKey.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 3: {
+                            if (!(message.leases && message.leases.length))
+                                message.leases = [];
+                            message.leases.push($root.mokv.v1.StagedLease.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -24196,6 +24230,10 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [key] StagedKey key
              * @property {Uint8Array|null} [value] StagedKey value
              * @property {number|null} [expiresAtMs] StagedKey expiresAtMs
+             * @property {number|null} [createRevision] StagedKey createRevision
+             * @property {number|null} [version] StagedKey version
+             * @property {number|null} [leaseId] StagedKey leaseId
+             * @property {string|null} [leaseAlias] StagedKey leaseAlias
              */
 
             /**
@@ -24238,6 +24276,38 @@ export const mokv = $root.mokv = (() => {
             StagedKey.prototype.expiresAtMs = 0;
 
             /**
+             * StagedKey createRevision.
+             * @member {number} createRevision
+             * @memberof mokv.v1.StagedKey
+             * @instance
+             */
+            StagedKey.prototype.createRevision = 0;
+
+            /**
+             * StagedKey version.
+             * @member {number} version
+             * @memberof mokv.v1.StagedKey
+             * @instance
+             */
+            StagedKey.prototype.version = 0;
+
+            /**
+             * StagedKey leaseId.
+             * @member {number} leaseId
+             * @memberof mokv.v1.StagedKey
+             * @instance
+             */
+            StagedKey.prototype.leaseId = 0;
+
+            /**
+             * StagedKey leaseAlias.
+             * @member {string} leaseAlias
+             * @memberof mokv.v1.StagedKey
+             * @instance
+             */
+            StagedKey.prototype.leaseAlias = "";
+
+            /**
              * Creates a new StagedKey instance using the specified properties.
              * @function create
              * @memberof mokv.v1.StagedKey
@@ -24271,6 +24341,14 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expiresAtMs);
+                if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
+                    writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.createRevision);
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.version);
+                if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
+                    writer.uint32(/* id 20, wireType 0 =*/160).uint64(message.leaseId);
+                if (message.leaseAlias != null && Object.hasOwnProperty.call(message, "leaseAlias"))
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.leaseAlias);
                 return writer;
             };
 
@@ -24320,6 +24398,22 @@ export const mokv = $root.mokv = (() => {
                             message.expiresAtMs = reader.uint64();
                             break;
                         }
+                    case 16: {
+                            message.createRevision = reader.uint64();
+                            break;
+                        }
+                    case 18: {
+                            message.version = reader.uint64();
+                            break;
+                        }
+                    case 20: {
+                            message.leaseId = reader.uint64();
+                            break;
+                        }
+                    case 21: {
+                            message.leaseAlias = reader.string();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -24336,6 +24430,170 @@ export const mokv = $root.mokv = (() => {
             return StagedKey;
         })();
 
+        v1.StagedLease = (function() {
+
+            /**
+             * Properties of a StagedLease.
+             * @memberof mokv.v1
+             * @interface IStagedLease
+             * @property {number|null} [id] StagedLease id
+             * @property {string|null} [alias] StagedLease alias
+             * @property {number|null} [ttlMs] StagedLease ttlMs
+             * @property {number|null} [leftMs] StagedLease leftMs
+             */
+
+            /**
+             * Constructs a new StagedLease.
+             * @memberof mokv.v1
+             * @classdesc Represents a StagedLease.
+             * @implements IStagedLease
+             * @constructor
+             * @param {mokv.v1.IStagedLease=} [properties] Properties to set
+             */
+            function StagedLease(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StagedLease id.
+             * @member {number} id
+             * @memberof mokv.v1.StagedLease
+             * @instance
+             */
+            StagedLease.prototype.id = 0;
+
+            /**
+             * StagedLease alias.
+             * @member {string} alias
+             * @memberof mokv.v1.StagedLease
+             * @instance
+             */
+            StagedLease.prototype.alias = "";
+
+            /**
+             * StagedLease ttlMs.
+             * @member {number} ttlMs
+             * @memberof mokv.v1.StagedLease
+             * @instance
+             */
+            StagedLease.prototype.ttlMs = 0;
+
+            /**
+             * StagedLease leftMs.
+             * @member {number} leftMs
+             * @memberof mokv.v1.StagedLease
+             * @instance
+             */
+            StagedLease.prototype.leftMs = 0;
+
+            /**
+             * Creates a new StagedLease instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.StagedLease
+             * @static
+             * @param {mokv.v1.IStagedLease=} [properties] Properties to set
+             * @returns {mokv.v1.StagedLease} StagedLease instance
+             */
+            StagedLease.create = function create(properties) {
+                return new StagedLease(properties);
+            };
+
+            /**
+             * Encodes the specified StagedLease message. Does not implicitly {@link mokv.v1.StagedLease.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.StagedLease
+             * @static
+             * @param {mokv.v1.IStagedLease} message StagedLease message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StagedLease.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.id);
+                if (message.alias != null && Object.hasOwnProperty.call(message, "alias"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.alias);
+                if (message.ttlMs != null && Object.hasOwnProperty.call(message, "ttlMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.ttlMs);
+                if (message.leftMs != null && Object.hasOwnProperty.call(message, "leftMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.leftMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a StagedLease message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.StagedLease
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.StagedLease} StagedLease
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StagedLease.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.StagedLease();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.alias = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.ttlMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.leftMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return StagedLease;
+        })();
+
         v1.FinishRestoreCommand = (function() {
 
             /**
@@ -24345,6 +24603,8 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [restoreId] FinishRestoreCommand restoreId
              * @property {number|null} [keys] FinishRestoreCommand keys
              * @property {number|null} [revision] FinishRestoreCommand revision
+             * @property {number|null} [leases] FinishRestoreCommand leases
+             * @property {number|null} [lastLeaseId] FinishRestoreCommand lastLeaseId
              */
 
             /**
@@ -24387,6 +24647,22 @@ export const mokv = $root.mokv = (() => {
             FinishRestoreCommand.prototype.revision = 0;
 
             /**
+             * FinishRestoreCommand leases.
+             * @member {number} leases
+             * @memberof mokv.v1.FinishRestoreCommand
+             * @instance
+             */
+            FinishRestoreCommand.prototype.leases = 0;
+
+            /**
+             * FinishRestoreCommand lastLeaseId.
+             * @member {number} lastLeaseId
+             * @memberof mokv.v1.FinishRestoreCommand
+             * @instance
+             */
+            FinishRestoreCommand.prototype.lastLeaseId = 0;
+
+            /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.FinishRestoreCommand
@@ -24420,6 +24696,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.keys);
                 if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                if (message.leases != null && Object.hasOwnProperty.call(message, "leases"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.leases);
+                if (message.lastLeaseId != null && Object.hasOwnProperty.call(message, "lastLeaseId"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lastLeaseId);
                 return writer;
             };
 
@@ -24469,6 +24749,14 @@ export const mokv = $root.mokv = (() => {
                             message.revision = reader.uint64();
                             break;
                         }
+                    case 4: {
+                            message.leases = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.lastLeaseId = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -24505,6 +24793,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.ISnapshotLease|null} [lease] SnapshotRecord lease
              * @property {mokv.v1.ISnapshotClient|null} [client] SnapshotRecord client
              * @property {mokv.v1.IStagedKey|null} [staged] SnapshotRecord staged
+             * @property {mokv.v1.IStagedLease|null} [stagedLease] SnapshotRecord stagedLease
              */
 
             /**
@@ -24635,6 +24924,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotRecord.prototype.staged = null;
 
             /**
+             * SnapshotRecord stagedLease.
+             * @member {mokv.v1.IStagedLease|null|undefined} stagedLease
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.stagedLease = null;
+
+            /**
              * Creates a new SnapshotRecord instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotRecord
@@ -24690,6 +24987,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.SnapshotClient.encode(message.client, writer.uint32(/* id 34, wireType 2 =*/274).fork(), q + 1).ldelim();
                 if (message.staged != null && Object.hasOwnProperty.call(message, "staged"))
                     $root.mokv.v1.StagedKey.encode(message.staged, writer.uint32(/* id 35, wireType 2 =*/282).fork(), q + 1).ldelim();
+                if (message.stagedLease != null && Object.hasOwnProperty.call(message, "stagedLease"))
+                    $root.mokv.v1.StagedLease.encode(message.stagedLease, writer.uint32(/* id 36, wireType 2 =*/290).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -24781,6 +25080,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 35: {
                             message.staged = $root.mokv.v1.StagedKey.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 36: {
+                            message.stagedLease = $root.mokv.v1.StagedLease.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:

@@ -23,7 +23,12 @@ beforeEach(async () => {
   server = await new FakeServer().start(home);
   server.snapshot = snapshotParts({ a: '1', b: '2' });
   server.status = { nodeId: 'n1', role: 'leader', leaderId: 'n1', keys: 5, revision: 40 };
-  server.answers.restoreSnapshot = () => ({ revision: 41, keys: 2, keysBefore: 5 });
+  server.answers.restoreSnapshot = () => ({
+    revision: 41,
+    keys: 2,
+    keysBefore: 5,
+    keepsVersions: true,
+  });
 });
 
 afterEach(async () => {

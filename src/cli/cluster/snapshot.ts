@@ -13,7 +13,7 @@ import { argument, flag } from '../arguments/flags.ts';
 import { withSpooledStdin } from '../arguments/read-input.ts';
 import type { CommandContext, GroupDeclaration, LocalRun, Run } from '../command-context.ts';
 import { hasCode, reworded } from '../errors.ts';
-import { fieldLines, printResult } from '../output/output.ts';
+import { fieldLines, printResult, printWarning } from '../output/output.ts';
 import { createProgress } from '../output/progress.ts';
 import type { SchemaParts } from '../output/schema-parts.ts';
 import {
@@ -165,6 +165,12 @@ async function restore(
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
   await printResult(run, { text, record });
+  if (!answer.keepsVersions) {
+    await printWarning(
+      run,
+      'versions and the order of creation are restored only once all members have run this release',
+    );
+  }
 }
 
 /** Reports a CORRUPT file as UNHEALTHY, because these commands check whether the file is whole. */

@@ -16,6 +16,9 @@ export interface Lease {
   readonly keys: Omit<KeysOfLease, 'add' | 'delete'>;
 }
 
+/** The owner of a lease that came from etcd, where leases have none. */
+export const noOwner = '' as ByteString;
+
 /** How a command or an item names a lease. The alias counts where it has both. */
 export interface LeaseName {
   readonly leaseId?: number;
@@ -42,7 +45,7 @@ export function noLeases(): LeaseTerms {
 }
 
 /** What a lease takes beside its owner's name and its keys, measured. */
-const leaseBytes = 200;
+export const leaseBytes = 200;
 
 /** The keys of a lease, in byte order. Their items are only in the store. */
 class KeysOfLease implements Iterable<ByteString> {

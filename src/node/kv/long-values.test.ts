@@ -25,7 +25,7 @@ it.each([
   const [created, replaced] = [...store.history.since(1)].flatMap(({ events }) => [...events]);
   expect(memoryOf(store.get(key), second)).toBe(memoryOf(replaced?.item, second));
   expect(memoryOf(created?.item, first)).toBe(memoryOf(replaced?.previous, first));
-  memoryOf(store.state().staged.get(key), first);
+  memoryOf(store.state().staged.items.get(key), first);
   const answer = store.outcomeOf(request);
   memoryOf(answer?.type === 'set' ? answer.previous : undefined, first);
 });

@@ -1,76 +1,73 @@
 import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
-import type { StoredBytes } from '../../shared/stored-bytes.ts';
-import type { Command, LoggedOf } from './commands/command.ts';
+import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
+import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
+import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
 import { Items } from './tree/items.ts';
-import { type PackedItem, pack } from './tree/packed-item.ts';
-
-/** The keys that a restore has sent so far. Another restore takes the place of an unfinished one. */
-export class StagedRestore {
-  #restoreId: ByteString;
-  #items: Items;
-
-  constructor(restoreId: ByteString, items: Items) {
-    this.#restoreId = restoreId;
-    this.#items = items;
-  }
-
-  get restoreId(): ByteString {
-    return this.#restoreId;
-  }
-
-  /** The size of all keys and values. */
-  get bytes(): number {
-    return this.#items.bytes;
-  }
-
-  /** Returns how many keys are staged. */
-  add({ restoreId, keys }: LoggedOf<'stageRestore'>): number {
-    if (restoreId !== this.#restoreId) this.#reset(restoreId);
-    for (const { key, value, expiresAtMs } of keys) {
-      this.#items.write(key, stagedItem(key, value, expiresAtMs));
-    }
-    return this.#items.size;
-  }
-
-  /** Why a restore cannot finish; undefined when all its keys are staged. */
-  flawOf(restoreId: ByteString, keys: number): string | undefined {
-    if (restoreId === noRestore || restoreId !== this.#restoreId)
-      return 'no such restore is staged';
-    const { size } = this.#items;
-    return size === keys ? undefined : `${size} keys are staged, not ${keys}`;
-  }
-
-  /** Returns the staged keys as items of this revision, and has none afterwards. */
-  take(revision: number): Items {
-    const items = this.#items.restoredAt(revision);
-    this.#reset(noRestore);
-    return items;
-  }
-
-  /** O(1). */
-  view(): Items {
-    return this.#items.clone();
-  }
-
-  #reset(restoreId: ByteString): void {
-    this.#restoreId = restoreId;
-    this.#items = new Items();
-  }
-}
-
-/** The revisions are 0 until the restore finishes. */
-export function stagedItem(key: ByteString, value: StoredBytes, expiresAtMs: number): PackedItem {
-  return pack(key, {
-    value,
-    createRevision: 0,
-    modRevision: 0,
-    version: 1,
-    expiresAtMs,
-    leaseId: 0,
-  });
-}
+import { pack } from './tree/packed-item.ts';
 
 const noRestore = byteStringOfText('');
 
-/** Drops the keys of a restore that will not finish. */
+/** Drops what a restore has staged that will not finish. */
 export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore, keys: [] };
+
+/** The keys and leases that a restore has sent so far. */
+export class StagedRestore {
+  /** Empty when nothing is staged. */
+  readonly restoreId: ByteString;
+  /** Their `modRevision` is 0 until the restore finishes. */
+  readonly items: Items;
+  /** The key is the id of the lease. */
+  readonly leases: OrderedMap<number, StagedLease>;
+
+  constructor(
+    restoreId = noRestore,
+    items = new Items(),
+    leases: OrderedMap<number, StagedLease> = orderedMap(numberOrder),
+  ) {
+    this.restoreId = restoreId;
+    this.items = items;
+    this.leases = leases;
+  }
+
+  /** Keys and leases together. */
+  get size(): number {
+    return this.items.size + this.leases.size;
+  }
+
+  /** The size of all keys, values and leases. */
+  get bytes(): number {
+    return this.items.bytes + this.leases.size * leaseBytes;
+  }
+
+  add({ keys, leases = [] }: Pick<LoggedOf<'stageRestore'>, 'keys' | 'leases'>): void {
+    for (const staged of keys) {
+      const { key, value, expiresAtMs, createRevision = 0, version = 1 } = staged;
+      const { leaseId = 0, leaseAlias } = staged;
+      const item = { value, createRevision, modRevision: 0, version, expiresAtMs, leaseId };
+      this.items.write(key, pack(key, leaseAlias ? { ...item, leaseAlias } : item));
+    }
+    for (const lease of leases) this.leases.set(lease.id, lease);
+  }
+
+  /** Why a restore cannot finish; undefined when all of it is staged. */
+  flawOf({ restoreId, keys, leases = 0 }: LoggedOf<'finishRestore'>): string | undefined {
+    if (restoreId === noRestore || restoreId !== this.restoreId) return 'no such restore is staged';
+    if (this.items.size !== keys) return `${this.items.size} keys are staged, not ${keys}`;
+    if (this.leases.size !== leases) return `${this.leases.size} leases are staged, not ${leases}`;
+    return undefined;
+  }
+
+  /** The leases as the store has them. Their time runs from the end of the restore. */
+  leaseTerms(expiryAfter: (leftMs: number) => number): LeaseTerms {
+    const terms = noLeases();
+    for (const { leftMs, ...term } of this.leases.values()) {
+      terms.set(term.id, { ...term, owner: noOwner, expiresAtMs: expiryAfter(leftMs) });
+    }
+    return terms;
+  }
+
+  /** O(1). */
+  clone(): StagedRestore {
+    return new StagedRestore(this.restoreId, this.items.clone(), this.leases.clone());
+  }
+}

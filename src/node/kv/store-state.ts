@@ -1,9 +1,9 @@
-import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
 import { type HistoryState, noHistory } from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
 import { emptyHash } from './running-hash.ts';
+import { StagedRestore } from './staged-restore.ts';
 import { defaultStateLimits, type StateLimits } from './state-limits.ts';
 import { Items, type ItemsView } from './tree/items.ts';
 
@@ -25,9 +25,7 @@ export interface StoreState {
   readonly lastLeaseId: number;
   readonly leases: LeaseTerms;
   readonly sessions: ClientSessions;
-  readonly staged: Items;
-  /** The restore that `staged` belongs to; empty when nothing is staged. */
-  readonly restoreId: ByteString;
+  readonly staged: StagedRestore;
 }
 
 /** The whole state at one moment, as a snapshot holds it. */
@@ -62,7 +60,6 @@ export function emptyState(): StoreState {
     lastLeaseId: 0,
     leases: noLeases(),
     sessions: new ClientSessions(),
-    staged: new Items(),
-    restoreId: byteStringOfText(''),
+    staged: new StagedRestore(),
   };
 }

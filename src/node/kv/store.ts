@@ -22,7 +22,7 @@ import { type Footprint, footprintOf } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import { Keyspace } from './keyspace.ts';
-import { type Lease, noLeases } from './leases.ts';
+import type { Lease } from './leases.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import type { StateLimits } from './state-limits.ts';
@@ -49,7 +49,7 @@ export class Store {
   #keys: Keyspace;
   #history: RecentChanges;
   readonly #sessions: ClientSessions;
-  readonly #staged: StagedRestore;
+  #staged: StagedRestore;
   readonly #past = new PastViews();
   #limits: StateLimits;
   #appliedIndex: number;
@@ -66,7 +66,7 @@ export class Store {
     this.#history = new RecentChanges(state.history, state.limits.historyBytes);
     this.#sessions = state.sessions;
     this.#sessions.bytesMax = state.limits.sessionsBytes;
-    this.#staged = new StagedRestore(state.restoreId, state.staged);
+    this.#staged = state.staged;
     this.#appliedIndex = state.appliedIndex;
     this.#appliedHash = state.appliedHash;
     this.#cluster = state.cluster;
@@ -250,8 +250,7 @@ export class Store {
       limits: this.#limits,
       history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
       sessions: this.#sessions.view(),
-      staged: this.#staged.view(),
-      restoreId: this.#staged.restoreId,
+      staged: this.#staged.clone(),
     };
   }
 
@@ -310,7 +309,7 @@ export class Store {
   #execute(command: Exclude<LoggedCommand, { type: 'rejected' }>): CommandOutcome {
     switch (command.type) {
       case 'stageRestore':
-        return { type: 'staged', keys: this.#staged.add(command) };
+        return this.#stageRestore(command);
       case 'finishRestore':
         return this.#finishRestore(command);
       case 'setLimits':
@@ -341,20 +340,31 @@ export class Store {
     return { type: 'done', revision: this.revision };
   }
 
-  #finishRestore({ restoreId, keys, revision }: LoggedOf<'finishRestore'>): CommandOutcome {
-    const flaw = this.#staged.flawOf(restoreId, keys);
+  /** Another restore takes the place of an unfinished one. */
+  #stageRestore(command: LoggedOf<'stageRestore'>): CommandOutcome {
+    const { restoreId } = command;
+    if (restoreId !== this.#staged.restoreId) this.#staged = new StagedRestore(restoreId);
+    this.#staged.add(command);
+    return { type: 'staged', keys: this.#staged.items.size };
+  }
+
+  #finishRestore(command: LoggedOf<'finishRestore'>): CommandOutcome {
+    const flaw = this.#staged.flawOf(command);
     if (flaw !== undefined) return { type: 'rejected', reason: flaw };
-    const restoredRevision = Math.max(this.revision, revision) + 1;
+    const before = this.#keys;
+    const revision = Math.max(before.revision, command.revision) + 1;
     this.#keys = new Keyspace({
-      ...this.#keys.view(),
-      items: this.#staged.take(restoredRevision),
-      leases: noLeases(),
-      revision: restoredRevision,
+      ...before.view(),
+      items: this.#staged.items.restoredAt(revision),
+      leases: this.#staged.leaseTerms((leftMs) => before.leaseExpiryAfter(leftMs)),
+      lastLeaseId: Math.max(before.leases.lastId, command.lastLeaseId ?? 0),
+      revision,
     });
-    this.#history = new RecentChanges(noHistory(restoredRevision), this.#limits.historyBytes);
+    this.#staged = new StagedRestore();
+    this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];
     this.#restored = true;
-    return { type: 'restored', revision: restoredRevision, keys };
+    return { type: 'restored', revision, keys: this.keys };
   }
 
   #record(change: RevisionChange | undefined): void {

@@ -70,7 +70,7 @@ describe('a recovered data directory', () => {
     const { storage } = await openNode(dir);
     await new Writer(storage).write({ entries: [set(4, 'c', '3')] });
     await storage.close();
-    await expect(recover(data, planRecovery(data, address, random))).rejects.toMatchObject({
+    await expect(recover(data, planRecovery(data, address, random, 0))).rejects.toMatchObject({
       code: 'CONDITION_FAILED',
     });
     expect((await lookAt(dir)).servers).toEqual(servers);
@@ -136,7 +136,7 @@ function lookAt(dataDir: string, nodeName?: string): Promise<OfflineData> {
 
 async function recovered(dir: string): Promise<string> {
   const data = await lookAt(dir);
-  return recover(data, planRecovery(data, address, random));
+  return recover(data, planRecovery(data, address, random, 0));
 }
 
 /** Returns the path of the snapshot that a recovery of `dataOfThree` writes. */

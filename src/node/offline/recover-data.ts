@@ -24,7 +24,12 @@ export interface Recovery {
 }
 
 /** Plans what `recover` will write, and changes nothing. `address` is used if the node is not in the configuration. */
-export function planRecovery(data: DiskContents, address: string, random: Random): Recovery {
+export function planRecovery(
+  data: DiskContents,
+  address: string,
+  random: Random,
+  timeMs: number,
+): Recovery {
   const { nodeId, servers, durable, last, store } = data;
   const known = servers.find(({ id }) => id === nodeId);
   const self = { id: nodeId, address: known?.address ?? address, suffrage: 'voter' } as const;
@@ -39,7 +44,7 @@ export function planRecovery(data: DiskContents, address: string, random: Random
       configurationIndex: index,
       cluster,
     },
-    state: { ...raiseRevisions(store.state()), cluster },
+    state: { ...raiseRevisions(store.state(), timeMs), cluster },
   };
 }
 

@@ -54,7 +54,7 @@ export async function planRestore(
     cluster,
     snapshot: { ...start, configuration, configurationIndex: start.index, cluster },
     // The lost cluster went on after its backup, and its clients may remember later revisions.
-    state: { ...raiseRevisions(reader.finish().state()), cluster },
+    state: { ...raiseRevisions(reader.finish().state(), Date.now()), cluster },
   };
 }
 

@@ -79,7 +79,12 @@ export class Outsiders {
       async ({ storage, durable }) => {
         const store = await loadStore(storage, durable.snapshot);
         const contents = { ...wholeOf(member.id, durable, store), servers: [] };
-        const { snapshot, state } = planRecovery(contents, outsider.address, dice.process.random);
+        const { snapshot, state } = planRecovery(
+          contents,
+          outsider.address,
+          dice.process.random,
+          0,
+        );
         await saveSnapshot(storage, snapshot, encodeSnapshot(state));
         marks.hit('clusterRecovered');
       },

@@ -68,7 +68,9 @@ it('recovers when somebody agrees, and says before what comes of it', async () =
   expect(no.stderr).toContain('n1 holds 307 keys of revision 315, up to entry 18 of term 2.');
   expect(await readdir(dir)).not.toContain('aside-unnamed-2-18');
   const yes = await data(['recover'], { typed: 'y\n' });
-  expect(yes.stdout).toMatch(/^OK n1 is cluster [0-9a-f]{16}, with 307 keys of revision 1\d{12}\n/);
+  expect(yes.stdout).toMatch(
+    /^OK n1 is cluster [0-9a-f]{16}, with 307 keys of revision \d{13,14}\n/,
+  );
   expect(JSON.parse((await data(['recover', '-yj'])).stdout)).toMatchObject({ removed: [] });
 });
 

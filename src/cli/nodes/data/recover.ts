@@ -52,7 +52,7 @@ async function recoverData(run: LocalRun<DataOptions & ConfirmOptions>): Promise
   requireAnswer(run, 'making a new cluster of this node');
   const { config } = await placeOf(run);
   const data = await dataOf(run);
-  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random);
+  const plan = planRecovery(data, formatHostPort(config.advertised.rpc), Math.random, Date.now());
   if (!run.options.quiet) await writeLines(run.stderr, consequences(data));
   await confirm(run, `Make a new cluster of ${data.nodeId} alone?`);
   const aside = await recover(data, plan);

@@ -14,6 +14,7 @@ import type {
   LoggedOf,
   LoggedRequest,
   SetWrite,
+  StagedLease,
   TouchWrite,
   Transaction,
   TransactionOperation,
@@ -55,11 +56,12 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { expire: { keysMax: command.keysMax } };
     case 'stageRestore': {
       const keys = command.keys.map((staged) => ({ ...staged, key: bytesOf(staged.key) }));
-      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys } };
+      const leases = [...(command.leases ?? [])];
+      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys, leases } };
     }
     case 'finishRestore': {
-      const { restoreId, keys, revision } = command;
-      return { finishRestore: { restoreId: bytesOf(restoreId), keys, revision } };
+      const { type: _, request: __, restoreId, ...numbers } = command;
+      return { finishRestore: { restoreId: bytesOf(restoreId), ...numbers } };
     }
     default:
       return messageOfWrite(command);
@@ -255,22 +257,47 @@ function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<Sto
 }
 
 function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stageRestore'> {
-  const keys = (message.keys ?? []).map(({ key, value, expiresAtMs }) => ({
+  const { restoreId, keys, leases } = message;
+  return {
+    type: 'stageRestore',
+    restoreId: readBytes(restoreId),
+    keys: (keys ?? []).map(readStagedKey),
+    ...(leases?.length ? { leases: leases.map(readStagedLease) } : {}),
+  };
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function readStagedKey(
+  message: mokv.v1.IStagedKey,
+): LoggedOf<'stageRestore'>['keys'][number] {
+  const { key, value, expiresAtMs, createRevision, version } = message;
+  return {
     key: readKey(key),
     value: readValue(value),
     expiresAtMs: expiresAtMs ?? 0,
-  }));
-  return { type: 'stageRestore', restoreId: readBytes(message.restoreId), keys };
+    ...(createRevision && version ? { createRevision, version } : {}),
+    ...readLeaseName(message),
+  };
+}
+
+/** Throws INVALID_ARGUMENT. */
+export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLease): StagedLease {
+  if (!id || !ttlMs || !leftMs) throw broken('a lease without an id or a time to live');
+  if (alias && !isAlias(alias)) throw broken('an alias of a lease that is no number');
+  return { id, ttlMs, leftMs, ...(alias && { alias }) };
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
-  const { restoreId, keys, revision } = message;
+  const { restoreId, keys, leases, revision, lastLeaseId } = message;
   if (revision && revision > revisionMax) throw broken(`a restore to revision ${revision}`);
+  if (lastLeaseId && lastLeaseId > revisionMax) throw broken(`a restore to lease ${lastLeaseId}`);
   return {
     type: 'finishRestore',
     restoreId: readBytes(restoreId),
     keys: keys ?? 0,
     revision: revision ?? 0,
+    ...(leases ? { leases } : {}),
+    ...(lastLeaseId ? { lastLeaseId } : {}),
   };
 }
 

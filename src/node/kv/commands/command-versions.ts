@@ -16,9 +16,17 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
-  if (version < clusterVersions.longRun && command.type === 'setLimits') return 'new limits';
+  if (version >= clusterVersions.longRun) return undefined;
+  if (command.type === 'setLimits') return 'new limits';
+  if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
   if (version >= clusterVersions.etcd) return undefined;
   return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
+}
+
+function restoresMoreThanValues(part: Part): boolean {
+  if (part.type === 'finishRestore') return Boolean(part.leases || part.lastLeaseId);
+  if (part.type !== 'stageRestore') return false;
+  return Boolean(part.leases?.length) || part.keys.some((key) => key.version || key.leaseId);
 }
 
 /** Whether only etcd's API has such commands. They have no request key, so no session remembers their outcomes. */

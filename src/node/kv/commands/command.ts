@@ -1,7 +1,7 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
 import type { StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
-import type { LeaseName } from '../leases.ts';
+import type { Lease, LeaseName } from '../leases.ts';
 import type { StateLimits } from '../state-limits.ts';
 import type { Item, ItemEntry } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
@@ -60,12 +60,16 @@ type Change<Value> =
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
       readonly keys: readonly StagedKey<Value>[];
+      readonly leases?: readonly StagedLease[];
     }
   | {
       readonly type: 'finishRestore';
       readonly restoreId: ByteString;
       readonly keys: number;
+      readonly leases?: number;
+      /** The new revision is above this one, and the ids of new leases are above `lastLeaseId`. */
       readonly revision: number;
+      readonly lastLeaseId?: number;
     };
 
 /** A change of keys. Inside a transaction it has no condition. */
@@ -136,11 +140,19 @@ export interface Query extends Transaction<never> {
   readonly failure: readonly (RangeRead | Query)[];
 }
 
-export interface StagedKey<Value = Uint8Array> {
+export interface StagedKey<Value = Uint8Array> extends LeaseName {
   readonly key: ByteString;
   readonly value: Value;
   /** Unix milliseconds; 0: never. */
   readonly expiresAtMs: number;
+  /** Without these two, the restore creates the key. */
+  readonly createRevision?: number;
+  readonly version?: number;
+}
+
+export interface StagedLease extends Pick<Lease, 'id' | 'alias' | 'ttlMs'> {
+  /** How long it lasts after the restore, unless it is kept alive. */
+  readonly leftMs: number;
 }
 
 /** The answer of the state machine to a command. `revision` is the revision of the store after it. */

@@ -2,58 +2,66 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { arbitraryBatches } from '../../../../test/support/kv/arbitrary-commands.ts';
 import { applyBatches } from '../../../../test/support/kv/store-model.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { Store } from '../store.ts';
-import { emptyState } from '../store-state.ts';
-import { raiseRevisions } from './raise-revisions.ts';
+import { raiseRevisions, unusedRevision } from './raise-revisions.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
 import { encodeSnapshot } from './snapshot-writer.ts';
 
-describe('raised revisions', () => {
-  it('are all behind those that others may have used, in the same order, with the same values', () => {
-    fc.assert(
-      fc.property(arbitraryBatches, (batches) => {
-        const store = new Store();
-        applyBatches(store, batches);
-        const raised = raisedOf(store);
-        const by = raised.revision - store.revision;
-        expect(itemsOf(raised)).toEqual(
-          itemsOf(store).map(([key, item]) => {
-            const { createRevision, modRevision } = item;
-            return [
-              key,
-              { ...item, createRevision: createRevision + by, modRevision: modRevision + by },
-            ];
-          }),
-        );
-        for (const [, { createRevision }] of itemsOf(raised)) {
-          expect(createRevision).toBeGreaterThan(store.revision + 1e12);
-        }
-        expect(raised.history.compactedRevision).toBe(raised.revision);
-      }),
-    );
+const timeMs = 1_800_000_000_000;
+
+describe('the revision of a jump', () => {
+  it.each([
+    ['a cluster that never jumped', 5000],
+    ['one that jumped a minute ago', unusedRevision(0, timeMs - 60_000) + 5000],
+    ['one whose clock was years ahead', unusedRevision(0, timeMs + 1e11)],
+  ])('is above all that came of the same backup of %s', (_, saved) => {
+    const writes = 1e6;
+    const first = unusedRevision(saved, timeMs);
+    expect(first).toBeGreaterThan(saved + writes);
+    expect(unusedRevision(saved, timeMs + 60_000)).toBeGreaterThan(first + writes);
   });
 
-  it('do not double when a store is recovered again and again', () => {
-    let store = new Store();
-    applyBatches(store, [[{ type: 'set', key: byteStringOfText('a'), value: Buffer.from('1') }]]);
-    for (let time = 0; time < 1000; time += 1) store = raisedOf(store);
-    expect(store.revision).toBeLessThan(1001e12);
+  it('is far ahead on a machine whose clock was never set', () => {
+    expect(unusedRevision(5000, 0)).toBe(1e12);
+    expect(unusedRevision(7e12, 0)).toBe(8e12);
   });
 
-  it('are refused where they would be no safe numbers', () => {
-    const store = new Store({ ...emptyState(), revision: 2 ** 52 });
-    expect(() => raiseRevisions(store.state())).toThrow('leaves no room for new ones');
+  it('has at most 14 digits after a jump on each day of 25 years', () => {
+    let revision = 0;
+    for (let day = 0; day < 25 * 365; day += 1) {
+      revision = unusedRevision(revision + 1e9, timeMs + day * 86_400_000);
+    }
+    expect(revision).toBeLessThan(1e14);
   });
+
+  it('is refused where it would be no safe number', () => {
+    expect(() => unusedRevision(2 ** 52, timeMs)).toThrow('leaves no room for new ones');
+  });
+});
+
+it('a raised store has the same keys, changed in the same order at unused revisions', () => {
+  fc.assert(
+    fc.property(arbitraryBatches, (batches) => {
+      const store = new Store();
+      applyBatches(store, batches);
+      const raised = raisedOf(store);
+      const modRevision = expect.toSatisfy((revision) => revision > store.revision + 1e12);
+      expect(itemsOf(raised)).toEqual(
+        itemsOf(store).map(([key, item]) => [key, { ...item, modRevision }]),
+      );
+      expect(raised.history.compactedRevision).toBe(raised.revision);
+      expect(raised.state().lastLeaseId).toBeGreaterThan(1e12);
+    }),
+  );
 });
 
 /** Passes the state through a snapshot, as a node that starts does. */
 function raisedOf(store: Store): Store {
   const reader = new SnapshotReader(store.appliedIndex);
-  for (const chunk of encodeSnapshot(raiseRevisions(store.state()))) reader.push(chunk);
+  for (const chunk of encodeSnapshot(raiseRevisions(store.state(), timeMs))) reader.push(chunk);
   return reader.finish();
 }
 
 function itemsOf(store: Store) {
-  return [...store.view().entries()];
+  return [...store.view().entries()].sort(([, a], [, b]) => a.modRevision - b.modRevision);
 }

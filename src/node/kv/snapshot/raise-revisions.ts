@@ -5,46 +5,53 @@ import type { StateView } from '../store-state.ts';
 import { Items } from '../tree/items.ts';
 import { pack } from '../tree/packed-item.ts';
 
-const limits = {
-  /** Room for revisions that lost nodes may have used: eleven days with a million writes a second. */
-  unknownRevisions: 1e12,
-} as const;
+/**
+ * A count that runs faster than the revisions of a cluster do on average. It starts in 2025, and stays below 10^14
+ * until 2056, because some clients, such as those in Lua, write only 14 digits of a number.
+ */
+const clock = { startMs: 1_735_689_600_000, startRevision: 1e12, revisionsPerMs: 100 } as const;
 
 /**
- * The same state at revisions that were never used. The revisions of the store and of all keys are raised by the same
- * number, which keeps their order. A client that remembers an earlier revision does not find it again.
+ * The revision to which a store jumps when it takes over the data of another cluster, of which it knows the revisions
+ * up to `known`. That cluster may have gone on, and so may others that were made of the same data. Only the time is
+ * ahead of them all (docs/internals/decisions.md, "Revisions jump by the clock"). The ids of leases jump there, too.
  */
-export function raiseRevisions(state: StateView): StateView {
-  const { revision, items } = state;
-  const by = revision + limits.unknownRevisions + 1 - firstRevisionOf(state);
-  if (revision + by > revisionMax) {
-    throw new MokvError('CONDITION_FAILED', `revision ${revision} leaves no room for new ones`, {
-      hint: "take the keys out with 'mokv data export', and import them into an empty cluster",
-    });
-  }
-  return {
-    ...state,
-    revision: revision + by,
-    items: raisedItems(items, by),
-    history: noHistory(revision + by),
-  };
+export function unusedRevision(known: number, timeMs: number): number {
+  const elapsedMs = Math.max(Math.floor(timeMs) - clock.startMs, 0);
+  const byClock = clock.startRevision + elapsedMs * clock.revisionsPerMs;
+  const revision = byClock > known ? byClock : known + byClock;
+  if (revision <= revisionMax) return revision;
+  throw new MokvError('CONDITION_FAILED', `revision ${known} leaves no room for new ones`, {
+    hint: 'check the date of the machine; else export the keys, and import them into an empty cluster',
+  });
 }
 
-/** The lowest revision that a key has. It counts in the raise, so that several raises do not add up. */
-function firstRevisionOf({ items, revision }: StateView): number {
-  let first = revision + 1;
-  for (const [, { createRevision }] of items.entries()) first = Math.min(first, createRevision);
-  return first;
+/**
+ * The same state after the jump. The last change of every key gets an unused revision, in the same order, so that no
+ * condition from before holds. Versions and the revisions of creation stay.
+ */
+export function raiseRevisions(state: StateView, timeMs: number): StateView {
+  const changes = Float64Array.from(modRevisionsOf(state.items)).sort();
+  const revision = unusedRevision(state.revision + changes.length, timeMs);
+  const items = new Items();
+  for (const [key, item] of state.items.entries()) {
+    const modRevision = revision - countAbove(changes, item.modRevision);
+    items.write(key, pack(key, { ...item, modRevision }));
+  }
+  const lastLeaseId = Math.max(state.lastLeaseId, revision);
+  return { ...state, revision, items, lastLeaseId, history: noHistory(revision) };
 }
 
-function raisedItems(items: Items, by: number): Items {
-  const raised = new Items();
-  for (const [key, item] of items.entries()) {
-    const revisions = {
-      createRevision: item.createRevision + by,
-      modRevision: item.modRevision + by,
-    };
-    raised.write(key, pack(key, { ...item, ...revisions }));
+function* modRevisionsOf(items: Items): Generator<number> {
+  for (const [, { modRevision }] of items.entries()) yield modRevision;
+}
+
+function countAbove(sorted: Float64Array, number: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as number) > number) high = middle;
+    else low = middle + 1;
   }
-  return raised;
+  return sorted.length - low;
 }

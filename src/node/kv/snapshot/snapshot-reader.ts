@@ -5,18 +5,17 @@ import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../share
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
-import { readLimits } from '../commands/command-message.ts';
+import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';
 import { footprintOf } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
-import { stagedItem } from '../staged-restore.ts';
+import { StagedRestore } from '../staged-restore.ts';
 import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
-import { Items } from '../tree/items.ts';
 import { KeyRecord } from '../tree/key-record.ts';
-import { type ItemRecord, type PackedItem, pack, readItemRecord } from '../tree/packed-item.ts';
+import { type ItemRecord, pack, readItemRecord } from '../tree/packed-item.ts';
 import { UndoReader } from './snapshot-history.ts';
 import { ItemsReader } from './snapshot-items.ts';
 import { outcomeOfMessage } from './snapshot-outcome.ts';
@@ -35,7 +34,7 @@ export class SnapshotReader {
   readonly #key = new KeyRecord();
   readonly #leases = noLeases();
   readonly #sessions = new ClientSessions();
-  readonly #staged = new Items();
+  #staged = new StagedRestore();
   readonly #events = new UndoReader(() => this.#keys.items);
   /** The client whose requests are being read; they can take several records. */
   #client: Client | undefined;
@@ -121,6 +120,7 @@ export class SnapshotReader {
       if (this.#records > 0)
         throw corrupt(`record ${this.#records} is a header, only the first may be one`);
       this.#header = decodedHeader(record.header);
+      this.#staged = new StagedRestore(byteStringOf(record.header.restoreId ?? noBytes));
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);
     } else if (record.key.length > 0) {
@@ -130,10 +130,10 @@ export class SnapshotReader {
   }
 
   #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
-    const { lease, client, staged } = record;
+    const { lease, client, staged, stagedLease } = record;
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
-    else if (staged) this.#addStaged(staged);
+    else if (staged || stagedLease) this.#addStaged(record);
     else this.#addItemRecord(itemRecordOf(record), header);
   }
 
@@ -191,41 +191,34 @@ export class SnapshotReader {
     this.#client = undefined;
   }
 
-  #addStaged(record: mokv.v1.IStagedKey): void {
-    const key = byteStringOf(record.key ?? noBytes);
-    const value = bufferOf(record.value ?? noBytes);
-    this.#refuse(flawOf(key.length, value.length));
-    this.#addNew(this.#staged, key, stagedItem(key, value, record.expiresAtMs ?? 0));
+  #addStaged({ staged, stagedLease }: mokv.v1.SnapshotRecord): void {
+    try {
+      this.#staged.add({
+        keys: staged ? [readStagedKey(staged)] : [],
+        leases: stagedLease ? [readStagedLease(stagedLease)] : [],
+      });
+    } catch (error) {
+      this.#refuse(messageOf(error));
+    }
   }
 
   /** The clusters of mökv follow the first version. */
   #addMigrated(key: ByteString, value: Buffer): void {
     this.#refuse(flawOf(key.length, value.length) ?? unknownItem({ key, value }));
-    this.#addNew(this.#keys.items, key, pack(key, { ...itemOfMigration, value }));
+    const { items, size } = this.#keys;
+    items.write(key, pack(key, { ...itemOfMigration, value }));
+    if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
   }
 
   #refuse(flaw: string | undefined): void {
     if (flaw !== undefined) throw corrupt(`record ${this.#records} has ${flaw}`);
-  }
-
-  #addNew(items: Items, key: ByteString, packed: PackedItem): void {
-    const { size } = items;
-    items.write(key, packed);
-    if (items.size === size) throw corrupt(`record ${this.#records} repeats a key`);
   }
 }
 
 interface Header {
   readonly state: Pick<
     StoreState,
-    | 'revision'
-    | 'appliedHash'
-    | 'timeMs'
-    | 'leaseClockMs'
-    | 'lastLeaseId'
-    | 'restoreId'
-    | 'cluster'
-    | 'limits'
+    'revision' | 'appliedHash' | 'timeMs' | 'leaseClockMs' | 'lastLeaseId' | 'cluster' | 'limits'
   >;
   readonly history: Pick<StoreState['history'], 'compactedRevision' | 'compaction'>;
   readonly counts: Counts;
@@ -292,7 +285,6 @@ function decodedHeader(fields: mokv.v1.ISnapshotHeader): Header {
       leaseClockMs: format < snapshotFormats.withHistory ? timeMs : header.leaseClockMs,
       limits,
       lastLeaseId: header.lastLeaseId,
-      restoreId: byteStringOf(header.restoreId),
       // A backup has the id of its cluster and no version: a store made of it belongs to no cluster.
       cluster: id && version ? { id, version } : undefined,
     },

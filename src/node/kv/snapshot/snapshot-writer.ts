@@ -9,7 +9,6 @@ import { type Undo, undoLogOf } from '../history/history.ts';
 import { areSameLimits, defaultStateLimits } from '../state-limits.ts';
 import type { StateView, StoreView } from '../store-state.ts';
 import {
-  contentFieldsOf,
   eventFieldsBytesMax,
   expiryOf,
   type Item,
@@ -59,7 +58,7 @@ function* drainedChunks(state: StateView): Generator<Uint8Array, void, undefined
     chunks.add(message);
     yield* chunks.full();
   }
-  for (const packed of state.staged.allPacked()) {
+  for (const packed of state.staged.items.allPacked()) {
     chunks.addStaged(packed);
     if (chunks.areFull) yield* chunks.full();
   }
@@ -136,14 +135,13 @@ class Chunks {
   }
 
   addStaged(packed: PackedItem): void {
-    const content = contentFieldsOf(packed);
     const expiresAtMs = expiryOf(packed);
-    const bytes = content.length + 1 + varintBytes(expiresAtMs);
+    const bytes = packed.length + 1 + varintBytes(expiresAtMs);
     this.#reserve(varintBytes(tags.staged) + varintBytes(bytes) + bytes);
     const chunk = this.#chunk;
     let at = writeVarint(chunk, this.#used + lengthBytes, tags.staged);
     at = writeVarint(chunk, at, bytes);
-    at = writeBytes(chunk, at, content);
+    at = writeBytes(chunk, at, packed);
     at = writeVarint(chunk, at, tags.stagedExpiry);
     this.#end(writeVarint(chunk, at, expiresAtMs));
   }
@@ -202,6 +200,7 @@ function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, u
     yield { lease: { owner: bytesOf(owner), ...numbers } };
   }
   for (const client of state.sessions.clients()) yield* clientRecords(client);
+  for (const stagedLease of state.staged.leases.values()) yield { stagedLease };
 }
 
 function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
@@ -217,7 +216,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
     leases: leases.size,
     clients: sessions.size,
     staged: staged.size,
-    restoreId: bytesOf(state.restoreId),
+    restoreId: bytesOf(staged.restoreId),
     ...(cluster === undefined ? {} : { clusterId: cluster.id, clusterVersion: cluster.version }),
   };
 }

@@ -268,10 +268,12 @@ export class Items implements ItemsView {
   #itemOf(packed: PackedItem): Item {
     const item = unpack(packed);
     if (item.modRevision !== 0) return item;
-    const { value, version, expiresAtMs, leaseId } = item;
-    const revision = this.#restoredRevision;
-    const [createRevision, modRevision] = [revision, revision];
-    return { value, createRevision, modRevision, version, expiresAtMs, leaseId };
+    const modRevision = this.#restoredRevision;
+    const { createRevision, version } = item;
+    // Numbers that no store can have would make the next snapshot unreadable.
+    return createRevision > 0 && version <= modRevision - createRevision + 1
+      ? { ...item, modRevision }
+      : { ...item, createRevision: modRevision, modRevision, version: 1 };
   }
 
   /** An item that leaves the tree carries its revisions. */

@@ -213,7 +213,7 @@ export function contentBytesOf(packed: PackedItem): number {
   return keyBytes + takeLength(packed);
 }
 
-/** The fields of the key and the value, with which a mokv.v1.StagedKey begins, too. */
+/** The fields of the key and the value. */
 export function contentFieldsOf(packed: PackedItem): StoredBytes {
   skipContent(packed);
   return partOf(packed, 0, at);

@@ -1,10 +1,10 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService, method } from '../../../api/services.ts';
-import { byteStringOf } from '../../../shared/byte-string.ts';
+import { bytesOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import type { Command } from '../../kv/commands/command.ts';
-import { messageOfCommand } from '../../kv/commands/command-message.ts';
+import { loggedCommand, messageOfCommand } from '../../kv/commands/command-message.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, type ServedCall, unary } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
@@ -54,21 +54,12 @@ async function apply(node: LocalNode, command: Command): Promise<number> {
   return outcome.type === 'restored' ? outcome.revision : 0;
 }
 
-function commandOf({ stageRestore, finishRestore }: mokv.v1.ICommand): Command {
-  const none = new Uint8Array();
-  if (finishRestore) {
-    return {
-      type: 'finishRestore',
-      restoreId: byteStringOf(finishRestore.restoreId ?? none),
-      keys: finishRestore.keys ?? 0,
-      revision: finishRestore.revision ?? 0,
-    };
+function commandOf(message: mokv.v1.ICommand): Command {
+  const command = loggedCommand(message);
+  if (command.type === 'finishRestore') return command;
+  if (command.type === 'stageRestore') {
+    const keys = command.keys.map((staged) => ({ ...staged, value: bytesOf(staged.value) }));
+    return { ...command, keys };
   }
-  if (!stageRestore) throw new MokvError('INVALID_ARGUMENT', 'a command that is not of a restore');
-  const keys = (stageRestore.keys ?? []).map(({ key, value, expiresAtMs }) => ({
-    key: byteStringOf(key ?? none),
-    value: value ?? none,
-    expiresAtMs: expiresAtMs ?? 0,
-  }));
-  return { type: 'stageRestore', restoreId: byteStringOf(stageRestore.restoreId ?? none), keys };
+  throw new MokvError('INVALID_ARGUMENT', 'a command that is not of a restore');
 }

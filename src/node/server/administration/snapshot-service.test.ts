@@ -42,6 +42,9 @@ describe('a snapshot over the API', () => {
   });
 
   it('takes the place of everything at one revision', async () => {
+    // With this the cluster gets its id.
+    server.node.apply({ type: 'firstRevision' });
+    server.node.put('a', '0');
     server.node.putAll([
       ['a', '1'],
       ['b', '2'],
@@ -58,8 +61,21 @@ describe('a snapshot over the API', () => {
       ['b', '2'],
     ]);
     const item = server.node.get(byteStringOfText('a'));
-    expect([item?.modRevision, item?.version]).toEqual([server.node.revision, 1]);
-    expect(server.node.revision).toBe(5);
+    expect(item).toMatchObject({ createRevision: 2, modRevision: 7, version: 2 });
+    expect(server.node.revision).toBe(7);
+  });
+
+  it.each([
+    ['another cluster', { clusterId: 'f'.repeat(16), revision: 1 }],
+    ['a cluster without an id', { revision: 1 }],
+    ['a time that this cluster has forgotten', { clusterId: '0123456789abcdef', revision: 2 }],
+  ])('makes revisions and the ids of leases jump if it is of %s', async (_, origin) => {
+    const { node } = server;
+    node.apply({ type: 'firstRevision' });
+    await restored(withDigest(recordOf({ header: { format: 1, ...origin } })));
+    expect(node.history.compactedRevision).toBeGreaterThan(1e12);
+    const granted = node.apply({ type: 'grantLease', ttlMs: 1, owner: byteStringOfText('root') });
+    expect(granted).toMatchObject({ leaseId: node.revision });
   });
 
   it('stages a large message in small commands', async () => {
@@ -101,6 +117,20 @@ describe('a snapshot over the API', () => {
       'its format is 4, this version reads up to 3',
       () => withDigest(recordOf({ header: { format: 4 } })),
     ],
+    [
+      'a key that would never expire',
+      'it lacks the lease of a key',
+      () => backupOf(1, { staged: { key: Buffer.from('k'), leaseId: 1 } }),
+    ],
+    [
+      'two leases of one name',
+      'it has the lease -1 twice',
+      () =>
+        backupOf(
+          0,
+          ...[1, 2].map((id) => ({ stagedLease: { id, alias: '-1', ttlMs: 1, leftMs: 1 } })),
+        ),
+    ],
     ['nothing', 'it ends early', () => withDigest(Buffer.alloc(0))],
   ])('is refused whole with %s', async (_, message, damage) => {
     server.node.putAll([
@@ -133,6 +163,10 @@ function recordOf(record: mokv.v1.ISnapshotRecord): Uint8Array {
   const length = Buffer.alloc(8);
   length.writeBigUInt64BE(BigInt(bytes.length));
   return Buffer.concat([length, bytes]);
+}
+
+function backupOf(keys: number, ...records: mokv.v1.ISnapshotRecord[]): readonly Part[] {
+  return withDigest(Buffer.concat([{ header: { format: 1, keys } }, ...records].map(recordOf)));
 }
 
 function withDigest(data: Uint8Array): readonly Part[] {

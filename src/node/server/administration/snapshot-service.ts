@@ -1,18 +1,17 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { mokv } from '../../../api/gen/messages.js';
-import { RecordSplitter } from '../../../api/record-splitter.ts';
+import { randomUUID } from 'node:crypto';
+import type { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
-import { StrictReader } from '../../../api/strict-reader.ts';
-import { byteStringOf, byteStringOfText } from '../../../shared/byte-string.ts';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { clusterVersions } from '../../../shared/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
+import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
-import { pacing, type Slices } from '../../pacer/pacer.ts';
+import type { Slices } from '../../pacer/pacer.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
+import { BackupReader, type BackupSummary, malformed } from './backup-reader.ts';
 import { type RestoreStep, restoreStepOf } from './restore-steps.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
@@ -80,17 +79,11 @@ class Restore {
   readonly #step: RestoreStep;
   readonly #beginDryRun: () => void;
   readonly #id = byteStringOfText(randomUUID());
-  readonly #digest = createHash('sha256');
-  readonly #splitter = new RecordSplitter((bytes, start, end) =>
-    this.#acceptRecord(bytes.subarray(start, end)),
-  );
+  readonly #backup = new BackupReader();
   readonly #slices: Slices;
   #isDryRun: boolean | undefined;
   #expectedDigest: Buffer | undefined;
-  #header: mokv.v1.ISnapshotHeader | undefined;
-  #batch: StagedKey[] = [];
-  #batchBytes = 0;
-  #keys = 0;
+  #keepsVersions = false;
   #hasStaged = false;
 
   /** `beginDryRun` is called if the caller only wants to see what would happen. */
@@ -102,12 +95,7 @@ class Restore {
   }
 
   async take({ start, data, digest }: mokv.v1.RestoreSnapshotRequest): Promise<void> {
-    if (start) {
-      if (this.#isDryRun !== undefined) throw malformed('it begins twice');
-      this.#isDryRun = start.dryRun ?? false;
-      if (this.#isDryRun) this.#beginDryRun();
-      return;
-    }
+    if (start) return this.#begin(start);
     if (this.#isDryRun === undefined) throw malformed('it does not begin with its start');
     if (this.#expectedDigest !== undefined) throw malformed('it goes on after its digest');
     if (digest) this.#expectedDigest = Buffer.from(digest);
@@ -116,28 +104,40 @@ class Restore {
   }
 
   async finish(): Promise<mokv.v1.IRestoreSnapshotResponse> {
-    const header = this.#header;
     if (this.#expectedDigest === undefined) throw malformed('it ends before its digest');
-    if (!this.#digest.digest().equals(this.#expectedDigest)) {
-      throw malformed('its bytes do not have its digest: it was damaged on the way or on disk');
-    }
-    if (header === undefined || !this.#splitter.isBetweenRecords) throw malformed('it ends early');
-    if ((header.keys ?? 0) !== this.#keys) {
-      throw malformed(`it has ${this.#keys} keys, its header announces ${header.keys}`);
-    }
+    const backup = this.#backup.finish(this.#expectedDigest);
     const { keys: keysBefore, revision } = this.#node.status();
-    if (this.#isDryRun) return { revision, keys: this.#keys, keysBefore };
+    const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
+    if (this.#isDryRun) return { ...response, revision };
     await this.#stage();
-    return {
-      revision: await this.#finishRestore(header.revision ?? 0),
-      keys: this.#keys,
-      keysBefore,
-    };
+    return { ...response, revision: await this.#finishRestore(backup) };
+  }
+
+  async #begin({ dryRun }: mokv.v1.IRestoreStart): Promise<void> {
+    if (this.#isDryRun !== undefined) throw malformed('it begins twice');
+    const node = this.#node;
+    this.#isDryRun = dryRun ?? false;
+    if (this.#isDryRun) this.#beginDryRun();
+    // A follower may not know yet the id, the version and the revision of its cluster.
+    else await node.readBarrier();
+    // A leader that is alone raises the version for a command that needs it.
+    const isAlone = node.status().raft.configuration.servers.length === 1;
+    this.#keepsVersions = isAlone || node.clusterVersion >= clusterVersions.longRun;
+  }
+
+  /** The revision to jump to; undefined if the backup is of this cluster's own past, so that none is unknown. */
+  #jumpFor(backup: BackupSummary): number | undefined {
+    const { cluster, revision } = this.#node.view();
+    if (backup.clusterId === cluster?.id && backup.revision <= revision) return undefined;
+    return unusedRevision(Math.max(backup.revision, revision), Date.now());
   }
 
   /** The state machine refuses this if the staged keys are gone, for example because another restore began. */
-  #finishRestore(revision: number): Promise<number> {
-    const finish = { restoreId: this.#id, keys: this.#keys, revision };
+  #finishRestore(backup: BackupSummary): Promise<number> {
+    const { keys, leases } = backup;
+    const revision = this.#jumpFor(backup) ?? 0;
+    const lastLeaseId = this.#keepsVersions ? revision : 0;
+    const finish = { restoreId: this.#id, keys, leases, revision, lastLeaseId };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       throw error instanceof MokvError && error.code === 'INVALID_ARGUMENT'
         ? overtaken(error)
@@ -153,63 +153,29 @@ class Restore {
 
   async #takeData(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; at += limits.pieceBytes) {
-      this.#takePiece(data.subarray(at, at + limits.pieceBytes));
-      if (this.#batchBytes < pacing.bulkBytesMax && this.#batch.length < pacing.bulkKeysMax)
-        continue;
+      this.#backup.push(data.subarray(at, at + limits.pieceBytes));
+      if (!this.#backup.hasFullBatch) continue;
       await this.#stage();
       await this.#slices.next();
     }
   }
 
-  #takePiece(piece: Uint8Array): void {
-    this.#digest.update(piece);
-    try {
-      this.#splitter.push(piece);
-    } catch (error) {
-      if (error instanceof MokvError) throw error;
-      throw malformed(messageOf(error));
-    }
-  }
-
   async #stage(): Promise<void> {
-    const keys = this.#batch;
-    this.#batch = [];
-    this.#batchBytes = 0;
-    // This is proposed even without keys, so that keys of an earlier restore are not taken for those of this one.
-    if (this.#isDryRun || (keys.length === 0 && this.#hasStaged)) return;
+    const batch = this.#backup.takeBatch();
+    if (this.#isDryRun) return;
+    const keys = this.#keepsVersions ? batch.keys : batch.keys.map(withoutVersion);
     this.#hasStaged = true;
-    await this.#step({ type: 'stageRestore', restoreId: this.#id, keys });
+    await this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
   }
+}
 
-  #acceptRecord(bytes: Buffer): void {
-    const record = mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes));
-    if (this.#header === undefined) {
-      if (!record.header) throw malformed('it does not begin with the header of a snapshot');
-      const fault = faultOfFormat(record.header.format ?? 0);
-      if (fault !== undefined) throw malformed(fault);
-      this.#header = record.header;
-      return;
-    }
-    const { key, value, expiresAtMs } = record;
-    if (key.length === 0) throw malformed('a key is empty');
-    if (key.length > sharedLimits.keyBytesMax) throw malformed('a key is too long');
-    if (value.length > sharedLimits.valueBytesMax) throw malformed('a value is too large');
-    this.#keys += 1;
-    // The value is copied, because the record is a part of the received message.
-    this.#batch.push({ key: byteStringOf(key), value: Buffer.from(value), expiresAtMs });
-    this.#batchBytes += key.length + value.length;
-  }
+function withoutVersion({ createRevision: _, version: __, ...key }: StagedKey): StagedKey {
+  return key;
 }
 
 function overtaken(cause: MokvError): MokvError {
   return new MokvError('CONDITION_FAILED', 'another restore or a change of leader came between', {
     hint: 'nothing was changed; restore one snapshot at a time, and this one again',
     cause,
-  });
-}
-
-function malformed(reason: string): MokvError {
-  return new MokvError('INVALID_ARGUMENT', `the snapshot cannot be restored: ${reason}`, {
-    hint: "nothing was changed; 'mokv snapshot verify FILE' checks a file",
   });
 }

@@ -1,7 +1,7 @@
 import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Command, SetWrite } from '../../kv/commands/command.ts';
-import type { Lease } from '../../kv/leases.ts';
+import { type Lease, noOwner } from '../../kv/leases.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Policy } from '../access/policy.ts';
@@ -15,7 +15,8 @@ const limits = {
 
 /**
  * Checks who may use a lease. A lease that ends deletes its keys, so to revoke it or to keep it alive takes the right
- * to write each of them at that moment. Users who may `admin` the cluster may do both.
+ * to write each of them at that moment. Users who may `admin` the cluster may do both. For a lease without
+ * an owner, the rights to its keys are enough.
  */
 export class LeaseRights {
   readonly #node: Pick<LocalNode, 'lease' | 'pacer'>;
@@ -31,7 +32,8 @@ export class LeaseRights {
 
   /** Whether the user may revoke the lease, if `checkKeys` allows that. */
   isOwn(user: string, { owner }: Lease): boolean {
-    return textOf(owner) === user || this.#authorization.policy.mayCluster(user, 'admin');
+    if (owner === noOwner || textOf(owner) === user) return true;
+    return this.#authorization.policy.mayCluster(user, 'admin');
   }
 
   maySee(user: string, lease: Lease): boolean {
@@ -75,7 +77,7 @@ export class LeaseRights {
     if (lease === undefined || textOf(lease.owner) === user) return undefined;
     const { policy } = this.#authorization;
     const isAllowed =
-      policy.mayKey(textOf(lease.owner), 'produce', textOf(key)) &&
+      (lease.owner === noOwner || policy.mayKey(textOf(lease.owner), 'produce', textOf(key))) &&
       (mayWriteSpan(policy, user, lease.keys) || mayWriteFew(policy, user, lease.keys));
     return isAllowed ? undefined : leaseNotFound();
   }

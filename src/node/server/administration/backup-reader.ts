@@ -1,0 +1,140 @@
+import { createHash } from 'node:crypto';
+import { mokv } from '../../../api/gen/messages.js';
+import { RecordSplitter } from '../../../api/record-splitter.ts';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { byteStringOf } from '../../../shared/byte-string.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
+import { readStagedLease } from '../../kv/commands/command-message.ts';
+import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
+import { pacing } from '../../pacer/pacer.ts';
+
+interface Batch {
+  readonly keys: StagedKey[];
+  readonly leases: StagedLease[];
+}
+
+/** What a backup holds, and where it comes from. */
+export interface BackupSummary {
+  /** Empty if the cluster had no id, or was one of etcd. */
+  readonly clusterId: string;
+  readonly revision: number;
+  readonly keys: number;
+  readonly leases: number;
+}
+
+/**
+ * Checks the data of a restore as they come, and collects them in batches. They are a header, keys, and in a copy of
+ * etcd then the leases. Throws INVALID_ARGUMENT.
+ */
+export class BackupReader {
+  readonly #digest = createHash('sha256');
+  readonly #splitter = new RecordSplitter((bytes, start, end) =>
+    this.#accept(mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end)))),
+  );
+  #header: mokv.v1.SnapshotHeader | undefined;
+  #batch: Batch = { keys: [], leases: [] };
+  #batchBytes = 0;
+  #keys = 0;
+  #leases = 0;
+  /** The ids and aliases of the leases so far. */
+  readonly #leaseNames = new Set<number | string>();
+  /** The leases that keys have named and that are still to come. Without them those keys would never expire. */
+  readonly #awaited = new Set<number>();
+
+  get hasFullBatch(): boolean {
+    const { keys, leases } = this.#batch;
+    return (
+      this.#batchBytes >= pacing.bulkBytesMax || keys.length + leases.length >= pacing.bulkKeysMax
+    );
+  }
+
+  push(piece: Uint8Array): void {
+    this.#digest.update(piece);
+    try {
+      this.#splitter.push(piece);
+    } catch (error) {
+      throw malformed(messageOf(error));
+    }
+  }
+
+  takeBatch(): Batch {
+    const batch = this.#batch;
+    this.#batch = { keys: [], leases: [] };
+    this.#batchBytes = 0;
+    return batch;
+  }
+
+  finish(digest: Uint8Array): BackupSummary {
+    if (!this.#digest.digest().equals(digest)) {
+      throw malformed('its bytes do not have its digest: it was damaged on the way or on disk');
+    }
+    if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('it ends early');
+    const { clusterId, revision, keys } = this.#header;
+    if (keys !== this.#keys) {
+      throw malformed(`it has ${this.#keys} keys, its header announces ${keys}`);
+    }
+    if (this.#awaited.size > 0) throw malformed('it lacks the lease of a key');
+    return { clusterId, revision, keys, leases: this.#leases };
+  }
+
+  #accept(record: mokv.v1.SnapshotRecord): void {
+    if (this.#header === undefined) this.#acceptHeader(record);
+    else if (record.stagedLease) this.#acceptLease(readStagedLease(record.stagedLease));
+    else if (record.staged) this.#acceptLeased(new mokv.v1.StagedKey(record.staged));
+    else this.#acceptKey(keyOf(record));
+  }
+
+  #acceptHeader({ header }: mokv.v1.SnapshotRecord): void {
+    if (!header) throw new RangeError('it does not begin with the header of a snapshot');
+    this.#header = new mokv.v1.SnapshotHeader(header);
+    const fault = faultOfFormat(this.#header.format);
+    if (fault !== undefined) throw new RangeError(fault);
+  }
+
+  #acceptLease(lease: StagedLease): void {
+    const { id, alias } = lease;
+    for (const name of alias === undefined ? [id] : [id, alias]) {
+      if (this.#leaseNames.has(name)) throw new RangeError(`it has the lease ${name} twice`);
+      this.#leaseNames.add(name);
+    }
+    this.#awaited.delete(id);
+    this.#leases += 1;
+    this.#batch.leases.push(lease);
+  }
+
+  /** Only a key in this form keeps its lease: those of a backup belong to its cluster. */
+  #acceptLeased(record: mokv.v1.StagedKey): void {
+    const { leaseId, leaseAlias } = record;
+    if (!this.#leaseNames.has(leaseId)) this.#awaited.add(leaseId);
+    this.#acceptKey({ ...keyOf(record), leaseId, leaseAlias });
+  }
+
+  #acceptKey(staged: StagedKey): void {
+    this.#keys += 1;
+    this.#batch.keys.push(staged);
+    this.#batchBytes += staged.key.length + staged.value.length;
+  }
+}
+
+function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
+  const { key, value, expiresAtMs, createRevision, version } = record;
+  if (key.length === 0) throw new RangeError('a key is empty');
+  if (key.length > limits.keyBytesMax) throw new RangeError('a key is too long');
+  if (value.length > limits.valueBytesMax) throw new RangeError('a value is too large');
+  // The value is copied, because the record is a part of the received message.
+  return {
+    key: byteStringOf(key),
+    value: Buffer.from(value),
+    expiresAtMs,
+    createRevision,
+    version,
+  };
+}
+
+export function malformed(reason: string): MokvError {
+  return new MokvError('INVALID_ARGUMENT', `the snapshot cannot be restored: ${reason}`, {
+    hint: "nothing was changed; 'mokv snapshot verify FILE' checks a file",
+  });
+}
