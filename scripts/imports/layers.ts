@@ -56,7 +56,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'node/server/store/': [
     'shared/**',
     ...belowServer,
-    'node/server/{*,access/**,watch/**}',
+    'node/server/{*,access/**,memory/**,watch/**}',
     'node:*',
   ],
   'node/server/watch/': ['shared/**', 'node/{kv,memory,pacer}/**', 'node/server/*'],

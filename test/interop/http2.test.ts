@@ -26,7 +26,11 @@ describe.runIf(hasGo(what) && hasGoModules(goDirectory, what))('h2spec', () => {
     server = createServer({ noDelay: true }, (socket) => {
       sockets.add(socket);
       socket.on('error', () => {}); // it closes connections as it likes
-      new Http2Socket(socket, new Crowd(), { opened: servePage, settingsReceived: () => {} });
+      new Http2Socket(socket, new Crowd(), {
+        opened: servePage,
+        unaskedBytesMax: () => 2 ** 24,
+        settingsReceived: () => {},
+      });
     });
     server.listen(0, '127.0.0.1');
     await once(server, 'listening');

@@ -1,6 +1,7 @@
 import { type Duplex, duplexPair } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
+import { callMemory } from '../../../test/support/server/call-memory.ts';
 import { FakeAudit } from '../../../test/support/server/fake-ports.ts';
 import { frameOf } from '../../api/message-frame.ts';
 import { kvService } from '../../api/services.ts';
@@ -213,6 +214,7 @@ class TestNode {
     this.forwarding.start([set], {
       node: this,
       startedMs: 0,
+      memory: callMemory(),
       authentication: { userOf: () => expect.fail('the user is known') },
       authorization: await allowAll(),
       audit: new FakeAudit(),

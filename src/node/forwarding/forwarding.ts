@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
+import { invariant } from '../../shared/invariant.ts';
 import { notLeader } from '../../shared/leader-errors.ts';
 import type { Gate } from '../server/grpc/call-context.ts';
 import { ForwardedCalls } from '../server/grpc/forwarded-calls.ts';
 import {
-  type CallEnding,
   endOfLeaderWait,
   type ForwardedCall,
   failureOf,
@@ -18,11 +18,6 @@ import { UserSemaphore, writesMaxOf } from '../server/store/store-limits.ts';
 import type { AdmittedConnection } from '../transport/raft-listener.ts';
 import { LeaderConnections, type LeaderConnectionsOptions } from './leader-connections.ts';
 import { serveCalls } from './served-connection.ts';
-
-const limits = {
-  /** The size of the requests that wait. */
-  requestBytesMax: 256 * 1024 * 1024,
-} as const;
 
 export interface ForwardingOptions extends LeaderConnectionsOptions {
   readonly callsPerUserMax: number;
@@ -38,7 +33,6 @@ export class Forwarding implements LeaderCalls {
   readonly #places: UserSemaphore;
   #own: ForwardedCalls | undefined;
   readonly #connections: LeaderConnections;
-  #requestBytes = 0;
   #pause: Promise<void> | undefined;
   #isClosed = false;
 
@@ -61,28 +55,22 @@ export class Forwarding implements LeaderCalls {
 
   /** Executes the calls of another node. The listener has checked its certificate. */
   accept({ socket, peerId }: AdmittedConnection): void {
-    serveCalls(socket, (call, clusterId) => {
+    const own = this.#own;
+    invariant(own !== undefined, 'a node takes connections after its start');
+    const memory = own.memory.connect(`node ${peerId}`);
+    socket.once('close', () => own.memory.disconnect(memory));
+    serveCalls(socket, memory, (call, clusterId) => {
       if (peerId !== undefined && !this.#options.isMember(peerId)) {
         const message = `${peerId} is no member of this cluster`;
         return Promise.resolve(failureOf(new MokvError('UNAVAILABLE', message)));
       }
-      return this.#execute(call, clusterId);
+      return own.execute(call, clusterId, memory);
     });
   }
 
   async execute(call: ForwardedCall): ReturnType<LeaderCalls['execute']> {
     using _place = this.#places.take(call.caller.user ?? '');
-    if (this.#requestBytes > limits.requestBytesMax) {
-      throw new MokvError('RESOURCE_EXHAUSTED', 'too many requests wait for the leader', {
-        hint: 'nothing was done; try again later',
-      });
-    }
-    this.#requestBytes += call.request.length;
-    try {
-      return await this.#executeSoon(call);
-    } finally {
-      this.#requestBytes -= call.request.length;
-    }
+    return await this.#executeSoon(call);
   }
 
   close(): void {
@@ -106,14 +94,10 @@ export class Forwarding implements LeaderCalls {
     const { node } = this.#options;
     const { leader } = node;
     if (leader === undefined) return failureOf(notLeader(undefined));
-    if (isLeader(node)) return this.#execute(call, node.clusterId);
+    if (isLeader(node))
+      return this.#own?.execute(call, node.clusterId) ?? failureOf(notLeader(undefined));
     const ending = await this.#connections.call(leader, call);
     return ending === 'refused' ? { type: 'refused', error: notLeader(leader) } : ending;
-  }
-
-  #execute(call: ForwardedCall, clusterId: string | undefined): Promise<CallEnding> {
-    if (this.#own !== undefined) return this.#own.execute(call, clusterId);
-    return Promise.resolve(failureOf(notLeader(undefined)));
   }
 
   /** All calls that wait share one timer. */

@@ -1,8 +1,7 @@
 import type { Duplex } from 'node:stream';
-import { frameOf } from '../../api/message-frame.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { InvariantViolation } from '../../shared/invariant.ts';
-import { FrameReader } from '../server/grpc/message-frames.ts';
+import { FrameReader, framedParts } from '../server/grpc/message-frames.ts';
 
 /** Messages on a socket, framed as in gRPC. What is sent in one turn of the event loop leaves in one write. */
 export class MessageSocket {
@@ -27,9 +26,13 @@ export class MessageSocket {
     });
   }
 
-  send(message: Uint8Array): void {
+  /** @param sent is called when the message has left, or never will */
+  send(message: Uint8Array, sent?: () => void): void {
     const socket = this.#socket;
-    if (!socket.writable) return;
+    if (!socket.writable) {
+      sent?.();
+      return;
+    }
     if (!this.#isCorked) {
       this.#isCorked = true;
       socket.cork();
@@ -38,6 +41,7 @@ export class MessageSocket {
         socket.uncork();
       });
     }
-    socket.write(frameOf(message));
+    const pieces = framedParts([message]);
+    for (const piece of pieces) socket.write(piece, piece === pieces.at(-1) ? sent : undefined);
   }
 }

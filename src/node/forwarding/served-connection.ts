@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { CallEnding, ForwardedCall } from '../server/grpc/leader-calls.ts';
-import { decodeCall, encodeEnding } from './call-messages.ts';
+import { type ConnectionMemory, sizes } from '../server/memory/call-memory.ts';
+import { decodeCall, encodeEnding, type ReceivedCall } from './call-messages.ts';
 import { MessageSocket } from './message-socket.ts';
 
 const limits = {
@@ -13,20 +14,36 @@ const limits = {
 type Execute = (call: ForwardedCall, clusterId: string | undefined) => Promise<CallEnding>;
 
 /** Executes the calls that another node passes on, until the connection closes. */
-export function serveCalls(socket: Duplex, execute: Execute): void {
+export function serveCalls(socket: Duplex, memory: ConnectionMemory, execute: Execute): void {
+  // A node with as much memory as this one sends no more, so its small calls are always read.
+  const { requests, smallRequests } = memory.node.accounts;
+  const openBytesMax = requests.bytesMax + smallRequests.bytesMax;
   let open = 0;
+  let openBytes = 0;
   const regulate = (): void => {
-    if (open >= limits.openMax || socket.writableNeedDrain) socket.pause();
+    const isFull = open >= limits.openMax || openBytes >= openBytesMax;
+    if (isFull || socket.writableNeedDrain) socket.pause();
     else if (socket.isPaused()) socket.resume();
   };
-  const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
-    const call = decodeCall(message, () => socket.destroyed);
+  const serve = async (call: ReceivedCall): Promise<void> => {
+    const bytes = call.request.length;
+    const claim = bytes > sizes.freeBytes ? memory.forRequest(bytes).claim(bytes) : undefined;
     open += 1;
-    void execute(call, call.clusterId).then((ending) => {
-      open -= 1;
-      messages.send(encodeEnding(call.id, ending));
-      regulate();
-    });
+    openBytes += bytes;
+    if (claim?.turn !== undefined) await claim.turn;
+    answer(encodeEnding(call.id, await execute(call, call.clusterId)));
+    claim?.[Symbol.dispose]();
+    open -= 1;
+    openBytes -= bytes;
+    regulate();
+  };
+  const answer = (message: Uint8Array): void => {
+    const bytes = message.length;
+    const claim = bytes > sizes.freeBytes ? memory.forResponse(bytes).take(bytes) : undefined;
+    messages.send(message, claim && (() => claim[Symbol.dispose]()));
+  };
+  const messages = new MessageSocket(socket, limits.callBytesMax, (message) => {
+    void serve(decodeCall(message, () => socket.destroyed));
     regulate();
   });
   socket.on('drain', regulate);

@@ -23,6 +23,8 @@ import { type StreamOpened, Streams } from './streams.ts';
 /** What a connection reports. */
 export interface ConnectionEvents {
   readonly opened: StreamOpened;
+  /** The same as in ReceivingConnection. */
+  readonly unaskedBytesMax: () => number;
   /** The peer has sent its preface and its first SETTINGS. */
   settingsReceived(): void;
   /** `takeOutput` has something to return, for the first time since its last call. */
@@ -54,7 +56,7 @@ export class ServerConnection {
   constructor(events: ConnectionEvents) {
     this.#events = events;
     this.#writer = new FrameWriter(() => events.hasOutput());
-    this.#streams = new Streams(this.#writer, this.#abuse, events.opened);
+    this.#streams = new Streams(this.#writer, this.#abuse, events.opened, events.unaskedBytesMax);
   }
 
   /** Sends the server's preface. */
@@ -64,7 +66,7 @@ export class ServerConnection {
       [setting.initialWindowSize, streamWindowBytes],
       [setting.maxHeaderListSize, listBytesMax],
     ]);
-    this.#streams.start();
+    this.#streams.regulate();
   }
 
   /**
@@ -173,6 +175,7 @@ export class ServerConnection {
     switch (frame.type) {
       case frameType.data:
         this.#streams.data(frame);
+        this.#streams.regulate();
         break;
       case frameType.headers:
         this.#headers(frame);

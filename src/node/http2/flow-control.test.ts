@@ -179,109 +179,94 @@ function add(numbers: Map<number, number>, key: number, change: number): void {
 }
 
 const streamWindowBytes = 256 * 1024;
-const connectionWindowBytes = 512 * 1024;
-const unreadBytesMax = 8 * 1024 * 1024;
+const narrowWindowBytes = 256;
 const frameBytes = 16_384;
 
 /** A client that sends as much as its windows allow. */
 class Client {
   readonly output = new FrameWriter(() => undefined);
-  readonly receiving = new ReceiveFlow(this.output);
+  readonly receiving: ReceiveFlow;
   readonly states = new Map<number, ReceiveState>();
+  /** Those of streams are without the initial window. */
   readonly windows = new Map<number, number>([[0, 65_535]]);
+  initialWindowBytes = streamWindowBytes;
+  nowMs = 0;
 
-  constructor(streams: number) {
-    for (let index = 0; index < streams; index += 1) {
+  constructor(streams: number, unaskedBytesMax: number) {
+    for (let index = 0; index < streams; index += 1)
       this.states.set(2 * index + 1, new ReceiveState());
-      this.windows.set(2 * index + 1, streamWindowBytes);
-    }
-    this.receiving.start();
-    this.hear();
-  }
-
-  window(id: number): number {
-    return this.windows.get(id) ?? 0;
+    this.receiving = new ReceiveFlow(this.output, {
+      unaskedBytesMax: () => unaskedBytesMax,
+      all: () => [...this.states].map(([id, receive]) => ({ id, receive })),
+      announceWindow: (bytes) => {
+        this.initialWindowBytes = bytes;
+      },
+    });
+    this.receiving.regulate(this.nowMs);
   }
 
   /** @returns how many bytes the windows allowed */
   send(id: number, wanted: number): number {
+    for (const { streamId, payload } of framesIn(Buffer.concat(this.output.take()))) {
+      add(this.windows, streamId, payload.readUInt32BE());
+    }
     const state = this.states.get(id);
-    const bytes = Math.min(wanted, this.window(id), this.window(0));
-    if (state === undefined || bytes === 0) return 0;
-    this.widen(0, -bytes);
-    this.widen(id, -bytes);
+    const windowBytes = this.initialWindowBytes + (this.windows.get(id) ?? 0);
+    const bytes = Math.min(wanted, frameBytes, windowBytes, this.windows.get(0) ?? 0);
+    if (state === undefined || bytes <= 0) return 0;
+    add(this.windows, 0, -bytes);
+    add(this.windows, id, -bytes);
     this.receiving.arrived(bytes);
-    expect(this.receiving.arrivedOn(state, bytes, bytes)).toBe(true);
-    this.hear();
-    return bytes;
+    if (!this.receiving.arrivedOn(state, bytes, bytes)) throw new Error('the data is refused');
+    this.receiving.regulate(this.nowMs);
+    return bytes + this.send(id, wanted - bytes);
   }
 
   read(id: number, bytes: number): void {
     const state = this.states.get(id);
-    if (state === undefined) return;
-    this.receiving.read(id, state, Math.min(bytes, state.unreadBytes));
-    this.hear();
-  }
-
-  get unreadBytes(): number {
-    return [...this.states.values()].reduce((sum, state) => sum + state.unreadBytes, 0);
-  }
-
-  hear(): void {
-    for (const { streamId, payload } of framesIn(Buffer.concat(this.output.take()))) {
-      this.widen(streamId, payload.readUInt32BE());
-    }
-  }
-
-  widen(id: number, bytes: number): void {
-    this.windows.set(id, this.window(id) + bytes);
+    if (state !== undefined) this.receiving.read(id, state, bytes);
   }
 }
 
 describe('ReceiveFlow', () => {
-  it('never lets a client stall that is read, nor have more unread than it may', () => {
-    const streams = 40;
-    const id = fc.nat(streams - 1).map((index) => 2 * index + 1);
-    const step = fc.tuple(fc.boolean(), id, fc.integer({ min: 1, max: 400_000 }));
+  it('lets a client send all that is asked for and the next prefix, whatever other streams have sent', () => {
+    const id = fc.nat(9).map((index) => 2 * index + 1);
+    const step = fc.tuple(fc.boolean(), id, fc.integer({ min: 1, max: 400_000 }), fc.nat(500));
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
-        const client = new Client(streams);
-        for (const [sends, one, bytes] of steps) {
+      fc.property(fc.array(step, { maxLength: 50 }), fc.nat(2 ** 20), (steps, unaskedBytesMax) => {
+        const client = new Client(10, unaskedBytesMax);
+        for (const [sends, one, bytes, ms] of steps) {
+          client.nowMs += ms;
           if (sends) client.send(one, bytes);
           else client.read(one, bytes);
-          expect(client.window(0)).toBeLessThanOrEqual(connectionWindowBytes);
-          expect(client.unreadBytes).toBeLessThanOrEqual(unreadBytesMax);
         }
-        for (const one of client.states.keys()) client.read(one, Number.MAX_SAFE_INTEGER);
-        for (const one of client.states.keys())
-          expect(client.window(one)).toBeGreaterThan(streamWindowBytes / 2);
-        expect(client.window(0)).toBeGreaterThan(connectionWindowBytes / 2);
+        for (const [one, { unreadBytes }] of client.states) {
+          if (unreadBytes <= 0) expect(client.send(one, 5 - unreadBytes)).toBe(5 - unreadBytes);
+        }
       }),
     );
   });
 
   it('lets one stream have a window of it unread, and others go on beside it', () => {
-    const client = new Client(2);
-    let sent = 0;
-    for (let bytes = 1; bytes > 0; sent += bytes) bytes = client.send(1, frameBytes);
-    expect(sent).toBe(streamWindowBytes);
+    const client = new Client(2, 2 ** 23);
+    expect(client.send(1, 2 ** 20)).toBe(streamWindowBytes);
     expect(client.send(3, frameBytes)).toBe(frameBytes);
   });
 
-  it('lets a connection have 8 MiB unread, and takes more when they are read', () => {
-    const client = new Client(256);
-    let sent = 0;
-    for (const id of client.states.keys()) {
-      for (let bytes = 1; bytes > 0; sent += bytes) bytes = client.send(id, frameBytes);
-    }
-    expect(sent).toBeGreaterThan(unreadBytesMax - connectionWindowBytes);
-    expect(sent).toBeLessThanOrEqual(unreadBytesMax);
-    for (let id = 1; id < 5; id += 2) client.read(id, streamWindowBytes);
-    expect(client.send(511, frameBytes)).toBe(frameBytes);
+  it('narrows the windows while too much is unread, and for a second at least', () => {
+    const client = new Client(200, 100_000);
+    const sent = [...client.states.keys()].map((id) => client.send(id, 2 ** 20));
+    expect(sent).toEqual([4 * frameBytes, ...Array(199).fill(narrowWindowBytes)]);
+    for (const id of client.states.keys()) client.read(id, 2 ** 20);
+    client.send(1, 1);
+    expect(client.initialWindowBytes).toBe(narrowWindowBytes);
+    client.nowMs = 1000;
+    client.send(1, 1);
+    expect(client.initialWindowBytes).toBe(streamWindowBytes);
   });
 
   it('refuses what exceeds the window of a connection', () => {
-    const receiving = new ReceiveFlow(new FrameWriter(() => undefined));
+    const { receiving } = new Client(0, 0);
     expect(() => receiving.arrived(65_536)).toThrow(expect.objectContaining({ code: 3 }));
   });
 });

@@ -11,17 +11,18 @@ import {
 const limits = {
   /** Data that may be written before the socket has taken what it got before. */
   unsentBytesMax: 64 * 1024,
-  /** More is written in parts even if the windows have room, because TLS encrypts a write in one go. */
-  atOnceBytesMax: 4 * 1024 * 1024,
+  /** More is written in parts even if the windows have room: a socket keeps what it cannot send, and TLS a copy. */
+  atOnceBytesMax: 128 * 1024,
   /**
    * How much a client may send on one stream, and on the whole connection, before the server
-   * extends the window. With the default of 64 KiB for the connection, a pipeline that waits for
-   * its turn would block the other calls.
+   * extends the window.
    */
   streamWindowBytes: 256 * 1024,
   connectionWindowBytes: 512 * 1024,
-  /** Unread data of a connection. Above this, its window grows only when data is read. */
-  unreadBytesMax: 8 * 1024 * 1024,
+  /** The window of a stream while too much is unread. It has room for a keep-alive, and for the size of any request. */
+  narrowWindowBytes: 256,
+  /** Windows stay narrow for so long, because each change costs both sides a step for each stream. */
+  narrowMsMin: 1000,
 } as const;
 
 /** Data that did not fit into the window. */
@@ -185,11 +186,11 @@ export class SendFlow {
     const room = Math.min(send.windowBytes, this.#windowBytes, payloadBytesMax);
     if (first.bytes.length > Math.max(room, 0)) {
       if (room <= 0) return;
-      this.#write(stream, first.bytes.subarray(0, room));
+      this.#write(stream, detached(first.bytes.subarray(0, room)));
       first.bytes = first.bytes.subarray(room);
       return;
     }
-    this.#write(stream, first.bytes);
+    this.#write(stream, detached(first.bytes));
     waiting.shift();
     if (first.sent !== undefined) this.#sent.push(first.sent);
     if (waiting.length > 0) return;
@@ -218,6 +219,11 @@ export class SendFlow {
   }
 }
 
+/** A frame in a socket that is stuck must not keep all of a large response in memory. */
+function detached(part: Uint8Array): Uint8Array {
+  return part.buffer.byteLength > limits.atOnceBytesMax ? Buffer.from(part) : part;
+}
+
 function overflow(): ConnectionError {
   return new ConnectionError(errorCode.flowControlError, 'a window is larger than 2^31-1 bytes');
 }
@@ -226,31 +232,43 @@ export const { streamWindowBytes } = limits;
 
 /** The receiving half of a stream. Only `ReceiveFlow` changes it. */
 export class ReceiveState {
+  /** As if windows were never narrowed: the peer may not have heard of that yet. */
   windowBytes: number = limits.streamWindowBytes;
-  /** Bytes that have arrived and are not read yet. */
+  /** Bytes that have arrived and are not read yet. Below 0, the reader has asked for bytes that are to come. */
   unreadBytes = 0;
   /** Bytes that are read and for which the window has not been extended yet. */
   readBytes = 0;
   hasEnded = false;
 }
 
+/** What `ReceiveFlow` needs of its connection. */
+export interface ReceivingConnection {
+  /** How much may arrive that no reader has asked for. HTTP/2 itself allows 64 KiB. */
+  unaskedBytesMax(): number;
+  all(): Iterable<{ readonly id: number; readonly receive: ReceiveState }>;
+  /** Sends SETTINGS that change the windows of all streams. */
+  announceWindow(bytes: number): void;
+}
+
 /**
- * The windows that this server grants (RFC 9113 §5.2). The window of a stream is extended as its
- * data is read, that of the connection unless too much is unread. Each extension is at least half a
- * window.
+ * The windows that this server grants (RFC 9113 §5.2). The window of a stream is extended by what
+ * its reader asks for. That of the connection never stays closed, because the peer decides which
+ * streams use it. When too much is unread, the windows of all streams are narrowed instead. Each
+ * extension is at least half a window.
  */
 export class ReceiveFlow {
   readonly #writer: FrameWriter;
+  readonly #connection: ReceivingConnection;
   #windowBytes = initialWindowBytes;
   #unreadBytes = 0;
+  /** What readers have asked for, and has not arrived. */
+  #askedBytes = 0;
+  /** Undefined while the windows are wide. */
+  #narrowedAtMs: number | undefined;
 
-  constructor(writer: FrameWriter) {
+  constructor(writer: FrameWriter, connection: ReceivingConnection) {
     this.#writer = writer;
-  }
-
-  /** Extends the connection's window. SETTINGS can set only those of streams. */
-  start(): void {
-    this.#giveBack();
+    this.#connection = connection;
   }
 
   /** @throws ConnectionError when the peer exceeds the window */
@@ -259,44 +277,61 @@ export class ReceiveFlow {
     if (this.#windowBytes < 0) {
       throw new ConnectionError(errorCode.flowControlError, 'more arrives than the window allows');
     }
-    this.#giveBack();
   }
 
   /** Counts data of a stream. @returns false when it exceeds the stream's window */
   arrivedOn(state: ReceiveState, frameBytes: number, dataBytes: number): boolean {
     state.windowBytes -= frameBytes;
     if (state.windowBytes < 0) return false;
-    state.unreadBytes += dataBytes;
-    this.#unreadBytes += dataBytes;
+    this.#count(state, dataBytes);
     state.readBytes += frameBytes - dataBytes; // of padding there is nothing to read
     return true;
   }
 
-  /** The stream's reader has read this many bytes. */
+  /** The stream's reader has room for this many more bytes, which may have arrived or not. */
   read(streamId: number, state: ReceiveState, bytes: number): void {
-    state.unreadBytes -= bytes;
+    this.#count(state, -bytes);
     state.readBytes += bytes;
-    this.#unreadBytes -= bytes;
-    if (!state.hasEnded && state.readBytes >= limits.streamWindowBytes / 2) {
-      this.#writer.windowUpdate(streamId, state.readBytes);
-      state.windowBytes += state.readBytes;
-      state.readBytes = 0;
-    }
-    this.#giveBack();
+    const isWide = this.#narrowedAtMs === undefined;
+    const windowBytes = isWide ? limits.streamWindowBytes : limits.narrowWindowBytes;
+    if (state.hasEnded || state.readBytes < windowBytes / 2) return;
+    this.#writer.windowUpdate(streamId, state.readBytes);
+    state.windowBytes += state.readBytes;
+    state.readBytes = 0;
   }
 
   /** The stream has ended. Its unread data does not count for the connection any more. */
   drop(state: ReceiveState): void {
-    this.#unreadBytes -= state.unreadBytes;
-    state.unreadBytes = 0;
-    this.#giveBack();
+    this.#count(state, -state.unreadBytes);
   }
 
-  #giveBack(): void {
-    const room = limits.unreadBytesMax - this.#unreadBytes;
-    const increment = Math.min(limits.connectionWindowBytes, room) - this.#windowBytes;
-    if (increment < limits.connectionWindowBytes / 2) return;
-    this.#writer.windowUpdate(0, increment);
-    this.#windowBytes += increment;
+  /** Extends the window of the connection. To be called after readers have seen what has arrived. */
+  regulate(nowMs: number): void {
+    const allowed = Math.max(Math.floor(this.#connection.unaskedBytesMax()), initialWindowBytes);
+    if (this.#narrowedAtMs === undefined) {
+      if (this.#unreadBytes > allowed / 2) this.#narrow(nowMs);
+    } else if (this.#unreadBytes === 0 && nowMs - this.#narrowedAtMs >= limits.narrowMsMin) {
+      this.#narrowedAtMs = undefined;
+      this.#connection.announceWindow(limits.streamWindowBytes);
+    }
+    const room = this.#narrowedAtMs === undefined ? allowed - this.#unreadBytes : allowed;
+    const wanted = Math.min(limits.connectionWindowBytes, room + this.#askedBytes);
+    if (this.#windowBytes > wanted / 2) return;
+    this.#writer.windowUpdate(0, wanted - this.#windowBytes);
+    this.#windowBytes = wanted;
+  }
+
+  #narrow(nowMs: number): void {
+    this.#narrowedAtMs = nowMs;
+    this.#connection.announceWindow(limits.narrowWindowBytes);
+    for (const { id, receive } of this.#connection.all()) this.read(id, receive, 0);
+  }
+
+  #count(state: ReceiveState, bytes: number): void {
+    const before = state.unreadBytes;
+    state.unreadBytes += bytes;
+    const unread = Math.max(state.unreadBytes, 0) - Math.max(before, 0);
+    this.#unreadBytes += unread;
+    this.#askedBytes += unread - bytes;
   }
 }

@@ -41,7 +41,13 @@ class Echo {
     const settled = () => {
       this.settled += 1;
     };
-    this.served.push(new Http2Socket(socket, new Crowd(), { opened, settingsReceived: settled }));
+    this.served.push(
+      new Http2Socket(socket, new Crowd(), {
+        opened,
+        unaskedBytesMax: () => 2 ** 24,
+        settingsReceived: settled,
+      }),
+    );
   };
 
   #open(stream: ServerStream, { path, timeout }: RequestFields): void {

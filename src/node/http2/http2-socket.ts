@@ -27,6 +27,8 @@ export interface Http2SocketEvents {
   opened(stream: ServerStream, fields: RequestFields): void;
   /** The same as in ConnectionEvents. */
   settingsReceived(): void;
+  /** The same as in ConnectionEvents. */
+  readonly unaskedBytesMax: () => number;
 }
 
 /** Says whether a connection is served at once, or after others (pacer/crowd.ts). */
@@ -47,11 +49,10 @@ export class Http2Socket {
   #unansweredPings = 0;
   #isEnding = false;
 
-  constructor(socket: Socket, turns: Turns, { opened, settingsReceived }: Http2SocketEvents) {
+  constructor(socket: Socket, turns: Turns, events: Http2SocketEvents) {
     this.#socket = socket;
     this.#connection = new ServerConnection({
-      opened,
-      settingsReceived,
+      ...events,
       hasOutput: () => {
         // TLS never has written at once, so this is asked before the next output.
         if (socket.writableLength === 0) this.#connection.outputWritten();

@@ -28,6 +28,7 @@ describe('Http2Socket in the course of time', () => {
       socket.on('error', () => {}); // clients that are cut off
       new Http2Socket(socket, new Crowd(), {
         opened: () => {},
+        unaskedBytesMax: () => 2 ** 24,
         settingsReceived: () => resolve(socket),
       });
     });

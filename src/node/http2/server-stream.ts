@@ -88,7 +88,7 @@ export class ServerStream implements SendingStream {
     this.#host.sendingEnded(this);
   }
 
-  /** The reader has read this many bytes, so the peer may send as many more. */
+  /** The reader has room for this many more bytes, which may have arrived or not. */
   read(bytes: number): void {
     if (!this.isClosed) this.#host.read(this, bytes);
   }

@@ -17,8 +17,8 @@ export class StreamLimit {
   #wanted: number = initialStreamsMax;
   #announced: number = initialStreamsMax;
   #acknowledged: number = initialStreamsMax;
-  /** One SETTINGS is under way at a time. The first is that of the server's preface. */
-  #awaitsAck = true;
+  /** A limit is announced when no SETTINGS are under way. The first is that of the server's preface. */
+  #unacknowledged = 1;
 
   constructor(writer: FrameWriter) {
     this.#writer = writer;
@@ -33,16 +33,21 @@ export class StreamLimit {
     this.#announce();
   }
 
+  /** Other settings pass here too, because an acknowledgement does not say what it is for. */
+  send(id: number, value: number): void {
+    this.#unacknowledged += 1;
+    this.#writer.settings([[id, value]]);
+  }
+
   settingsAcknowledged(): void {
     this.#acknowledged = this.#announced;
-    this.#awaitsAck = false;
+    this.#unacknowledged = Math.max(this.#unacknowledged - 1, 0);
     this.#announce();
   }
 
   #announce(): void {
-    if (this.#awaitsAck || this.#wanted === this.#announced) return;
+    if (this.#unacknowledged > 0 || this.#wanted === this.#announced) return;
     this.#announced = this.#wanted;
-    this.#awaitsAck = true;
-    this.#writer.settings([[setting.maxConcurrentStreams, this.#wanted]]);
+    this.send(setting.maxConcurrentStreams, this.#wanted);
   }
 }

@@ -1,5 +1,5 @@
 import type { AbuseLimits } from './abuse-limits.ts';
-import { ReceiveFlow, SendFlow } from './flow-control.ts';
+import { ReceiveFlow, type ReceivingConnection, SendFlow } from './flow-control.ts';
 import { type Frame, uint32At, unpadded } from './frame-reader.ts';
 import type { FrameWriter } from './frame-writer.ts';
 import {
@@ -10,6 +10,7 @@ import {
   frameSizeError,
   frameType,
   protocolError,
+  setting,
 } from './protocol.ts';
 import type { RequestFields } from './request-fields.ts';
 import { ServerStream, type StreamHost } from './server-stream.ts';
@@ -32,7 +33,8 @@ export type StreamOpened = (stream: ServerStream, fields: RequestFields) => void
  * The streams of a connection and the frames that concern them (RFC 9113 §5.1). An error on a
  * stream resets that stream. Any other error ends the connection.
  */
-export class Streams implements StreamHost {
+export class Streams implements StreamHost, ReceivingConnection {
+  readonly unaskedBytesMax: () => number;
   readonly sendFlow: SendFlow;
   readonly limit: StreamLimit;
   readonly #receiveFlow: ReceiveFlow;
@@ -44,13 +46,19 @@ export class Streams implements StreamHost {
   #answered: ServerStream[] = [];
   #acceptsMore = true;
 
-  constructor(writer: FrameWriter, abuse: AbuseLimits, opened: StreamOpened) {
+  constructor(
+    writer: FrameWriter,
+    abuse: AbuseLimits,
+    opened: StreamOpened,
+    unaskedBytesMax: () => number,
+  ) {
+    this.unaskedBytesMax = unaskedBytesMax;
     this.#writer = writer;
     this.#abuse = abuse;
     this.#opened = opened;
     this.sendFlow = new SendFlow(writer);
     this.limit = new StreamLimit(writer);
-    this.#receiveFlow = new ReceiveFlow(writer);
+    this.#receiveFlow = new ReceiveFlow(writer, this);
   }
 
   get size(): number {
@@ -65,8 +73,13 @@ export class Streams implements StreamHost {
     return this.#streams.all();
   }
 
-  start(): void {
-    this.#receiveFlow.start();
+  /** The same as in ReceiveFlow. */
+  regulate(): void {
+    this.#receiveFlow.regulate(this.#abuse.nowMs);
+  }
+
+  announceWindow(bytes: number): void {
+    this.limit.send(setting.initialWindowSize, bytes);
   }
 
   /** Streams that the peer opens after this are ignored. */
@@ -130,6 +143,7 @@ export class Streams implements StreamHost {
       return;
     }
     const endsStream = (frame.flags & flag.endStream) !== 0;
+    if (dataBytes < end - start) stream.read(0); // the padding may have used up the window
     if (dataBytes > 0) this.#hand(stream, frame.bytes.subarray(payload.start, payload.end));
     else if (!endsStream) this.#abuse.countIdleFrame();
     if (endsStream && !stream.isClosed) this.#peerEnded(stream);

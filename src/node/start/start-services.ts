@@ -41,6 +41,7 @@ import { healthRpcs } from '../server/grpc/health.ts';
 import { reflectionRpcs } from '../server/grpc/reflection.ts';
 import { listenRpc, type RpcListenerOptions } from '../server/grpc/rpc-listener.ts';
 import type { LocalNode } from '../server/local-node.ts';
+import { CallMemory } from '../server/memory/call-memory.ts';
 import { roundRpcs } from '../server/mokv/batches/forwarded-operations.ts';
 import { keysRpcs } from '../server/mokv/keys-service.ts';
 import { kvRpcs } from '../server/mokv/kv-service.ts';
@@ -97,7 +98,9 @@ export async function startServices(
     crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });
+  const memory = new CallMemory(config.memory, node);
   const store = new StoreService({
+    memory,
     node,
     authorization,
     hasCaughtUp: () => readiness.hasCaughtUp,
@@ -106,7 +109,7 @@ export async function startServices(
   });
   shutdown.add(() => store.close());
   const batches = { store, statistics: options.statistics };
-  const gates = gatesOf(options);
+  const gates = gatesOf(options, memory);
   const served = {
     rpcs: [
       ...kvRpcs(store),
@@ -180,7 +183,7 @@ interface Gates {
 /**
  * A call that one node passes on to the leader counts as one operation, there, and as one gRPC call, where it arrived.
  */
-function gatesOf(options: StartServicesOptions): Gates {
+function gatesOf(options: StartServicesOptions, memory: CallMemory): Gates {
   const { config, node, authorization, log, metrics, journal, audit, statistics } = options;
   const logCall = accessLog(log);
   const noteDenial = denialJournal(journal);
@@ -191,6 +194,7 @@ function gatesOf(options: StartServicesOptions): Gates {
   };
   const ofClients: Gate = {
     node,
+    memory,
     startedMs: performance.now(),
     authentication:
       config.security === undefined ? anonymousAuthentication : new Authentication(Date.now),

@@ -7,6 +7,7 @@ import {
   byteStringOfText,
 } from '../../../src/shared/byte-string.ts';
 import { type ErrorCode, MokvError } from '../../../src/shared/errors.ts';
+import { carefreeReader } from '../../support/server/call-memory.ts';
 import { Violation } from '../checkers/violation.ts';
 import type { Answer, ReadItem } from '../history.ts';
 import type { Marks } from '../marks.ts';
@@ -29,7 +30,7 @@ export function get(
   done: (error: Error | undefined, found?: api.IGetResponse) => void,
 ): void {
   process.call(
-    () => process.reads.get(keyOf(request.key ?? ''), consistencyOf(request), 'peer'),
+    () => process.reads.get(keyOf(request.key ?? ''), consistencyOf(request), carefreeReader),
     (error, found) => {
       const isAbsent = error instanceof MokvError && error.code === 'NOT_FOUND';
       done(isAbsent ? undefined : error, found && getResponseOf(request, found, process.node));

@@ -3,13 +3,13 @@ import { mokv } from '../../../src/api/gen/messages.js';
 import { prefixBytes } from '../../../src/api/message-frame.ts';
 import { keysService } from '../../../src/api/services.ts';
 import { compilePolicy } from '../../../src/node/server/access/policy.ts';
-import { UserMemory } from '../../../src/node/server/grpc/per-user-limits.ts';
 import { ResponseStream } from '../../../src/node/server/grpc/response-stream.ts';
 import { WatchCall } from '../../../src/node/server/mokv/watch-rpc.ts';
 import { ReadRight } from '../../../src/node/server/store/key-rights.ts';
 import { namedRange } from '../../../src/node/server/store/key-uses.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { callMemory } from '../../support/server/call-memory.ts';
 import { ChangeStream } from '../checkers/change-stream.ts';
 import { check } from '../checkers/violation.ts';
 import type { RunningProcess } from '../world.ts';
@@ -229,7 +229,13 @@ export class ServedWatch {
 
 /** Stands for the stream of HTTP/2 below a call. */
 class Connection extends EventEmitter {
-  readonly memory = new UserMemory();
+  readonly transport = {
+    memory: callMemory().connect('app'),
+    movedBytes: 0,
+    responseCopies: 1,
+    giveUp: () => {},
+    cutOff: () => {},
+  };
   readonly stream: ResponseStream<Buffer>;
   cancelled = false;
   #unread = 0;

@@ -102,7 +102,7 @@ export class SimProcess implements RunningProcess {
         restored: () => this.#system.enter(() => listener.restored()),
       });
     this.node = node;
-    this.watchHub = new ObservedHub(node);
+    this.watchHub = new ObservedHub(node, 2 ** 29);
     this.#readiness = new Readiness(node);
     this.reads = new StoreReads(
       node,

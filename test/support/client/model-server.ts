@@ -21,6 +21,7 @@ import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { CapturedLog } from '../captured-log.ts';
+import { callMemory } from '../server/call-memory.ts';
 import { FakeAudit } from '../server/fake-ports.ts';
 import { ModelStore } from './model-store.ts';
 
@@ -120,7 +121,14 @@ export class ModelServer {
     const rpcsOn = (port: LocalNode): Rpc[] => {
       const statistics = { operationEnded: () => undefined };
       const hasCaughtUp = (): boolean => true;
-      const store = new StoreService({ node: port, authorization, hasCaughtUp, audit, limits });
+      const store = new StoreService({
+        node: port,
+        authorization,
+        hasCaughtUp,
+        audit,
+        limits,
+        memory: callMemory(),
+      });
       return [...kvRpcs(store), ...keysRpcs({ store, statistics })];
     };
     const { path: pipeline } = keysService.pipeline;
@@ -135,6 +143,7 @@ export class ModelServer {
       gateway: lazyGateway(log),
       gate: {
         startedMs: 0,
+        memory: callMemory(),
         ...{ node, authorization, audit, authentication: anonymousAuthentication },
         record: () => undefined,
       },
@@ -337,7 +346,7 @@ function writeOfMoekv({ handle }: UnaryHandler): UnaryHandler {
     handle: (call, message) => {
       if (message instanceof MokvError) return handle(call, message);
       const { key, value } = api.SetRequest.decode(message);
-      const sendOnly = () => call.sendOnly(kvService.set.responseSerialize({ ok: true }));
+      const sendOnly = () => call.sendOnly([kvService.set.responseSerialize({ ok: true })]);
       return handle(withOwn(call, { sendOnly }), kvService.set.requestSerialize({ key, value }));
     },
   };

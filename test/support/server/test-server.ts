@@ -31,6 +31,7 @@ import { type GrpcServer, startGrpcServer } from '../../../src/node/server/grpc/
 import { healthRpcs } from '../../../src/node/server/grpc/health.ts';
 import type { Rpc } from '../../../src/node/server/grpc/rpc.ts';
 import { listenRpc, type RpcListener } from '../../../src/node/server/grpc/rpc-listener.ts';
+import type { CallMemory } from '../../../src/node/server/memory/call-memory.ts';
 import { keysRpcs } from '../../../src/node/server/mokv/keys-service.ts';
 import { kvRpcs } from '../../../src/node/server/mokv/kv-service.ts';
 import type { ServiceLimits } from '../../../src/node/server/store/store-limits.ts';
@@ -38,6 +39,7 @@ import { StoreService } from '../../../src/node/server/store/store-service.ts';
 import { modelText } from '../../../src/pki/default-acl.ts';
 import { CapturedLog } from '../captured-log.ts';
 import { until } from '../poll.ts';
+import { callMemory } from './call-memory.ts';
 import { FakeNode } from './fake-node.ts';
 import {
   FakeAdministration,
@@ -56,6 +58,8 @@ export interface TestServerOptions {
   readonly node?: FakeNode;
   /** Where they are to differ from the defaults of the configuration. */
   readonly limits?: Partial<ServiceLimits>;
+  /** The memory of the node, if it is to be scarce. */
+  readonly memoryBytes?: number;
   readonly host?: string;
   /** Whether the node behind it knows a leader from the start. */
   readonly hasLeader?: boolean;
@@ -85,6 +89,7 @@ export class TestServer {
   readonly calls: CallRecord[] = [];
   readonly directory: string;
   readonly limits: ServiceLimits;
+  readonly memory: CallMemory;
   readonly startedMs = performance.now();
   readonly rpcs: Rpc[];
   readonly probes: Rpc[];
@@ -102,7 +107,13 @@ export class TestServer {
   private constructor(
     authority: TestAuthority,
     directory: string,
-    { moreRpcs = [], node: fakeNode = new FakeNode(), limits = {}, audit }: TestServerOptions,
+    {
+      moreRpcs = [],
+      node: fakeNode = new FakeNode(),
+      limits = {},
+      audit,
+      memoryBytes,
+    }: TestServerOptions,
   ) {
     this.node = fakeNode;
     this.audit = audit ?? new FakeAudit();
@@ -111,7 +122,9 @@ export class TestServer {
     this.readiness = new Readiness(this.node, 10);
     this.statistics = new Statistics(() => this.node.status());
     this.limits = { ...serviceLimits, ...limits };
+    this.memory = callMemory(this.node, memoryBytes);
     const store = new StoreService({
+      memory: this.memory,
       node: this.node,
       authorization: this.#access,
       hasCaughtUp: () => this.readiness.hasCaughtUp,
@@ -265,6 +278,7 @@ export class TestServer {
     const writeLine = accessLog(log);
     const gate: Gate = {
       startedMs: this.startedMs,
+      memory: this.memory,
       node: this.node,
       authentication: new Authentication(Date.now),
       authorization: this.#authorization,

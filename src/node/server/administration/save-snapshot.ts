@@ -18,6 +18,7 @@ export async function saveSnapshot(
   const { term } = node.status().raft;
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = node.pacer.slices('bulk');
+  using _view = stream.holdView();
   for (const part of snapshotParts(node.view(), source)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();

@@ -1,6 +1,5 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { bytesOf } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import type {
   CommandOutcome,
@@ -10,15 +9,18 @@ import type {
 } from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { usesKeys } from '../grpc/call-audit.ts';
+import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import { type Rpc, type ServedCall, serverStream, unary } from '../grpc/rpc.ts';
+import { unanswered } from '../memory/call-memory.ts';
+import { onlyKeyOf } from '../store/store-reads.ts';
 import { accepted } from './errors.ts';
 import { keyValueOf } from './key-values.ts';
-import { ResponseRoom } from './large-responses.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { deletionOf, exact, rangeOf, setOf, transactionOf } from './operations.ts';
 import { select } from './range.ts';
+import { ResponseRoom } from './response-room.ts';
 import { partsOf, ResponseEncoder, type Result } from './responses.ts';
 
 const limits = {
@@ -110,9 +112,10 @@ async function answer(
   call: ServedCall,
   request: pb.IRequestOp,
   operation: Operation,
-): Promise<Uint8Array> {
+): Promise<MessageParts> {
   const result = await execute(context, call, request, operation);
-  using room = new ResponseRoom(context.largeResponses, call);
+  const query = queryOf(operation);
+  using room = query && onlyKeyOf(query) ? undefined : new ResponseRoom(call);
   try {
     return await new ResponseEncoder(room, context.node.pacer).encode(
       request,
@@ -120,14 +123,9 @@ async function answer(
       context.member.header(result.revision),
     );
   } catch (error) {
-    if (!(error instanceof MokvError) || queryOf(operation) !== undefined) throw error;
-    throw unanswered(error);
+    if (query !== undefined) throw error;
+    return unanswered(error);
   }
-}
-
-/** Any other code would say that nothing was written. */
-function unanswered(cause: MokvError): MokvError {
-  return new MokvError('OUTCOME_UNKNOWN', `the write is done, but ${cause.message}`, { cause });
 }
 
 async function streamRange(
@@ -138,16 +136,18 @@ async function streamRange(
 ): Promise<void> {
   const result = await execute(context, call, { requestRange: request }, rangeOf(request));
   invariant(result.type === 'range', 'a range is answered with a range');
+  using _view = stream.holdView();
   const slices = context.node.pacer.slices('bulk');
   let place: Disposable | undefined;
   using _place = { [Symbol.dispose]: () => place?.[Symbol.dispose]() };
-  const { entries, more, count } = await select(request, result, slices, (held) => {
+  const { entries, length, more, count } = await select(request, result, slices, (held) => {
     if (held > limits.fewKeysMax) place ??= context.store.lists.take(call.user);
   });
   const summary = { header: context.member.header(result.revision), more, count };
-  let left = entries.length;
+  let left = length;
   if (left === 0) stream.write({ rangeResponse: summary }, 0);
   for (const [part, bytes] of partsOf(entries, request)) {
+    await stream.room(bytes);
     const kvs = part.map(([key, item]) => keyValueOf(bytesOf(key), item));
     left -= kvs.length;
     // The summary comes with the last keys, because Kubernetes reads no further than its limit.

@@ -7,11 +7,11 @@ import { notLeader } from '../../../shared/leader-errors.ts';
 import { poll } from '../../../shared/poll.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
+import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Consistency } from '../store/store-reads.ts';
 import type { StoreService } from '../store/store-service.ts';
-import type { LargeResponses } from './large-responses.ts';
 import { etcdMethod } from './method.ts';
 
 const limits = {
@@ -31,7 +31,6 @@ export interface EtcdContext {
   readonly node: LocalNode;
   readonly store: StoreService;
   readonly leaderCalls: LeaderCalls;
-  readonly largeResponses: LargeResponses;
   readonly member: Member;
 }
 
@@ -115,12 +114,12 @@ export class Member {
   }
 
   /** Puts the header of this member on a response of the leader. It is the first field of every response. */
-  readonly relay = (response: Buffer): Buffer => {
+  readonly relay = (response: Buffer): MessageParts => {
     const reader = StrictReader.over(response).skip(1);
     const { revision } = pb.ResponseHeader.decode(reader, reader.uint32());
     this.#relayedRevision = Math.max(this.#relayedRevision, revision);
     const head = pb.CompactionResponse.encode({ header: this.header(revision) }).finish();
-    return Buffer.concat([head, response.subarray(reader.pos)]);
+    return [head, response.subarray(reader.pos)];
   };
 
   /** A leader that is alone raises the version only for a command that needs it. */

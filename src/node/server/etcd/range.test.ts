@@ -5,7 +5,7 @@ import { Pacer } from '../../pacer/pacer.ts';
 import { select } from './range.ts';
 
 it.each([
-  [{ limit: 2 }, { visits: 3, keys: ['1', '2'], more: true }],
+  [{ limit: 2 }, { visits: 2, keys: ['1', '2'], more: true }],
   [
     { limit: 1, minModRevision: 7 },
     { visits: 8, keys: ['7'], more: true },
@@ -41,7 +41,7 @@ it.each([
     new Pacer().slices('call'),
     () => {},
   );
-  expect({ visits, keys: entries.map(([key]) => key), more, count }).toEqual({
+  expect({ keys: [...entries].map(([key]) => key), visits, more, count }).toEqual({
     ...expected,
     count: 100,
   });

@@ -15,7 +15,9 @@ const limits = {
 export type RangeResult = Extract<TransactionResult, { type: 'range' }>;
 
 export interface Selection {
-  readonly entries: readonly ItemEntry[];
+  /** To be gone through once. */
+  readonly entries: Iterable<ItemEntry>;
+  readonly length: number;
   /** Whether the limit has left some out. */
   readonly more: boolean;
   /** The keys of the whole range, whatever filters and limit leave of it. */
@@ -30,8 +32,23 @@ export async function select(
   paused: (held: number) => Promise<void> | void,
 ): Promise<Selection> {
   const count = range.count();
-  if (request.countOnly) return { entries: [], more: false, count };
+  if (request.countOnly) return { entries: [], length: 0, more: false, count };
   const limit = Math.max(request.limit ?? 0, 0) || Number.POSITIVE_INFINITY;
+  if (orderOf(request) === undefined && !hasFilter(request)) {
+    // A list of the entries would take more memory than the response.
+    const entries = count > limit ? firstOf(range.entries, limit) : range.entries;
+    return { entries, length: Math.min(count, limit), more: count > limit, count };
+  }
+  return { ...(await collect({ ...request, limit }, range, slices, paused)), count };
+}
+
+async function collect(
+  request: pb.IRangeRequest & { readonly limit: number },
+  range: RangeResult,
+  slices: Slices,
+  paused: (held: number) => Promise<void> | void,
+): Promise<Omit<Selection, 'count'>> {
+  const { limit } = request;
   const order = orderOf(request);
   let entries: ItemEntry[] = [];
   let passed = 0;
@@ -45,7 +62,21 @@ export async function select(
       entries = entries.sort(order).slice(0, limit);
   }
   if (order !== undefined) entries = entries.sort(order).slice(0, limit);
-  return { entries, more: passed > limit, count };
+  return { entries, length: entries.length, more: passed > limit };
+}
+
+function* firstOf(entries: Iterable<ItemEntry>, limit: number): Generator<ItemEntry> {
+  let left = limit;
+  for (const entry of entries) {
+    yield entry;
+    left -= 1;
+    if (left === 0) return;
+  }
+}
+
+function hasFilter(request: pb.IRangeRequest): boolean {
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
+  return Boolean(minModRevision || maxModRevision || minCreateRevision || maxCreateRevision);
 }
 
 function passes(request: pb.IRangeRequest, { modRevision, createRevision }: Item): boolean {

@@ -1,12 +1,14 @@
 import { type mvccpb, etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { InvariantViolation } from '../../../shared/invariant.ts';
+import { FieldWriter, lengthDelimitedBytes } from '../../../shared/protobuf-fields.ts';
 import type { TransactionOutcome, TransactionResult } from '../../kv/commands/command.ts';
 import type { Item, ItemEntry } from '../../kv/tree/items.ts';
-import type { Pacer, Slices } from '../../pacer/pacer.ts';
+import { type Pacer, pacing, type Slices } from '../../pacer/pacer.ts';
+import { type MessageParts, sizeOfParts } from '../grpc/message-frames.ts';
 import { encodeKeyValues, keyValueOf } from './key-values.ts';
-import type { ResponseRoom } from './large-responses.ts';
 import { type RangeResult, type Selection, select } from './range.ts';
+import type { ResponseRoom } from './response-room.ts';
 
 // A response may have a million keys, so it is encoded in parts, with pauses for other calls. Protobuf reads messages
 // that follow each other as one. The gateway needs the keys in one run, with no other field between them.
@@ -16,6 +18,8 @@ const limits = {
   partBytesMin: 256 * 1024,
   /** What a key takes in a message beside its bytes and those of its value, about. */
   entryBytes: 32,
+  /** What an entry takes in memory until it is sorted, about. */
+  heldEntryBytes: 400,
 } as const;
 
 /** The tags of TxnResponse.responses, and of the fields of a ResponseOp. */
@@ -39,6 +43,7 @@ export type Result = Extract<TransactionResult, { type: keyof typeof tags }>;
 export function* partsOf(
   entries: Iterable<ItemEntry>,
   { keysOnly, sortTarget }: pb.IRangeRequest,
+  firstBytesMin: number = limits.partBytesMin,
 ): Generator<[ItemEntry[], number], void, undefined> {
   // etcd reads keys alone from its index, which has no leases, unless it sorts by their values.
   const omitted =
@@ -47,24 +52,27 @@ export function* partsOf(
       : { value: noValue, leaseId: 0 };
   let part: ItemEntry[] = [];
   let bytes = 0;
+  let bytesMin = firstBytesMin;
   for (const entry of entries) {
     const [key, item] = entry;
     part.push(keysOnly ? [key, { ...item, ...omitted }] : entry);
     bytes += limits.entryBytes + key.length + (keysOnly ? 0 : item.value.length);
-    if (bytes < limits.partBytesMin) continue;
+    if (bytes < bytesMin) continue;
     yield [part, bytes];
     part = [];
     bytes = 0;
+    bytesMin = limits.partBytesMin;
   }
   if (part.length > 0) yield [part, bytes];
 }
 
 /** Encodes the response to one call of the service KV. */
 export class ResponseEncoder {
-  readonly #room: ResponseRoom;
+  readonly #room: ResponseRoom | undefined;
   readonly #slices: Slices;
 
-  constructor(room: ResponseRoom, pacer: Pacer) {
+  /** @param room is undefined if the response has waited for its memory already */
+  constructor(room: ResponseRoom | undefined, pacer: Pacer) {
     this.#slices = pacer.slices('call');
     this.#room = room;
   }
@@ -74,21 +82,23 @@ export class ResponseEncoder {
     request: pb.IRequestOp,
     result: Result,
     header: pb.IResponseHeader,
-  ): Promise<Uint8Array> {
+  ): Promise<MessageParts> {
     switch (result.type) {
       case 'set': {
         const [prevKv = null] = previousOf(request.requestPut, result.previous);
-        if (result.previous) await this.#room.grow(result.previous.value.length);
-        return pb.PutResponse.encode({ header, prevKv }).finish();
+        if (result.previous) await this.#room?.grow(result.previous.value.length);
+        return [pb.PutResponse.encode({ header, prevKv }).finish()];
       }
       case 'delete': {
         const prevKvs = previousOf(request.requestDeleteRange, result.previous);
-        if (result.previous) await this.#room.grow(result.previous.value.length);
-        return pb.DeleteRangeResponse.encode({
-          header,
-          deleted: Number(result.existed),
-          prevKvs,
-        }).finish();
+        if (result.previous) await this.#room?.grow(result.previous.value.length);
+        return [
+          pb.DeleteRangeResponse.encode({
+            header,
+            deleted: Number(result.existed),
+            prevKvs,
+          }).finish(),
+        ];
       }
       case 'deleteRange': {
         const head = pb.DeleteRangeResponse.encode({ header, deleted: result.deleted }).finish();
@@ -98,7 +108,8 @@ export class ResponseEncoder {
         const range = request.requestRange ?? {};
         const { entries, more, count } = await this.#select(range, result);
         const head = pb.RangeResponse.encode({ header, more, count }).finish();
-        return this.#withKeys(head, keyTags.kvs, partsOf(entries, range));
+        // The response may have to wait with its first part in hand.
+        return this.#withKeys(head, keyTags.kvs, partsOf(entries, range, pacing.smallBytesMax + 1));
       }
       case 'txn':
         return this.#transaction(request.requestTxn ?? {}, result, header);
@@ -109,9 +120,9 @@ export class ResponseEncoder {
     request: pb.ITxnRequest,
     { succeeded, results }: TransactionOutcome,
     header: pb.IResponseHeader,
-  ): Promise<Uint8Array> {
+  ): Promise<MessageParts> {
     const operations = succeeded ? request.success : request.failure;
-    const writer = pb.TxnResponse.encode({ header, succeeded });
+    const parts = [pb.TxnResponse.encode({ header, succeeded }).finish()];
     for (const [at, result] of results.entries()) {
       const operation = operations?.[at];
       if (
@@ -130,31 +141,40 @@ export class ResponseEncoder {
         result,
         result.type === 'txn' ? {} : { revision: result.revision },
       );
-      writer.uint32(tags.responses).fork().uint32(tags[result.type]).bytes(response).ldelim();
+      parts.push(headOfOperation(tags[result.type], sizeOfParts(response)), ...response);
     }
-    return writer.finish();
+    return parts;
   }
 
   async #withKeys(
     head: Uint8Array,
     tag: number,
     parts: ReturnType<typeof partsOf>,
-  ): Promise<Uint8Array> {
+  ): Promise<MessageParts> {
     const encoded = [head];
     for (const [keys, bytes] of parts) {
-      const wait = this.#room.grow(bytes);
+      const wait = this.#room?.grow(bytes);
       if (wait !== undefined) await wait;
       encoded.push(encodeKeyValues(tag, keys, bytes));
       if (bytes >= limits.partBytesMin) await this.#slices.next();
     }
-    return Buffer.concat(encoded);
+    return encoded;
   }
 
   #select(request: pb.IRangeRequest, range: RangeResult): Promise<Selection> {
     return select(request, range, this.#slices, (held) =>
-      this.#room.expect(held * limits.entryBytes),
+      this.#room?.expect(held * limits.heldEntryBytes),
     );
   }
+}
+
+/** What stands before the response to an operation of a transaction, which has so many bytes. */
+function headOfOperation(tag: number, bytes: number): Buffer {
+  const fieldBytes = lengthDelimitedBytes(bytes);
+  const writer = new FieldWriter(lengthDelimitedBytes(fieldBytes) - bytes);
+  writer.number(tags.responses, fieldBytes);
+  writer.number(tag, bytes);
+  return writer.finish();
 }
 
 function previousOf(

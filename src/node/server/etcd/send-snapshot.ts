@@ -19,6 +19,7 @@ export async function sendSnapshot(
   stream: ResponseStream<pb.ISnapshotResponse>,
 ): Promise<void> {
   await store.reads.barrier();
+  using _view = stream.holdView();
   const view = node.view();
   const { appliedIndex: index, revision, keys } = view;
   const origin = {

@@ -1,4 +1,3 @@
-import { serialQueue } from '../../../shared/serial-queue.ts';
 import type { Rpc } from '../grpc/rpc.ts';
 import { authRpcs } from './auth-service.ts';
 import { etcdClusterRpcs } from './cluster-service.ts';
@@ -10,9 +9,8 @@ import { Member } from './member.ts';
 import { watchRpc } from './watch-service.ts';
 
 /** All methods of etcd's API. */
-export function etcdRpcs(options: Omit<MaintenanceContext, 'member' | 'largeResponses'>): Rpc[] {
-  const shared = { ...options, largeResponses: serialQueue() };
-  const context = { ...shared, member: new Member(shared) };
+export function etcdRpcs(options: Omit<MaintenanceContext, 'member'>): Rpc[] {
+  const context = { ...options, member: new Member(options) };
   return [
     ...kvRpcs(context),
     watchRpc(context),

@@ -3,8 +3,8 @@ import { bufferOf, bytesOf } from '../../../shared/byte-string.ts';
 import type { ServedCall } from '../grpc/rpc.ts';
 import type { EventBatch, WatchedEvent } from '../watch/event-batch.ts';
 import { keyValueOf } from './key-values.ts';
-import { type LargeResponses, ResponseRoom } from './large-responses.ts';
 import { messageLimits } from './method.ts';
+import { ResponseRoom } from './response-room.ts';
 
 const { FilterType } = pb.WatchCreateRequest;
 
@@ -36,9 +36,9 @@ export class UnfinishedResponse implements Disposable {
   readonly #done = Promise.withResolvers<void>();
   #bytes = 0;
 
-  constructor(watchId: bigint, queue: LargeResponses, call: ServedCall) {
+  constructor(watchId: bigint, call: ServedCall) {
     this.watchId = watchId;
-    this.#memory = new ResponseRoom(queue, call);
+    this.#memory = new ResponseRoom(call);
   }
 
   add(piece: Buffer): void {

@@ -144,7 +144,8 @@ class WatchStream {
       quietTicks: 0,
       knownRevision: request.startRevision || present,
       watch: store.watchHub.open(permit.right.range, request.startRevision || present + 1, {
-        room: () => (this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room()),
+        room: (bytes) =>
+          this.#unfinished ? this.#unfinished.room(open.id) : this.#stream.room(bytes),
         isStalled: () => this.#stream.isStalled(),
         send: (batch) => this.#deliver(open, batch),
         // The stream looks at the node for all of its watches, and also while it has none.
@@ -166,11 +167,7 @@ class WatchStream {
     if (!this.#open.has(open.id)) return;
     const piece = open.encode(batch);
     if (batch.isPartial) {
-      this.#unfinished ??= new UnfinishedResponse(
-        open.id,
-        this.#context.largeResponses,
-        this.#call,
-      );
+      this.#unfinished ??= new UnfinishedResponse(open.id, this.#call);
       this.#unfinished.add(piece);
       return;
     }

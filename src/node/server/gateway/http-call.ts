@@ -10,6 +10,8 @@ import type { RequestBody } from './request-body.ts';
 const limits = {
   /** A smaller response is one chunk of HTTP/1.1, because some clients take each chunk of a watch for a message. */
   chunkBytes: 8 * 1024 * 1024,
+  /** The chunks of a single response are smaller, so that its reader shows progress. */
+  singleChunkBytes: 256 * 1024,
   /** Text becomes bytes at this length. A string of a million pieces would hold up the node when it is read. */
   textChars: 16 * 1024,
 } as const;
@@ -31,10 +33,13 @@ export interface HttpForm {
 
 /** Carries a call in an HTTP request and its response, so that the server treats it like one of gRPC. */
 export class HttpCall implements CallStream {
+  /** The message, and its JSON as text and as bytes. */
+  readonly responseCopies = 4;
   readonly #exchange: HttpExchange;
   readonly #body: RequestBody;
   readonly #form: HttpForm;
   readonly #pacer: Pacer;
+  readonly #messages = new MessageSplitter((message) => this.#queue(this.#form.replyOf(message)));
   #unreadBytes = 0;
   #allRead: (() => void) | undefined;
   /** Resolves when everything so far has been sent. */
@@ -72,8 +77,7 @@ export class HttpCall implements CallStream {
   }
 
   sendFrames(frames: Buffer, sent: (() => void) | undefined): void {
-    const messages = new MessageSplitter((message) => this.#queue(this.#form.replyOf(message)));
-    if (!this.isOver) messages.push(frames);
+    if (!this.isOver) this.#messages.push(frames);
     this.#sending = this.#sending.then(sent);
   }
 
@@ -103,7 +107,7 @@ export class HttpCall implements CallStream {
       this.#unreadBytes = frame.length;
       await new Promise<void>((resolve) => {
         this.#allRead = resolve;
-        reader.received(frame);
+        reader.receivedWith(frame, this.#body.takeClaim());
       });
       if (slices.isOver()) await slices.next();
     }
@@ -115,6 +119,7 @@ export class HttpCall implements CallStream {
 
   async #send(reply: Reply): Promise<void> {
     const slices = this.#pacer.slices('call');
+    const chunkBytes = this.#form.responseStream ? limits.chunkBytes : limits.singleChunkBytes;
     const parts: Buffer[] = [];
     let heldBytes = 0;
     let text = '';
@@ -125,7 +130,7 @@ export class HttpCall implements CallStream {
         heldBytes += text.length;
         text = '';
       }
-      if (heldBytes >= limits.chunkBytes) {
+      if (heldBytes >= chunkBytes) {
         await this.#sendChunk(reply, Buffer.concat(parts.splice(0)), {});
         heldBytes = 0;
       }

@@ -8,6 +8,8 @@ const limits = {
   depthMax: 512,
 } as const;
 
+export const { objectBytesMax } = limits;
+
 const [quote, backslash, comma, openBrace, closeBrace, openBracket, closeBracket] =
   Buffer.from('"\\,{}[]');
 const whitespace: ReadonlySet<number | undefined> = new Set(Buffer.from(' \t\r\n'));
@@ -30,7 +32,7 @@ export class ObjectSplitter {
   push(piece: Buffer): void {
     if (this.#end + piece.length > this.#bytes.length) {
       const grown = Buffer.allocUnsafe(2 * this.heldBytes + piece.length);
-      this.#end = this.#bytes.copy(grown, 0, this.#start, this.#end);
+      this.#end = this.#bytes.subarray(this.#start, this.#end).copy(grown);
       this.#scanned -= this.#start;
       this.#start = 0;
       this.#bytes = grown;
@@ -89,6 +91,7 @@ export class ObjectSplitter {
     const object = this.#bytes.subarray(this.#start, this.#scanned);
     this.#start = this.#scanned;
     this.#parts = 0;
+    if (this.heldBytes === 0) this.#bytes = Buffer.alloc(0); // a stream may be idle for days
     return object;
   }
 }

@@ -1,35 +1,42 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
 import type { HttpExchange } from '../grpc/http-exchange.ts';
-import type { UserMemory } from '../grpc/per-user-limits.ts';
-import { ObjectSplitter } from './object-splitter.ts';
+import type { Claim, Transfer } from '../memory/account.ts';
+import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import { ObjectSplitter, objectBytesMax } from './object-splitter.ts';
 
 const limits = {
   /** The time for the whole body of a single request, and in a stream for each request from its first byte on. */
   arrivalMs: 60_000,
+  /** An object that has its memory is asked for so much in advance. */
+  aheadBytes: 64 * 1024,
 } as const;
 
 /** The JSON objects in the body of a request. The caller can send no faster than they are taken. */
-export class RequestBody implements StreamReader {
+export class RequestBody implements StreamReader, Transfer {
+  movedBytes = 0;
   /** Is called when the caller leaves before the response is complete. */
   callerLeft: (() => void) | undefined;
   readonly #exchange: HttpExchange;
-  readonly #memory: UserMemory;
+  readonly #memory: ConnectionMemory;
   /** Undefined once the rest of the body is dropped. */
   #objects: ObjectSplitter | undefined = new ObjectSplitter();
   #unreadBytes = 0;
-  /** The bytes that are counted in `#memory`. */
-  #counted = 0;
+  /** The memory of the object that is arriving, and what has arrived before its turn. */
+  #claim: Claim | undefined;
+  #backlog: Claim | undefined;
+  #hasStalled = false;
   #hasEnded = false;
   #wake: (() => void) | undefined;
 
-  constructor(exchange: HttpExchange, memory: UserMemory) {
+  constructor(exchange: HttpExchange, memory: ConnectionMemory) {
     this.#exchange = exchange;
     this.#memory = memory;
     exchange.readBy(this);
   }
 
   received(bytes: Buffer): void {
+    this.movedBytes += bytes.length;
     this.#unreadBytes += bytes.length;
     if (this.#objects === undefined) this.#askForMore();
     else this.#objects.push(bytes);
@@ -46,10 +53,23 @@ export class RequestBody implements StreamReader {
     this.callerLeft?.();
   }
 
+  giveUp(): void {
+    this.#hasStalled = true;
+    this.#wake?.();
+  }
+
+  /** Hands over the memory of the object that was yielded last. */
+  takeClaim(): Claim | undefined {
+    const claim = this.#claim?.dependOn(undefined);
+    this.#claim = undefined;
+    this.#backlog?.resize(0);
+    return claim;
+  }
+
   /** Drops what has arrived and what is still to come. Whoever waits for it gets no more. */
   drop(): void {
     this.#objects = undefined;
-    this.#counted = this.#memory.countArriving(0, this.#counted);
+    this.takeClaim()?.[Symbol.dispose]();
     this.#askForMore();
     this.#wake?.();
   }
@@ -61,7 +81,7 @@ export class RequestBody implements StreamReader {
     if (this.#objects === undefined) return;
     const object = this.#objects.take();
     if (object === undefined) this.#objects.end();
-    this.drop();
+    this.#objects = undefined;
     yield object ?? Buffer.from('{}');
   }
 
@@ -85,8 +105,9 @@ export class RequestBody implements StreamReader {
 
   async #more(objects: ObjectSplitter, dueMs: number | undefined): Promise<void> {
     objects.checkSize();
-    this.#counted = this.#memory.countArriving(objects.heldBytes, this.#counted);
-    this.#askForMore();
+    if (this.#hasStalled) throw stalledRequest();
+    if (objects.heldBytes <= sizes.freeBytes) this.#askForMore();
+    else this.#askInTurn(objects.heldBytes);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.#wake = resolve;
     if (dueMs === undefined) return promise;
@@ -97,9 +118,32 @@ export class RequestBody implements StreamReader {
     clearTimeout(timer);
   }
 
-  #askForMore(): void {
-    this.#exchange.read(this.#unreadBytes);
-    this.#unreadBytes = 0;
+  /** JSON does not tell its size, so without a content length an object claims the largest. @throws RESOURCE_EXHAUSTED */
+  #askInTurn(heldBytes: number): void {
+    const bytes = Math.min(
+      Number(this.#exchange.head.contentLength) || objectBytesMax,
+      objectBytesMax,
+    );
+    if (this.#claim === undefined) {
+      this.#claim = this.#memory.forRequest(bytes).claim(bytes);
+      void this.#claim.turn?.then(() => this.#wake?.());
+    }
+    if (this.#claim.turn !== undefined) {
+      this.#backlog = this.#memory.addBacklog(
+        heldBytes - (this.#backlog?.bytes ?? 0),
+        this.#backlog,
+      );
+      return;
+    }
+    this.#backlog?.resize(0);
+    this.#claim.dependOn(this);
+    this.#askForMore(limits.aheadBytes);
+  }
+
+  #askForMore(aheadBytes = 0): void {
+    const bytes = Math.max(this.#unreadBytes + aheadBytes, 0);
+    this.#unreadBytes -= bytes;
+    this.#exchange.read(bytes);
   }
 }
 

@@ -12,9 +12,10 @@ import { type Authorization, noKeyAllowed, permissionDenied } from '../access/au
 import { type ClusterAction, clusterObject, type KeyAction } from '../access/policy-file.ts';
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
+import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
 import type { LastingKind } from './lasting-calls.ts';
 import type { LeaderCalls } from './leader-calls.ts';
-import type { UserMemory } from './per-user-limits.ts';
+import type { MessageParts } from './message-frames.ts';
 
 /** Time for two rounds of an election. */
 const electionMs = 4000;
@@ -65,6 +66,7 @@ export interface Gate {
   readonly authentication: Pick<Authentication, 'userOf'>;
   readonly authorization: Authorization;
   readonly audit: AuditRecorder;
+  readonly memory: CallMemory;
   /** Undefined where calls are not passed on to the leader. */
   readonly leaderCalls?: LeaderCalls | undefined;
   record(call: CallRecord): void;
@@ -76,8 +78,9 @@ interface Call {
   readonly clusterId: string | undefined;
   readonly asksToForward?: boolean;
   readonly requiresLeader?: boolean;
+  readonly memory: ConnectionMemory;
   /** Undefined for a call that came from another node. */
-  readonly memory?: UserMemory;
+  keepRequest?(): Disposable | undefined;
   /** Undefined for such a call, too. */
   countAsLasting?(user: string, kind: LastingKind): void;
   sendClusterId(id: string): void;
@@ -89,7 +92,7 @@ interface Call {
 /** What a unary method needs of its call, which may have come from another node. */
 export interface UnaryCall extends Call {
   /** Ends the call with its response. */
-  sendOnly(message: Buffer): void;
+  sendOnly(message: MessageParts): void;
   sendStatus(failure: CallStatus): void;
 }
 
@@ -172,9 +175,13 @@ export class CallContext {
     this.#call.countAsLasting?.(this.user, kind);
   }
 
-  /** Returns false if so many responses wait for this user that no large one should be added. */
-  makeRoom(): boolean {
-    return this.#call.memory?.makeRoom() !== false;
+  get memory(): ConnectionMemory {
+    return this.#call.memory;
+  }
+
+  /** See TransportCall.keepRequest. */
+  keepRequest(): Disposable | undefined {
+    return this.#call.keepRequest?.();
   }
 
   /** Whether the method has begun. */

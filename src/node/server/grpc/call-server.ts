@@ -8,12 +8,12 @@ import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts'
 import type { ServerStream } from '../../http2/server-stream.ts';
 import { Crowd } from '../../pacer/crowd.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import type { UnaryCall } from './call-context.ts';
+import type { CallMemory } from '../memory/call-memory.ts';
+import type { Gate, UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
 import { type HttpExchange, http2Exchange } from './http-exchange.ts';
 import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
-import { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
 import { type Connection, TransportCall } from './transport-call.ts';
@@ -85,12 +85,12 @@ export class CallServer {
   readonly #crowd = new Crowd();
   readonly #methods = new Map<string, Accept>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
-  /** The memory that each user takes, by the CN of the certificate. */
-  readonly #memory = new Map<string, UserMemory>();
+  readonly #memory: CallMemory;
   #isClosed = false;
 
-  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, pacer: Pacer) {
-    this.pacer = pacer;
+  constructor(refuse: Refuse, serveHttp: ServeHttp, watchLimits: WatchLimits, gate: Gate) {
+    this.pacer = gate.node.pacer;
+    this.#memory = gate.memory;
     this.#streamPool = new StreamPool(watchLimits);
     this.#serveHttp = serveHttp;
     this.#refuse = refuse;
@@ -127,7 +127,7 @@ export class CallServer {
     const connection: Connection = {
       peer,
       auth,
-      memory: this.#memoryOf(auth, socket),
+      memory: this.#memory.connect(`${auth.sslPeerCertificate?.subject.CN}`),
       lastingCalls: undefined,
       abandonedCalls: 0,
       endless: new Set(),
@@ -144,7 +144,10 @@ export class CallServer {
       endCalls(connection, `${reason}: call again on a new connection`);
     });
     this.#connections.set(served, connection);
-    socket.on('close', () => this.#connections.delete(served));
+    socket.on('close', () => {
+      this.#connections.delete(served);
+      this.#memory.disconnect(connection.memory);
+    });
   }
 
   /** Accepts no new calls. Calls under way may finish, and those without an end of their own are ended. */
@@ -159,23 +162,12 @@ export class CallServer {
   #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
     const served = new Http2Socket(socket, this.#crowd, {
       opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
+      unaskedBytesMax: this.#memory.unaskedBytesMax,
       settingsReceived: () => settled?.(),
     });
     connection.lastingCalls = new LastingCalls(served, this.#streamPool);
     socket.on('close', () => this.#streamPool.forget(served));
     return served;
-  }
-
-  #memoryOf({ sslPeerCertificate }: Connection['auth'], socket: Socket): UserMemory {
-    const user = `${sslPeerCertificate?.subject.CN}`;
-    const memory = this.#memory.get(user) ?? new UserMemory();
-    this.#memory.set(user, memory);
-    memory.connections += 1;
-    socket.on('close', () => {
-      memory.connections -= 1;
-      if (memory.connections === 0) this.#memory.delete(user);
-    });
-    return memory;
   }
 
   #openHttp2(stream: ServerStream, fields: RequestFields, connection: Connection): void {
@@ -220,6 +212,7 @@ export class CallServer {
           const call = new StreamingCall(transport, codec, this.pacer);
           transport.onlyMessage((bytes) => {
             const request = Buffer.isBuffer(bytes) ? codec.deserialize(bytes) : bytes;
+            transport.releaseRequest();
             const served = handler.handle(call, request);
             transport.servedUntil(served);
             if (!handler.isEndless) return;

@@ -11,9 +11,11 @@ export interface CallStream {
   readonly isOver: boolean;
   /** How much of the responses was handed to the socket. It also grows in the middle of a large one. */
   readonly sentBytes: number;
+  /** How many times its size a response takes until it is read, if it is not sent as it is. */
+  readonly responseCopies?: number;
   /** Hands the requests to the reader, none of them before this returns. */
   readBy(reader: RequestReader): void;
-  /** The reader has read this many bytes, so as many more may arrive. */
+  /** The reader has room for this many more bytes, which may have arrived or not. */
   read(bytes: number): void;
   /** Calls the listener when nothing of the call is left in the connection, at once if that is so. There is only one. */
   onClosed(listener: () => void): void;

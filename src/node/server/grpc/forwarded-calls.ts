@@ -3,6 +3,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { notLeader } from '../../../shared/leader-errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import type { AuthContext } from '../access/authentication.ts';
+import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';
 import type { Handler } from './call-server.ts';
 import {
@@ -12,15 +13,21 @@ import {
   isLeader,
   type Leadership,
 } from './leader-calls.ts';
+import type { MessageParts } from './message-frames.ts';
 import type { Rpc } from './rpc.ts';
 
 /** Executes unary calls that other nodes pass on, with the rights of their callers. */
 export class ForwardedCalls {
+  readonly memory: CallMemory;
   readonly #node: Leadership;
+  /** For the calls of this node itself. */
+  readonly #ownMemory: ConnectionMemory;
   readonly #methods = new Map<string, (call: UnaryCall, message: Buffer) => Promise<void>>();
 
   constructor(rpcs: readonly Rpc[], gate: Gate) {
+    this.memory = gate.memory;
     this.#node = gate.node;
+    this.#ownMemory = gate.memory.connect(`node ${gate.node.id}`);
     // Without `leaderCalls`, a call is never passed on twice.
     const own = { ...gate, authentication: { userOf: userOfForwarded }, leaderCalls: undefined };
     for (const rpc of rpcs) rpc.register(this, own);
@@ -35,7 +42,11 @@ export class ForwardedCalls {
   }
 
   /** Refuses every call while this node does not lead. `clusterId` is that of the node that received the call. */
-  execute(call: ForwardedCall, clusterId: string | undefined): Promise<CallEnding> {
+  execute(
+    call: ForwardedCall,
+    clusterId: string | undefined,
+    memory = this.#ownMemory,
+  ): Promise<CallEnding> {
     if (!isLeader(this.#node)) return Promise.resolve(failureOf(notLeader(this.#node.leader)));
     const handle = this.#methods.get(call.method);
     if (handle === undefined) {
@@ -43,7 +54,7 @@ export class ForwardedCalls {
       return Promise.resolve(failureOf(new MokvError('UNIMPLEMENTED', message)));
     }
     return new Promise((resolve) => {
-      void handle(new ExecutedCall(call, clusterId, resolve), call.request);
+      void handle(new ExecutedCall(call, clusterId, memory, resolve), call.request);
     });
   }
 }
@@ -56,6 +67,7 @@ function userOfForwarded(call: { getAuthContext(): AuthContext }): string {
 
 class ExecutedCall implements UnaryCall {
   readonly clusterId: string | undefined;
+  readonly memory: ConnectionMemory;
   readonly #call: ForwardedCall;
   readonly #auth: AuthContext;
   readonly #end: (ending: CallEnding) => void;
@@ -63,9 +75,11 @@ class ExecutedCall implements UnaryCall {
   constructor(
     call: ForwardedCall,
     clusterId: string | undefined,
+    memory: ConnectionMemory,
     end: (ending: CallEnding) => void,
   ) {
     this.clusterId = clusterId;
+    this.memory = memory;
     this.#call = call;
     this.#auth = { forwarded: call.caller };
     this.#end = end;
@@ -90,8 +104,8 @@ class ExecutedCall implements UnaryCall {
   /** The node that received the call tells its caller. */
   sendClusterId(): void {}
 
-  sendOnly(response: Buffer): void {
-    this.#end({ type: 'response', response });
+  sendOnly(parts: MessageParts): void {
+    this.#end({ type: 'response', response: Buffer.concat(parts) });
   }
 
   sendStatus(status: CallStatus): void {

@@ -179,7 +179,7 @@ function whenProtocolKnown(socket: Socket, known: (protocol: 'h2' | 'http/1.1') 
 
 function callServerOf(options: PlainGrpcServerOptions): CallServer {
   const { rpcs, probes = [], gate, gateway } = options;
-  const server = new CallServer(refuseBy(gate), gateway, options.limits, gate.node.pacer);
+  const server = new CallServer(refuseBy(gate), gateway, options.limits, gate);
   for (const rpc of [...rpcs, ...probes]) rpc.register(server, gate);
   return server;
 }

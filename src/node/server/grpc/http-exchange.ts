@@ -3,7 +3,10 @@ import type { RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
 
 export type RequestHead = Readonly<
-  Pick<RequestFields, 'method' | 'path' | 'timeout' | 'requiresLeader' | 'hasOrigin' | 'isTooLarge'>
+  Pick<
+    RequestFields,
+    'method' | 'path' | 'timeout' | 'requiresLeader' | 'hasOrigin' | 'isTooLarge' | 'contentLength'
+  >
 >;
 
 /** A request that is not gRPC, and its response, in either version of HTTP. Once it is closed, sending has no effect. */
@@ -12,7 +15,7 @@ export interface HttpExchange {
   readonly isClosed: boolean;
   /** Must be called in the turn in which the request begins. */
   readBy(reader: StreamReader): void;
-  /** The reader has read this many bytes, so as many more may arrive. */
+  /** As in CallStream. */
   read(bytes: number): void;
   /** As in CallStream. Only the streams of HTTP/2 are counted, so only they have it. */
   onClosed?(listener: () => void): void;
@@ -26,9 +29,9 @@ export interface HttpExchange {
 const noTrailers = Buffer.alloc(0);
 
 export function http2Exchange(stream: ServerStream, fields: RequestFields): HttpExchange {
-  const { method, path, timeout, requiresLeader, hasOrigin, isTooLarge } = fields;
+  const { method, path, timeout, requiresLeader, hasOrigin, isTooLarge, contentLength } = fields;
   return {
-    head: { method, path, timeout, requiresLeader, hasOrigin, isTooLarge },
+    head: { method, path, timeout, requiresLeader, hasOrigin, isTooLarge, contentLength },
     get isClosed() {
       return stream.isClosed;
     },

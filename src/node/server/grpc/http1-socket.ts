@@ -1,6 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { streamWindowBytes } from '../../http2/flow-control.ts';
 import { silentMs } from '../../http2/http2-socket.ts';
 import { listBytesMax } from '../../http2/request-fields.ts';
 import type { StreamReader } from '../../http2/server-stream.ts';
@@ -79,6 +78,7 @@ class Http1Exchange implements HttpExchange {
       timeout: headers['grpc-timeout']?.toString(),
       requiresLeader: headers['grpc-metadata-hasleader'] === 'true',
       hasOrigin: headers.origin !== undefined,
+      contentLength: headers['content-length'],
       isTooLarge: false, // Node has refused such a request
     };
     this.#request = request;
@@ -88,7 +88,7 @@ class Http1Exchange implements HttpExchange {
   readBy(reader: StreamReader): void {
     this.#request.on('data', (bytes: Buffer) => {
       this.#unreadBytes += bytes.length;
-      if (this.#unreadBytes >= streamWindowBytes) this.#request.pause();
+      if (this.#unreadBytes > 0) this.#request.pause();
       reader.received(bytes);
     });
     this.#request.once('end', () => reader.ended());
@@ -101,7 +101,7 @@ class Http1Exchange implements HttpExchange {
 
   read(bytes: number): void {
     this.#unreadBytes -= bytes;
-    if (this.#unreadBytes < streamWindowBytes) this.#request.resume();
+    if (this.#unreadBytes <= 0) this.#request.resume();
   }
 
   sendHead(status: number, headers: Readonly<Record<string, string>>): void {

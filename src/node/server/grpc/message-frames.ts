@@ -1,13 +1,17 @@
 import { gunzip, inflate } from 'node:zlib';
 import { frameOf, prefixBytes } from '../../../api/message-frame.ts';
+import { bufferOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 export const limits = {
   /** A batch of 4 MiB with its framing. The limit holds before and after decompression. */
   messageBytesMax: 4 * 1024 * 1024 + 64 * 1024,
+  joinedBytesMax: 16 * 1024,
 } as const;
 
 const compressedFlag = 1;
+/** Two bits can stand for 258 bytes. */
+const deflateRatioMax = 1032;
 const nothing = Buffer.alloc(0);
 
 /** The encodings with which callers may compress their messages. */
@@ -18,8 +22,42 @@ export function answerFrameOf(
   message: Uint8Array,
   messageBytesMax: number = limits.messageBytesMax,
 ): Buffer {
-  if (message.length <= messageBytesMax) return frameOf(message);
-  throw tooLarge('the answer', messageBytesMax);
+  checkAnswerSize(message.length, messageBytesMax);
+  return frameOf(message);
+}
+
+/** @throws like `answerFrameOf` */
+export function checkAnswerSize(bytes: number, bytesMax: number = limits.messageBytesMax): void {
+  if (bytes > bytesMax) throw tooLarge('the answer', bytesMax);
+}
+
+/** An encoded message in parts. To join those of a large one would double its memory. */
+export type MessageParts = Uint8Array[];
+
+export function sizeOfParts(parts: MessageParts): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
+}
+
+/** The message with its prefix: in one piece, or if it is large, without a copy. */
+export function framedParts(parts: MessageParts): Buffer[] {
+  const bytes = sizeOfParts(parts);
+  const isJoined = bytes <= limits.joinedBytesMax;
+  const first = Buffer.allocUnsafe(prefixBytes + (isJoined ? bytes : 0));
+  first[0] = 0;
+  let at = first.writeUInt32BE(bytes, 1);
+  if (!isJoined) return [first, ...parts.map(bufferOf)];
+  for (const part of parts) {
+    first.set(part, at);
+    at += part.length;
+  }
+  return [first];
+}
+
+/** A copy that shares its memory with nothing. */
+export function copyOf(bytes: Buffer): Buffer {
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  bytes.copy(copy);
+  return copy;
 }
 
 /** A message as it arrived. */
@@ -67,22 +105,48 @@ export class FrameReader {
   }
 
   /**
-   * Returns the next message when it is complete. @throws RESOURCE_EXHAUSTED as soon as a message declares a length
-   * that is too large, INTERNAL if the bytes are no message.
+   * The size of the next message with its prefix, once that has arrived. @throws RESOURCE_EXHAUSTED if it is too large,
+   * INTERNAL if the bytes are no message.
    */
-  take(): Frame | undefined {
-    const length = this.#end - this.#start;
-    if (length < prefixBytes) return undefined;
+  get nextBytes(): number | undefined {
+    if (this.heldBytes < prefixBytes) return undefined;
     const flags = this.#bytes.readUInt8(this.#start);
     if (flags > compressedFlag) throw new MokvError('INTERNAL', `a message has the flags ${flags}`);
     const messageBytes = this.#bytes.readUInt32BE(this.#start + 1);
     if (messageBytes > this.#messageBytesMax) throw tooLarge('a message', this.#messageBytesMax);
-    if (length < prefixBytes + messageBytes) return undefined;
+    return prefixBytes + messageBytes;
+  }
+
+  /** What that message may take when it is decompressed. */
+  get contentBytesMax(): number {
+    const bytes = this.nextBytes ?? 0;
+    if (this.#bytes[this.#start] !== compressedFlag) return bytes;
+    return Math.min(deflateRatioMax * bytes, this.#messageBytesMax);
+  }
+
+  /** Returns the next message when it is complete. @throws like `nextBytes` */
+  take(): Frame | undefined {
+    const frameBytes = this.nextBytes;
+    if (frameBytes === undefined || this.heldBytes < frameBytes) return undefined;
+    const isCompressed = this.#bytes[this.#start] === compressedFlag;
     const from = this.#start + prefixBytes;
-    this.#start = from + messageBytes;
+    this.#start += frameBytes;
     const bytes = this.#bytes.subarray(from, this.#start);
     if (this.isEmpty) this.#bytes = nothing; // a stream may be idle for days
-    return { isCompressed: flags === compressedFlag, bytes };
+    return { isCompressed, bytes };
+  }
+
+  /** Lets go of a buffer of which it needs only a small part. */
+  shrink(): void {
+    if (this.isEmpty || this.#bytes.buffer.byteLength <= 2 * this.heldBytes) return;
+    const held = copyOf(this.#bytes.subarray(this.#start, this.#end));
+    this.clear();
+    this.push(held);
+  }
+
+  clear(): void {
+    this.#bytes = nothing;
+    this.#start = this.#end;
   }
 
   /**

@@ -3,6 +3,7 @@ import { connect as connectTls } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
+import { callMemory } from '../../../../test/support/server/call-memory.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
@@ -27,6 +28,7 @@ beforeEach(async () => {
     gateway: lazyGateway(new CapturedLog()),
     gate: {
       startedMs: 0,
+      memory: callMemory(),
       node: testServer.node,
       authentication: { userOf: () => 'anybody' },
       authorization,

@@ -1,40 +1,45 @@
 import { prefixBytes } from '../../../api/message-frame.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { invariant } from '../../../shared/invariant.ts';
 import type { ServerStream, StreamReader } from '../../http2/server-stream.ts';
-import { decompressed, type Frame, FrameReader } from './message-frames.ts';
-import type { UserMemory } from './per-user-limits.ts';
+import type { Claim, Transfer } from '../memory/account.ts';
+import { type ConnectionMemory, sizes, stalledRequest } from '../memory/call-memory.ts';
+import { copyOf, decompressed, type Frame, FrameReader } from './message-frames.ts';
 
-const limits = {
-  /** An incomplete request of a lasting call is counted from this size on, because a user may have thousands of them. */
-  smallBytesMax: 4 * 1024,
-} as const;
+/** What a piece takes in memory beside its bytes, about. */
+const pieceBytes = 128;
 
-/** Reads the messages that the caller of one call sends. */
-export class RequestReader implements StreamReader {
+/**
+ * Reads the messages that the caller of one call sends. A message claims memory as soon as its prefix tells its size.
+ * When that is granted, the caller may send all of it. So whatever has begun to arrive in earnest can be finished.
+ */
+export class RequestReader implements StreamReader, Transfer {
+  movedBytes = 0;
   readonly #stream: Pick<ServerStream, 'read'>;
   readonly #encoding: string | undefined;
-  readonly #memory: UserMemory;
+  readonly #memory: ConnectionMemory;
   readonly #callerLeft: () => void;
   readonly #frames = new FrameReader();
-  /** Bytes that nobody has requested yet. The caller may send as many again only when they are read. */
-  #unreadBytes = 0;
-  /** Whether everything that arrived has been read and more is awaited. */
-  #isWaiting = false;
+  /** Who waits for the next message. Undefined stands for the end of the requests. */
+  #wanted: ((message: Buffer | MokvError | undefined) => void) | undefined;
+  /** The memory of the message that is arriving or being served, unless that is tiny. */
+  #claim: Claim | undefined;
+  /** Whether the caller was asked for all of the next message. */
+  #isAsked = false;
+  /** What has arrived before it was asked for, behind what `#frames` has. */
+  #early: Buffer[] | undefined;
+  #earlyBytes = 0;
+  #backlog: Claim | undefined;
+  #isSingle = false;
   #hasEnded = false;
   #isStopped = false;
-  /** The bytes of this call that are counted in `#memory`. */
-  #counted = 0;
-  #freeBytes: number | undefined;
   #failure: MokvError | undefined;
-  #only: ((message: Buffer | MokvError) => void) | undefined;
-  #onlyFrame: Frame | undefined;
-  #wake: (() => void) | undefined;
 
   /** @param encoding The grpc-encoding of the call. */
   constructor(
     stream: Pick<ServerStream, 'read'>,
     encoding: string | undefined,
-    memory: UserMemory,
+    memory: ConnectionMemory,
     callerLeft: () => void,
   ) {
     this.#stream = stream;
@@ -43,23 +48,38 @@ export class RequestReader implements StreamReader {
     this.#callerLeft = callerLeft;
   }
 
+  get mayHoldMemory(): boolean {
+    return !this.#isSingle || this.#claim !== undefined;
+  }
+
   received(bytes: Buffer): void {
-    if (this.#isStopped) {
+    this.movedBytes += bytes.length;
+    if (this.#isStopped || this.#failure !== undefined) {
       this.#stream.read(bytes.length);
       return;
     }
-    this.#frames.push(bytes);
-    if (this.#isWaiting) this.#stream.read(bytes.length);
-    else this.#unreadBytes += bytes.length;
-    if (this.#only === undefined) this.#wake?.();
-    else this.#takeOnly(this.#only);
-    this.#countHeld();
+    const isEarly = this.#wanted === undefined || this.#claim?.turn !== undefined;
+    if (isEarly || this.#early !== undefined) {
+      this.#early ??= [];
+      // A part of what the socket has read would keep all of that in memory.
+      this.#early.push(copyOf(bytes));
+      this.#earlyBytes += bytes.length + pieceBytes;
+    } else this.#frames.push(bytes);
+    this.#advance();
+  }
+
+  /** Takes a whole message that may have claimed its memory already. */
+  receivedWith(frame: Buffer, claim: Claim | undefined): void {
+    if (this.#wanted !== undefined && claim?.turn === undefined) {
+      this.#claim = claim;
+      claim?.resize(frame.length);
+    } else claim?.[Symbol.dispose]();
+    this.received(frame);
   }
 
   ended(): void {
     this.#hasEnded = true;
-    if (this.#only === undefined) this.#wake?.();
-    else this.#endOnly(this.#only);
+    this.#advance();
   }
 
   aborted(): void {
@@ -67,100 +87,138 @@ export class RequestReader implements StreamReader {
     this.#callerLeft();
   }
 
-  expectSmallRequests(): void {
-    this.#freeBytes = limits.smallBytesMax;
+  giveUp(): void {
+    this.fail(stalledRequest());
   }
 
   /** Gives this error to whoever waits for a message. */
   fail(error: MokvError): void {
-    const done = this.#only;
     this.#failure = error;
-    if (done !== undefined) this.stop();
-    done?.(error);
-    this.#wake?.();
+    this.#drop();
+    this.#hand(error);
   }
 
   /** Drops what arrives from now on. */
   stop(): void {
     this.#isStopped = true;
-    this.#counted = this.#memory.countArriving(0, this.#counted);
-    this.#only = undefined;
-    this.#wake?.();
+    this.#drop();
+    this.#hand(undefined);
   }
 
-  /** See TransportCall.messages. */
-  async *messages(): AsyncGenerator<Buffer, void, void> {
-    while (!this.#isStopped) {
-      if (this.#failure !== undefined) throw this.#failure;
-      const frame = this.#frames.take();
-      if (frame !== undefined) {
-        this.#isWaiting = false;
-        this.#read(Math.min(prefixBytes + frame.bytes.length, this.#unreadBytes));
-        this.#countHeld();
-        yield frame.isCompressed ? await this.#contentOf(frame) : frame.bytes;
-      } else if (this.#hasEnded) {
-        if (!this.#frames.isEmpty) throw cutOff();
-        return;
-      } else {
-        await this.#more();
-      }
-    }
+  /** Hands over the memory of the message that is being served. */
+  takeClaim(): Claim | undefined {
+    if (this.#wanted !== undefined) return undefined;
+    const claim = this.#claim;
+    this.#claim = undefined;
+    return claim;
+  }
+
+  /** See TransportCall.nextMessage. */
+  nextMessage(): Promise<Buffer | MokvError | undefined> {
+    this.takeClaim()?.[Symbol.dispose]();
+    if (this.#isStopped || this.#failure !== undefined) return Promise.resolve(this.#failure);
+    return new Promise((resolve) => {
+      this.#wanted = resolve;
+      this.#advance();
+    });
   }
 
   /** See TransportCall.onlyMessage. It must be called before anything arrives. */
   onlyMessage(done: (message: Buffer | MokvError) => void): void {
-    this.#only = done;
-    this.#isWaiting = true;
+    this.#isSingle = true;
+    this.#wanted = (message) => {
+      if (!this.#isStopped) done(message ?? notOneMessage());
+    };
   }
 
-  #more(): Promise<void> {
-    this.#isWaiting = true;
-    this.#read(this.#unreadBytes);
-    return new Promise((resolve) => {
-      this.#wake = resolve;
-    });
-  }
-
-  #read(bytes: number): void {
-    this.#unreadBytes -= bytes;
-    this.#stream.read(bytes);
-  }
-
-  #countHeld(): void {
-    if (this.#isStopped) return;
+  #advance(): void {
+    let frame: Frame | undefined;
     try {
-      this.#counted = this.#memory.countArriving(
-        this.#frames.heldBytes,
-        this.#counted,
-        this.#freeBytes,
-      );
+      frame = this.#wanted && this.#nextFrame();
+      this.#countBacklog();
     } catch (error) {
       this.fail(errorOf(error));
-    }
-  }
-
-  #takeOnly(done: (message: Buffer | MokvError) => void): void {
-    try {
-      this.#onlyFrame ??= this.#frames.take();
-    } catch (error) {
-      this.stop();
-      done(errorOf(error));
       return;
     }
-    if (this.#onlyFrame === undefined || this.#frames.isEmpty) return;
-    this.stop();
-    done(notOneMessage());
+    if (frame?.isCompressed) void this.#inflate(frame.bytes);
+    else if (frame !== undefined) this.#hand(frame.bytes);
+    else if (this.#hasEnded && this.#wanted && this.#claim?.turn === undefined) {
+      if (this.#frames.isEmpty) this.#hand(undefined);
+      else this.fail(cutOff());
+    }
   }
 
-  #endOnly(done: (message: Buffer | MokvError) => void): void {
-    const frame = this.#onlyFrame;
-    if (frame === undefined) done(this.#frames.isEmpty ? notOneMessage() : cutOff());
-    else if (frame.isCompressed) this.#contentOf(frame).then(done, (error) => done(errorOf(error)));
-    else done(frame.bytes);
+  /** @throws like FrameReader.take */
+  #nextFrame(): Frame | undefined {
+    const frames = this.#frames;
+    this.#feed(prefixBytes);
+    const frameBytes = frames.nextBytes;
+    if (frameBytes === undefined || !(this.#isAsked || this.#ask(frameBytes))) return undefined;
+    this.#feed(frameBytes);
+    if (this.#isSingle && (frames.heldBytes > frameBytes || this.#early)) throw notOneMessage();
+    if (frames.heldBytes < frameBytes || (this.#isSingle && !this.#hasEnded)) return undefined;
+    this.#isAsked = false;
+    this.#claim?.dependOn(undefined);
+    return frames.take();
   }
 
-  #contentOf({ bytes }: Frame): Promise<Buffer> {
-    return decompressed(bytes, this.#encoding);
+  /** Passes early pieces on until `#frames` has so many bytes. */
+  #feed(bytes: number): void {
+    while (this.#early !== undefined && this.#frames.heldBytes < bytes) {
+      const piece = this.#early.shift();
+      invariant(piece !== undefined, 'a list of early pieces is not empty');
+      if (this.#early.length === 0) this.#early = undefined;
+      this.#earlyBytes -= piece.length + pieceBytes;
+      this.#frames.push(piece);
+    }
+  }
+
+  /** Lets the caller send the next message, unless that must wait for memory. */
+  #ask(frameBytes: number): boolean {
+    const bytes = this.#frames.contentBytesMax;
+    if (this.#claim === undefined && bytes > sizes.freeBytes) {
+      this.#claim = this.#memory.forRequest(bytes).claim(bytes);
+      void this.#claim.turn?.then(() => this.#advance());
+    }
+    if (this.#claim?.turn !== undefined) return false;
+    this.#claim?.dependOn(this);
+    this.#isAsked = true;
+    this.#stream.read(frameBytes);
+    return true;
+  }
+
+  /** @throws RESOURCE_EXHAUSTED */
+  #countBacklog(): void {
+    const bytes = this.#isAsked ? 0 : this.#frames.heldBytes + this.#earlyBytes;
+    if (bytes > 0) this.#frames.shrink();
+    const more = bytes - (this.#backlog?.bytes ?? 0);
+    const isFree = bytes <= sizes.freeBytes && this.#claim?.turn === undefined;
+    if (more > 0 && !isFree) this.#backlog = this.#memory.addBacklog(more, this.#backlog);
+    else this.#backlog?.resize(bytes);
+  }
+
+  async #inflate(bytes: Buffer): Promise<void> {
+    const wanted = this.#wanted;
+    this.#wanted = undefined;
+    const message = await decompressed(bytes, this.#encoding).catch(errorOf);
+    const isServed = Buffer.isBuffer(message) && !this.#isStopped;
+    this.#claim?.resize(isServed ? message.length : 0);
+    wanted?.(this.#isStopped ? undefined : message);
+  }
+
+  #hand(message: Buffer | MokvError | undefined): void {
+    const wanted = this.#wanted;
+    this.#wanted = undefined;
+    wanted?.(message);
+  }
+
+  /** A message that is being served keeps its memory. */
+  #drop(): void {
+    if (this.#wanted !== undefined) this.#claim?.[Symbol.dispose]();
+    this.#backlog?.[Symbol.dispose]();
+    this.#early = undefined;
+    this.#earlyBytes = 0;
+    this.#frames.clear();
   }
 }
 

@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
+import { callMemory } from '../../../../test/support/server/call-memory.ts';
 import { openStream } from '../../../../test/support/server/grpc-streams.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { google } from '../../../api/gen/messages.js';
 import { keysService, type Method } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { UserMemory } from './per-user-limits.ts';
 import { ResponseStream } from './response-stream.ts';
 import { serverStream } from './rpc.ts';
 
@@ -67,15 +67,17 @@ describe('ResponseStream', () => {
     expect(stream.room()).toBeUndefined();
   });
 
-  it('has no room while too much waits for its user, and gives up if that lasts', async () => {
+  it('has room only for small responses while others hold the memory', async () => {
     const call = new FakeCall();
-    const stream = new ResponseStream<Buffer>(call, 10);
-    const read = call.memory.countUnread(2 ** 30);
-    const room = stream.room();
-    read?.();
+    const stream = new ResponseStream<Buffer>(call);
+    const others = call.transport.memory.forResponse(100_000).take(2 ** 40);
+    const room = stream.room(100_000);
+    expect(stream.room(5000)).toBeUndefined();
+    others[Symbol.dispose]();
     await expect(room).resolves.toBeUndefined();
-    call.memory.countUnread(2 ** 30);
-    await expect(stream.room()).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
+    call.transport.memory.forResponse(100_000).take(2 ** 40);
+    expect(stream.room(100_000)).toBeUndefined();
+    expect(stream.room(100_000)).toBeInstanceOf(Promise);
   });
 
   it('waits for nobody when the caller is gone', async () => {
@@ -159,7 +161,13 @@ it('tells a handler that only waits for its caller when a response cannot be sen
 
 class FakeCall extends EventEmitter {
   readonly unread: (() => void)[] = [];
-  readonly memory = new UserMemory();
+  readonly transport = {
+    memory: callMemory().connect('app'),
+    movedBytes: 0,
+    responseCopies: 1,
+    giveUp: () => {},
+    cutOff: () => {},
+  };
   readonly stalledMs = () => 0;
   readonly sendHead = () => {};
   cancelled = false;

@@ -1,20 +1,25 @@
+import { statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { poll } from '../../../shared/poll.ts';
 import { within } from '../../../shared/within.ts';
-import type { UserMemory } from './per-user-limits.ts';
+import { pacing } from '../../pacer/pacer.ts';
+import type { Claim, Share, Transfer } from '../memory/account.ts';
+import { sizes } from '../memory/call-memory.ts';
+import type { TransportCall } from './transport-call.ts';
 
 const limits = {
   /** Bytes that the caller has not read yet. One message more may be written. */
   unreadBytesMax: 256 * 1024,
   stalledMs: 30_000,
-  /** How often a call looks whether the other calls of its user have made room. */
-  lookMs: 50,
+  /** What a waiting response takes beside its bytes, about. */
+  responseBytes: 256,
+  /** Room that is not used within this time goes to others. */
+  unusedMs: 500,
 } as const;
 
 /** The part of a streaming call that a ResponseStream needs. */
 interface StreamingCall<Response> {
   readonly cancelled: boolean;
-  readonly memory: UserMemory;
+  readonly transport: Transfer & Pick<TransportCall, 'memory' | 'responseCopies' | 'cutOff'>;
   sendHead(): void;
   stalledMs(): number;
   write(response: Response, read: () => void): void;
@@ -27,6 +32,10 @@ export class ResponseStream<Response> {
   readonly #stalledMs: number;
   readonly #cancelled: Promise<void>;
   #unreadBytes = 0;
+  #unreadResponses = 0;
+  /** The memory of the unread responses, and that which `room` has claimed for the next one. */
+  #unread: Claim | undefined;
+  #next: Claim | undefined;
   #readMore: (() => void) | undefined;
   #room: Promise<void> | undefined;
 
@@ -34,7 +43,10 @@ export class ResponseStream<Response> {
     this.#call = call;
     this.#stalledMs = stalledMs;
     this.#cancelled = new Promise((resolve) => call.once('cancelled', resolve));
-    void this.#cancelled.then(() => this.#readMore?.());
+    void this.#cancelled.then(() => {
+      this.#readMore?.();
+      this.#next?.[Symbol.dispose]();
+    });
   }
 
   /** Whether the caller has disconnected or its deadline has passed. Nothing that is written arrives then. */
@@ -42,9 +54,10 @@ export class ResponseStream<Response> {
     return this.#call.cancelled;
   }
 
-  /** The memory that all calls of this user take together. */
-  get memory(): UserMemory {
-    return this.#call.memory;
+  /** Says that the call holds a view of the store, until the result is disposed of. That may cost the call its life. */
+  holdView(): Disposable {
+    const { transport } = this.#call;
+    return transport.memory.node.views.hold((error) => transport.cutOff(statusOf(error)));
   }
 
   /**
@@ -61,9 +74,10 @@ export class ResponseStream<Response> {
     this.#call.once('breakOff', listener);
   }
 
-  /** Whether the caller has read enough for the next write. */
+  /** Whether the caller has read enough for the next write. While memory is scarce, that is nearly all. */
   get isReady(): boolean {
-    return this.#unreadBytes < limits.unreadBytesMax;
+    if (this.#unreadBytes >= limits.unreadBytesMax) return false;
+    return this.#unreadBytes <= pacing.smallBytesMax || this.#unread?.share.hasRoom(0) !== false;
   }
 
   /** Whether responses wait for the caller, and it has read nothing for 30 seconds since this was first asked. */
@@ -73,11 +87,16 @@ export class ResponseStream<Response> {
 
   /** @returns whether the caller keeps up: when false, await `drained` before the next write. */
   write(response: Response, sizeBytes: number): boolean {
-    this.#unreadBytes += sizeBytes;
-    this.memory.unreadBytes += sizeBytes;
+    const { transport } = this.#call;
+    const huge =
+      sizeBytes > sizes.largeBytesMax
+        ? transport.memory.forResponse(sizeBytes).take(sizeBytes).dependOn(transport)
+        : undefined;
+    this.#takeRoom();
+    this.#count(sizeBytes, 1);
     this.#call.write(response, () => {
-      this.#unreadBytes -= sizeBytes;
-      this.memory.unreadBytes -= sizeBytes;
+      huge?.[Symbol.dispose]();
+      this.#count(-sizeBytes, -1);
       this.#readMore?.();
     });
     return this.isReady;
@@ -96,24 +115,60 @@ export class ResponseStream<Response> {
   }
 
   /**
-   * In place of `drained`, for a call that may wait for its caller for ever. Undefined while it may write. Rejects with
-   * RESOURCE_EXHAUSTED only if too much has waited for the other calls of its user for 30 seconds.
+   * In place of `drained`, for a call that may wait for its caller for ever. It also waits for the memory of a response
+   * of this size. Undefined while the call may write.
    */
-  room(): Promise<void> | undefined {
-    if (this.cancelled || (this.isReady && this.memory.makeRoom())) return undefined;
-    this.#room ??= this.#untilRoom().finally(() => {
+  room(bytes = 0): Promise<void> | undefined {
+    if (this.cancelled || (this.isReady && this.#hasMemory(bytes))) return undefined;
+    this.#room ??= this.#untilRoom(bytes).finally(() => {
       this.#room = undefined;
     });
     return this.#room;
   }
 
-  async #untilRoom(): Promise<void> {
-    const { memory } = this;
+  async #untilRoom(bytes: number): Promise<void> {
     while (!this.cancelled && !this.isReady) await this.#readsWithin(this.#stalledMs);
-    const hasRoom = (): true | undefined => this.cancelled || memory.makeRoom() || undefined;
-    if (await poll(this.#stalledMs, hasRoom, limits.lookMs)) return;
-    const message = `${memory.unreadBytes} bytes of this user's calls wait for somebody to read`;
-    throw new MokvError('RESOURCE_EXHAUSTED', message);
+    if (this.cancelled || bytes <= sizes.freeBytes) return;
+    this.#takeRoom();
+    const next = this.#shareFor(bytes).claim(bytes * this.#call.transport.responseCopies);
+    this.#next = next;
+    await next.turn;
+    setTimeout(() => next[Symbol.dispose](), limits.unusedMs).unref();
+  }
+
+  #hasMemory(bytes: number): boolean {
+    return bytes <= sizes.freeBytes || this.#takeRoom() || this.#shareFor(bytes).hasRoom(bytes);
+  }
+
+  /** Returns whether `room` had been granted some. */
+  #takeRoom(): boolean {
+    const next = this.#next;
+    if (next === undefined || next.turn !== undefined) return false;
+    const isHeld = next.bytes > 0;
+    next[Symbol.dispose]();
+    this.#next = undefined;
+    return isHeld;
+  }
+
+  #count(bytes: number, responses: number): void {
+    this.#unreadBytes += bytes;
+    this.#unreadResponses += responses;
+    const heldBytes = this.#unreadBytes + this.#unreadResponses * limits.responseBytes;
+    const share = heldBytes > sizes.freeBytes ? this.#shareFor(heldBytes) : undefined;
+    const { transport } = this.#call;
+    if (this.#unread?.share !== share) {
+      this.#unread?.[Symbol.dispose]();
+      this.#unread = share?.take(0).dependOn(transport);
+    }
+    // More than the part of a connection is a huge response, or values that a pipeline has not copied from the store yet.
+    if (share)
+      this.#unread?.resize(
+        Math.min(heldBytes * transport.responseCopies, Math.ceil(share.account.bytesMax / 2)),
+      );
+  }
+
+  #shareFor(bytes: number): Share {
+    return this.#call.transport.memory.forResponse(Math.min(bytes, sizes.largeBytesMax));
   }
 
   /** Resolves with true as soon as the caller reads something or disconnects. */

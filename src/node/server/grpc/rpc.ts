@@ -3,6 +3,7 @@ import { statusCodes } from '../../../api/status.ts';
 import { errorOfCallStatus } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { isForLeader } from '../../../shared/leader-errors.ts';
+import { unanswered } from '../memory/call-memory.ts';
 import { type AuditRule, type CallAudit, callAudit } from './call-audit.ts';
 import {
   CallContext,
@@ -13,6 +14,8 @@ import {
 } from './call-context.ts';
 import type { CallServer, Handler, Refuse } from './call-server.ts';
 import { isLeader, isRefusal } from './leader-calls.ts';
+import type { MessageParts } from './message-frames.ts';
+import { errorOf } from './request-reader.ts';
 import { ResponseStream } from './response-stream.ts';
 import type { MessageCodec, StreamingCall } from './streaming-call.ts';
 
@@ -56,8 +59,8 @@ interface UnaryRpc<Request, Response> extends Declaration<Request, Response> {
   /** Tells the reads that wait until this node has applied the log. A node that is held up leaves them to the leader. */
   readonly awaitsLog?: (request: Request) => boolean;
   /** Makes the response of this node from that of the leader. */
-  readonly relay?: (response: Buffer) => Buffer;
-  handle(request: Request, call: ServedCall): Promise<Response> | Response;
+  readonly relay?: (response: Buffer) => MessageParts;
+  handle(request: Request, call: ServedCall): Promise<Response | MessageParts> | Response;
 }
 
 /** A method with one request and one response. */
@@ -107,8 +110,8 @@ export function clientStream<Request, Response>(rpc: ClientStreamRpc<Request, Re
     handle: (call) =>
       serveStream({ gate, rpc, audit, call }, async (context) => {
         context.admitUser(rpc.requires);
-        const response = await rpc.handle(requestsOf(call), context);
-        call.transport.sendOnly(rpc.method.responseSerialize(response));
+        const response = await rpc.handle(call.requests(), context);
+        call.transport.sendOnly([rpc.method.responseSerialize(response)]);
         return response;
       }),
   }));
@@ -136,7 +139,7 @@ export function bidiStream<Request, Response>(rpc: BidiStreamRpc<Request, Respon
         context.admitUser(rpc.requires);
         if (rpc.isEndless) context.countAsLasting('watch');
         call.sendHead(); // the caller may wait for it before it sends anything
-        await rpc.handle(requestsOf(call), new ResponseStream(call), context);
+        await rpc.handle(call.requests(), new ResponseStream(call), context);
         call.end();
       }),
   }));
@@ -211,7 +214,7 @@ async function serveUnary<Request, Response>(
   try {
     const request = context.admit(rpc.requires, received, isHeldUp);
     const response = await rpc.handle(request, context);
-    call.sendOnly(codec.serialize(response));
+    call.sendOnly(Array.isArray(response) ? response : [codec.serialize(response)]);
     context.succeeded();
     audit?.(context, received, { response });
   } catch (error) {
@@ -234,11 +237,8 @@ function holdsOf<Request, Response>(
   return !(request instanceof MokvError) && rule(request);
 }
 
-/** The leader cannot see whether the caller reads. A larger response is dropped when too many wait for it here. */
-const relayedBytesMax = 4 * 1024 * 1024;
-
 interface ForwardedExchange {
-  readonly relay: ((response: Buffer) => Buffer) | undefined;
+  readonly relay: ((response: Buffer) => MessageParts) | undefined;
   readonly context: CallContext;
   readonly call: UnaryCall;
   readonly message: Buffer | MokvError;
@@ -265,19 +265,16 @@ async function tryToForward(exchange: ForwardedExchange): Promise<boolean> {
     if (ending.type === 'refused') return false;
     // No leader has executed the call, so this node records why it failed.
     if (ending.type === 'failure' && isRefusal(ending)) throw errorOfCallStatus(ending.status);
-    if (
-      ending.type === 'response' &&
-      ending.response.length > relayedBytesMax &&
-      !context.makeRoom()
-    ) {
-      if (exchange.isHeldUp) return false;
-      throw new MokvError(
-        'OUTCOME_UNKNOWN',
-        'the call is done, but this user does not read its answers',
-      );
-    }
-    if (ending.type === 'response') call.sendOnly(relay?.(ending.response) ?? ending.response);
-    else call.sendStatus(ending.status);
+    if (ending.type === 'response') {
+      const { response } = ending;
+      // The leader cannot see whether the caller reads.
+      const refusal = await context.memory
+        .roomFor(response.length, response.length)
+        ?.catch(errorOf);
+      if (refusal && exchange.isHeldUp) return false;
+      if (refusal) unanswered(refusal);
+      call.sendOnly(relay?.(response) ?? [response]);
+    } else call.sendStatus(ending.status);
     context.forwarded(ending.type === 'response' ? statusCodes.OK : ending.status.code);
   } catch (error) {
     call.sendStatus(context.failed(error));
@@ -307,21 +304,5 @@ async function serveStream<Request, Response>(
   } catch (error) {
     call.transport.sendStatus(context.failed(error));
     audit?.(context, received, { error });
-  }
-}
-
-/** Ends after the caller's last request, or without an error when the caller disconnects. */
-async function* requestsOf<Request>(
-  call: StreamingCall<Request, unknown>,
-): AsyncGenerator<Request> {
-  // The call is answered after this iteration has ended, so its end must not destroy the call.
-  const messages: AsyncIterable<Request | MokvError> = call.iterator({ destroyOnReturn: false });
-  try {
-    for await (const message of messages) {
-      if (message instanceof MokvError) throw message;
-      yield message;
-    }
-  } catch (error) {
-    if (!call.cancelled) throw error;
   }
 }

@@ -1,15 +1,12 @@
-import { Readable } from 'node:stream';
-import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
-import type { MokvError } from '../../../shared/errors.ts';
+import { EventEmitter } from 'node:events';
+import { statusOf } from '../../../api/status-of-error.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import { answerFrameOf } from './message-frames.ts';
-import type { UserMemory } from './per-user-limits.ts';
 import { errorOf } from './request-reader.ts';
 import type { Dialect, TransportCall } from './transport-call.ts';
 
 const limits = {
-  /** This many requests are read before the handler takes them. */
-  requestsAheadMax: 2,
   /** When so much of the waiting responses is encoded, the others wait until that is sent. */
   sendBytesMin: 256 * 1024,
 } as const;
@@ -29,41 +26,25 @@ interface Written<Response> {
   readonly sent: () => void;
 }
 
-/**
- * A call that streams its responses, its requests or both. It is a Readable of the requests. The responses have a queue
- * of their own, which costs less than a Writable when one change goes to many watchers.
- */
-export class StreamingCall<Request, Response> extends Readable {
+/** A call that streams its responses, its requests or both. */
+export class StreamingCall<Request, Response> extends EventEmitter {
   readonly transport: TransportCall;
   readonly #codec: MessageCodec<Request, Response>;
   readonly #pacer: Pacer;
   /** Responses that wait until earlier ones are sent; undefined while none is under way. */
   #waiting: Written<Response>[] | undefined;
   #isEnded = false;
-  #isReading = false;
-  #isAsked = false;
-  #readMore: (() => void) | undefined;
 
   constructor(transport: TransportCall, codec: MessageCodec<Request, Response>, pacer: Pacer) {
-    super({ objectMode: true, highWaterMark: limits.requestsAheadMax });
+    super();
     this.transport = transport;
     this.#codec = codec;
     this.#pacer = pacer;
-    this.on('error', (failure: CallStatus | Error) => {
-      transport.sendStatus(failure instanceof Error ? statusOf(failure) : failure);
-    });
-    transport.onCancelled(() => {
-      this.emit('cancelled');
-      this.destroy();
-    });
+    transport.onCancelled(() => this.emit('cancelled'));
   }
 
   get cancelled(): boolean {
     return this.transport.cancelled;
-  }
-
-  get memory(): UserMemory {
-    return this.transport.memory;
   }
 
   sendHead(): void {
@@ -92,37 +73,20 @@ export class StreamingCall<Request, Response> extends Readable {
     this.transport.breakOff(reason);
   }
 
-  override _read(): void {
-    this.#isAsked = true;
-    this.#readMore?.();
-    this.#readMore = undefined;
-    if (this.#isReading) return;
-    this.#isReading = true;
-    void this.#readAll();
+  /** Ends after the caller's last request, or without an error when the caller disconnects. */
+  requests(): AsyncIterable<Request> {
+    return { [Symbol.asyncIterator]: () => ({ next: () => this.#nextRequest() }) };
   }
 
-  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.#readMore?.();
-    done(error);
-  }
-
-  /** Passes requests on no faster than they are taken. */
-  async #readAll(): Promise<void> {
-    try {
-      for await (const bytes of this.transport.messages()) {
-        if (this.#codec.isHeavy?.(bytes)) await this.#pacer.heavyStep(this.transport.getPeer());
-        this.#isAsked = false;
-        if (this.push(this.#codec.deserialize(bytes)) || this.#isAsked) continue;
-        if (this.destroyed) return;
-        await new Promise<void>((resolve) => {
-          this.#readMore = resolve;
-        });
-      }
-    } catch (error) {
-      this.destroy(errorOf(error));
-      return;
-    }
-    this.push(null);
+  async #nextRequest(): Promise<IteratorResult<Request>> {
+    const bytes = await this.transport.nextMessage();
+    const isRead = Buffer.isBuffer(bytes);
+    if (isRead && this.#codec.isHeavy?.(bytes))
+      await this.#pacer.heavyStep(this.transport.getPeer());
+    if (bytes === undefined || this.cancelled) return { done: true, value: undefined };
+    const request = isRead ? this.#codec.deserialize(bytes) : bytes;
+    if (request instanceof MokvError) throw request;
+    return { done: false, value: request };
   }
 
   /**

@@ -3,17 +3,17 @@ import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
 import type { AuthenticatedCall } from '../access/authentication.ts';
+import type { Transfer } from '../memory/account.ts';
+import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
 import type { CallStream } from './call-stream.ts';
 import type { LastingCalls, LastingKind } from './lasting-calls.ts';
-import { answerFrameOf } from './message-frames.ts';
-import type { SendingCall, UserMemory } from './per-user-limits.ts';
+import { checkAnswerSize, framedParts, type MessageParts, sizeOfParts } from './message-frames.ts';
 import { RequestReader } from './request-reader.ts';
 
 /** The properties of a connection that its calls share. */
 export interface Connection {
   readonly peer: string;
-  /** Shared by all connections of one user. */
-  readonly memory: UserMemory;
+  readonly memory: ConnectionMemory;
   readonly auth: ReturnType<AuthenticatedCall['getAuthContext']>;
   /** Undefined for HTTP/1.1, which has one call at a time. */
   lastingCalls: LastingCalls | undefined;
@@ -36,7 +36,7 @@ const timerMsMax = 2 ** 31 - 1;
  * One call on its stream: its headers, its requests and its responses. After the call has ended or its
  * caller has disconnected, sending has no effect and is no error.
  */
-export class TransportCall implements SendingCall {
+export class TransportCall implements Transfer {
   /** The cluster that the caller names in `clusterHeader`. */
   readonly clusterId: string | undefined;
   /** It names its cluster, and wants the call forwarded all the same. */
@@ -86,8 +86,17 @@ export class TransportCall implements SendingCall {
     return this.#deadlineMs;
   }
 
-  get memory(): UserMemory {
+  get memory(): ConnectionMemory {
     return this.#connection.memory;
+  }
+
+  get movedBytes(): number {
+    return this.#stream.sentBytes;
+  }
+
+  /** How many times its size a response takes until it is read. */
+  get responseCopies(): number {
+    return this.#stream.responseCopies ?? 1;
   }
 
   getPeer(): string {
@@ -113,6 +122,17 @@ export class TransportCall implements SendingCall {
   /** Notes that the call is served until this promise resolves, even if nobody waits for it any more. */
   servedUntil(served: Promise<void>): void {
     this.#served = served;
+    if (this.#request.mayHoldMemory) void served.then(() => this.releaseRequest());
+  }
+
+  /** The request that is being served counts until the result is disposed of, and not only until the next is asked for. */
+  keepRequest(): Disposable | undefined {
+    return this.#request.takeClaim();
+  }
+
+  /** For a call that lasts as long as its caller likes: nobody can wait for the memory of its request. */
+  releaseRequest(): void {
+    this.keepRequest()?.[Symbol.dispose]();
   }
 
   /**
@@ -121,10 +141,10 @@ export class TransportCall implements SendingCall {
    */
   countAsLasting(user: string, kind: LastingKind): void {
     const { lastingCalls } = this.#connection;
+    this.releaseRequest();
     if (lastingCalls === undefined) return;
     lastingCalls.add(user, kind);
     this.#isLasting = true;
-    this.#request.expectSmallRequests();
     this.#stream.onClosed(
       () => void Promise.resolve(this.#served).then(() => lastingCalls.remove()),
     );
@@ -136,11 +156,13 @@ export class TransportCall implements SendingCall {
   }
 
   /**
-   * The messages of the caller, which can send no faster than they are read here. Ends without an error when the caller
-   * has disconnected or the call has ended. @throws the error of a message that cannot be read.
+   * The next message of the caller, which can send no faster than they are read here, or why it cannot be read.
+   * Undefined after the last one, and when the caller has disconnected or the call has ended.
    */
-  messages(): AsyncGenerator<Buffer, void, void> {
-    return this.#request.messages();
+  nextMessage(): Promise<Buffer | MokvError | undefined> {
+    const message = this.#request.nextMessage();
+    if (this.#isLasting) void message.then(() => this.releaseRequest());
+    return message;
   }
 
   /** Calls `done` with the only message of the caller, or with the error that the call is to end with. */
@@ -155,16 +177,11 @@ export class TransportCall implements SendingCall {
 
   /** @param sent is called when the frames were handed to the socket, or cannot be sent any more. Then more may follow. */
   sendFrames(frames: Buffer, sent: () => void): void {
-    const { sendingCalls } = this.memory;
     this.#isSending = true;
-    const allBytes = this.#stream.sentBytes + frames.length;
     this.#stream.sendFrames(frames, () => {
       this.#isSending = false;
-      sendingCalls.delete(this);
       sent();
     });
-    // Most responses leave at once, and cannot stall. To list their calls would slow every watch down.
-    if (this.#isSending && this.#stream.sentBytes !== allBytes) sendingCalls.set(this, this);
   }
 
   /** For how long the caller has read nothing of what waits for it, counted from the first time that somebody asks. */
@@ -177,12 +194,22 @@ export class TransportCall implements SendingCall {
   }
 
   /** Sends the only message of a successful call, and ends it. @throws RESOURCE_EXHAUSTED when it is too large */
-  sendOnly(message: Uint8Array): void {
-    const frame = answerFrameOf(message, this.dialect?.responseBytesMax);
+  sendOnly(parts: MessageParts): void {
+    const bytes = sizeOfParts(parts);
+    checkAnswerSize(bytes, this.dialect?.responseBytesMax);
     if (this.#stream.isOver) return;
-    const read = this.memory.countUnread(frame.length);
-    if (read === undefined) this.#stream.sendFrames(frame, undefined);
-    else this.sendFrames(frame, read);
+    const claim =
+      bytes > sizes.freeBytes
+        ? this.memory
+            .forResponse(bytes)
+            .take(bytes * this.responseCopies)
+            .dependOn(this)
+        : undefined;
+    const pieces = framedParts(parts);
+    for (const [at, piece] of pieces.entries()) {
+      const isLast = at === pieces.length - 1;
+      this.#stream.sendFrames(piece, isLast && claim ? () => claim[Symbol.dispose]() : undefined);
+    }
     this.sendStatus(undefined);
   }
 

@@ -1,11 +1,13 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
 import type { RangeName } from '../../kv/key-range.ts';
 import type { AuditRule } from '../grpc/call-audit.ts';
 import type { Requirement } from '../grpc/call-context.ts';
 import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
-import { type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
+import { unanswered } from '../memory/call-memory.ts';
+import { type Caller, type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
 import { commandFor, type RequestId } from '../store/sessions.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
 
@@ -33,8 +35,19 @@ export function writeRpc<Request extends WriteRequest, Response>(
     handle: (request, call) =>
       store
         .write(call, commandFor(call.user, request.requestId, writeOf(request)))
-        .then((outcome) => responseOf(request, outcome, store.node)),
+        .then((outcome) =>
+          answerOfWrite(call, responseOf(request, outcome, store.node), resultBytes(outcome)),
+        ),
   });
+}
+
+/** Returns the response when there is room to encode it. Until then it shares its large values with the store. */
+function answerOfWrite<Response>(
+  { memory }: Caller,
+  response: Response,
+  bytes: number,
+): Response | Promise<Response> {
+  return memory.roomFor(bytes)?.then(() => response, unanswered) ?? response;
 }
 
 export function operationRules<Request extends object>(

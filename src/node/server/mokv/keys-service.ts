@@ -6,7 +6,7 @@ import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc
 import { invalid } from '../refusals.ts';
 import { namedRange, usesOf } from '../store/key-uses.ts';
 import { commandFor } from '../store/sessions.ts';
-import { fittingTxn, runBatch } from './batches/batch.ts';
+import { batchAnswer, fittingTxn, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
 import { importKeys } from './batches/import-keys.ts';
 import type { BatchContext } from './batches/operation-executor.ts';
@@ -103,15 +103,14 @@ function batchRpcs(context: BatchContext): Rpc[] {
           request?.operations.flatMap((one) => usesIfValid(() => batchedOperationOf(user, one))) ??
           [],
       },
-      handle: async ({ operations }, call) => ({
-        results: await runBatch(executorFor(context, call), pacer, operations),
-      }),
+      handle: async ({ operations }, call) =>
+        batchAnswer(call, await runBatch(executorFor(context, call), pacer, operations)),
     }),
     bidiStream({
       method: withBoundedRequest(keysService.pipeline, mokv.v1.PipelineRequest),
       ...usesKeys('pipeline'),
       handle: (requests, stream, call) =>
-        runPipeline(executorFor(context, call), pacer, requests, stream),
+        runPipeline(executorFor(context, call), pacer, { requests, stream, call }),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, mokv.v1.ImportRequest),

@@ -298,7 +298,12 @@ describe('a search', () => {
   /** The keys that the search looks at. Its caller is gone as soon as the event loop turns. */
   async function visited(view: StoreView, match: string): Promise<string[]> {
     const keys: string[] = [];
-    const stream = { cancelled: false, write: () => true, drained: async () => undefined };
+    const stream = {
+      cancelled: false,
+      write: () => true,
+      ...ampleMemory,
+      drained: async () => undefined,
+    };
     setImmediate(() => {
       stream.cancelled = true;
     });
@@ -324,7 +329,7 @@ describe('a search', () => {
       listingOf(viewOf(600), allows),
       { match: '* 7' },
       { timeMs: 0 },
-      { cancelled: false, write, drained: async () => undefined },
+      { cancelled: false, write, ...ampleMemory, drained: async () => undefined },
     );
     expect(sent).toEqual([['key 7'], [], []]);
   });
@@ -334,7 +339,11 @@ describe('a search', () => {
   });
 });
 
+const ampleMemory = { room: () => undefined, holdView: () => ({ [Symbol.dispose]: () => {} }) };
+
 class Sink implements ListStream<api.IGetResponse> {
+  readonly room = ampleMemory.room;
+  readonly holdView = ampleMemory.holdView;
   readonly keys: string[] = [];
   cancelled = false;
   full = false;
@@ -420,6 +429,7 @@ it('answers the same whether it counts groups in the tree or walks through them'
           await rangeKeys({ view, age: {}, right, pacer: new Pacer() }, request, new FakeNode(), {
             cancelled: false,
             write,
+            ...ampleMemory,
             drained: async () => undefined,
           });
           return messages;

@@ -18,7 +18,7 @@ const limits = {
 
 export type ListStream<Response> = Pick<
   ResponseStream<Response>,
-  'cancelled' | 'write' | 'drained'
+  'cancelled' | 'write' | 'drained' | 'room' | 'holdView'
 >;
 
 /** Answers a List request, with a message for each key. */
@@ -27,11 +27,13 @@ export async function listKeys(
   clock: StoreClock,
   stream: ListStream<api.IGetResponse>,
 ): Promise<void> {
+  using _view = stream.holdView();
   let hasRoom = true;
   await walk(
     listing,
     {},
     {
+      room: (bytes) => stream.drained().then(() => stream.room(bytes)),
       item: (key, item) => {
         const response = { ...itemMessage(textOf(key), item, clock), ...listing.age };
         hasRoom = stream.write(response, key.length + item.value.length);
@@ -49,6 +51,7 @@ export async function rangeKeys(
   clock: StoreClock,
   stream: ListStream<Buffer>,
 ): Promise<void> {
+  using _view = stream.holdView();
   const common: mokv.v1.IRangeResponse = { revision: listing.view.revision, ...listing.age };
   if (typeof request.match === 'string') common.matched = true;
   if (request.valueContains) common.valueMatched = true;
@@ -70,10 +73,16 @@ export async function rangeKeys(
     return hasRoom;
   };
 
+  const sentOf = (valueBytes: number): number =>
+    request.keysOnly || request.countOnly
+      ? 0
+      : Math.min(valueBytes, request.valueBytesMax || valueBytes);
+
   const summary = await walk(listing, request, {
+    room: (valueBytes) => stream.drained().then(() => stream.room(sentOf(valueBytes))),
     item: (key, item) => {
       const whole = request.keysOnly ? 0 : item.value.length;
-      const sent = Math.min(whole, request.valueBytesMax || whole);
+      const sent = sentOf(whole);
       if (sent < whole) items.addCut(key, item, sent);
       else items.add(key, item);
       bytes += key.length + sent + limits.itemBytes;

@@ -113,8 +113,8 @@ export class WatchCall implements WatchEncoder {
     }
   }
 
-  room(): Promise<void> | undefined {
-    return this.#initial ?? this.#stream.room();
+  room(bytes: number): Promise<void> | undefined {
+    return this.#initial ?? this.#stream.room(bytes);
   }
 
   isStalled(): boolean {
@@ -169,6 +169,7 @@ export class WatchCall implements WatchEncoder {
 
   async #sendInitial(view: StoreView): Promise<void> {
     const { node, watchHub } = this.#context;
+    using _view = this.#stream.holdView();
     const slices = node.pacer.slices('bulk');
     let items = [];
     let bytes = 0;
@@ -181,11 +182,12 @@ export class WatchCall implements WatchEncoder {
         bytes += itemBytesOf(message);
       }
       if (bytes >= limits.chunkBytesMin) {
+        const room = this.#stream.room(bytes);
+        if (room !== undefined) await Promise.race([room, this.#ended.promise]);
+        this.#right.check();
         this.#write(this.#messages.initial(view.revision, items));
         items = [];
         bytes = 0;
-        const room = this.#stream.room();
-        if (room !== undefined) await Promise.race([room, this.#ended.promise]);
       }
       if (slices.isOver()) await slices.next(watchHub.priorityAt(view.revision));
       if (this.#watch === undefined) return;

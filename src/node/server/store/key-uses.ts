@@ -16,6 +16,7 @@ import {
   rangeOfPrefix,
 } from '../../kv/key-range.ts';
 import type { AuditedCaller } from '../audit.ts';
+import type { ConnectionMemory } from '../memory/call-memory.ts';
 
 /** Who uses the store, and through which method of an API. */
 export interface Caller {
@@ -24,6 +25,7 @@ export interface Caller {
   readonly peer: string;
   readonly method: string;
   readonly identity: AuditedCaller;
+  readonly memory: Pick<ConnectionMemory, 'roomFor'>;
 }
 
 /** A range that may have the name which its caller gave it. Denials and the audit log repeat that. */

@@ -5,7 +5,7 @@ import { intersection, type KeyRange, rangeOfName, rangeOfPrefix } from '../../k
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ItemEntry } from '../../kv/tree/items.ts';
 import type { Item } from '../../kv/tree/packed-item.ts';
-import type { Pacer } from '../../pacer/pacer.ts';
+import { type Pacer, pacing } from '../../pacer/pacer.ts';
 import { invalid } from '../refusals.ts';
 import type { ReadRight } from './key-rights.ts';
 import type { NamedRange } from './key-uses.ts';
@@ -41,6 +41,8 @@ export interface ListOptions {
 
 /** Takes a list to its caller, in the messages of one API. */
 export interface ListEncoder {
+  /** Is called before an item with a large value. The list waits for the promise, if there is one. */
+  room(bytes: number): Promise<void> | undefined;
   item(key: ByteString, item: Item): void;
   group?(prefix: ByteString, keys: number): void;
   /** Is called after each key that was looked at. The list waits for the promise, if there is one. */
@@ -72,6 +74,7 @@ export async function walk(
   for (const [key, item, keys = 1] of entries) {
     // The right comes first: the time that a pattern takes would tell something about the name of a forbidden key.
     const isWanted = right.allows(key) && matches(key) && contains(item);
+    if (isWanted && item.value.length > pacing.smallBytesMax) await encoder.room(item.value.length);
     if (isWanted && !groups.add(key, item, keys)) return { count: groups.finish(), more: true };
     const isOver = slices.isOver(keys + stepsOf(key, item));
     const flushed = encoder.flush(isOver);

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { carefreeReader } from '../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { StoreReads } from './store-reads.ts';
@@ -39,7 +40,7 @@ describe('StoreReads', () => {
 
   it('gives up on a barrier after 30 s', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
-    const read = reads.get(byteStringOfText('a'), {}, 'peer');
+    const read = reads.get(byteStringOfText('a'), {}, carefreeReader);
     await nextTurn();
     vi.advanceTimersByTime(30_000);
     await expect(read).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
@@ -54,12 +55,12 @@ describe('StoreReads', () => {
     await reads.barrier();
   });
 
-  it('answers with a large value as it was when it was read', async () => {
+  it('answers with a large value as it is when its turn comes', async () => {
     const value = 'v'.repeat(100_000);
     node.put('a', value);
-    const read = reads.getPresent(byteStringOfText('a'), 'peer');
+    const read = reads.getPresent(byteStringOfText('a'), carefreeReader);
     node.put('a', 'later');
     const { item, revision } = await read;
-    expect([String(item?.value), revision]).toEqual([value, 1]);
+    expect([String(item?.value), revision]).toEqual(['later', 2]);
   });
 });

@@ -10,7 +10,7 @@ import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import { checkContents, compacted, removedNode } from '../refusals.ts';
-import { rangeOfCompare } from './key-uses.ts';
+import { type Caller, rangeOfCompare } from './key-uses.ts';
 import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
 
@@ -53,6 +53,8 @@ interface SharedBarrier {
   reads: number;
 }
 
+type Reader = Pick<Caller, 'peer' | 'memory'>;
+type KeysView = Pick<StoreView, 'get' | 'revision'>;
 type Pause = (ms: number) => Promise<void>;
 
 /** Reads the store of this node when it satisfies the consistency of the request. */
@@ -74,45 +76,47 @@ export class StoreReads {
   }
 
   /** Rejects with NOT_FOUND, and like `view`. */
-  get(key: ByteString, consistency: Consistency, peer: string): Promise<Found> {
-    if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, peer);
-    return this.barrier().then(() => this.getPresent(key, peer));
+  get(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
+    if (!isLinearizable(consistency)) return this.#getEarlier(key, consistency, reader);
+    return this.barrier().then(() => this.getPresent(key, reader));
   }
 
-  async #getEarlier(key: ByteString, consistency: Consistency, peer: string): Promise<Found> {
+  async #getEarlier(key: ByteString, consistency: Consistency, reader: Reader): Promise<Found> {
     const { view, age } = consistency.revision
       ? await this.view(consistency, rangeOfKey(key))
       : { view: this.#node, age: this.#staleAge(consistency) };
-    return { ...(await this.#found(key, view.get(key), view.revision, peer)), ...age };
+    return { ...(await this.#found(key, view, reader)), ...age };
   }
 
   /** Reads a key after a barrier, mostly at once. An overdue key waits to be deleted. @throws NOT_FOUND */
-  getPresent(key: ByteString, peer: string): Found | Promise<Found> {
+  getPresent(key: ByteString, reader: Reader): Found | Promise<Found> {
     const node = this.#node;
     const item = node.get(key);
     const isOverdue =
       item !== undefined && item.expiresAtMs > 0 && item.expiresAtMs <= node.barrierTimeMs;
-    if (!isOverdue) return this.#found(key, item, node.revision, peer);
-    return this.#awaitExpiry([rangeOfKey(key)]).then(() =>
-      this.#found(key, node.get(key), node.revision, peer),
-    );
+    if (isOverdue)
+      return this.#awaitExpiry([rangeOfKey(key)]).then(() => this.#found(key, node, reader));
+    if (item === undefined) throw keyNotFound(textOf(key));
+    const turn = this.#turnFor(item.value.length, reader);
+    return turn?.then(() => foundIn(node, key)) ?? { item, revision: node.revision };
   }
 
-  /** A large value waits for a heavy step, in which the caller copies it. */
-  #found(
-    key: ByteString,
-    item: Item | undefined,
-    revision: number,
-    peer: string,
-  ): Found | Promise<Found> {
-    if (item === undefined) throw keyNotFound(textOf(key));
-    const found = { item, revision };
-    if (item.value.length <= pacing.smallBytesMax) return found;
-    return this.#node.pacer.heavyStep(peer).then(() => found);
+  async #found(key: ByteString, view: KeysView, reader: Reader): Promise<Found> {
+    await this.#turnFor(view.get(key)?.value.length ?? 0, reader);
+    return foundIn(view, key);
+  }
+
+  /**
+   * A large value waits for a heavy step in which to be copied, and for the memory. Its key is read again after that,
+   * so that those who wait keep no overwritten values alive.
+   */
+  #turnFor(bytes: number, { peer, memory }: Reader): Promise<void> | undefined {
+    if (bytes <= pacing.smallBytesMax) return memory.roomFor(bytes);
+    return this.#node.pacer.heavyStep(peer).then(() => memory.roomFor(bytes));
   }
 
   /** Answers a transaction that only reads, without the log. */
-  async query(query: Query, consistency: Consistency): Promise<CommandOutcome> {
+  async query(query: Query, consistency: Consistency, reader: Reader): Promise<CommandOutcome> {
     const parts = [query, ...operationsOf(query)];
     const compared = parts.flatMap((part) =>
       part.type === 'txn' ? part.compares.map(rangeOfCompare) : [],
@@ -125,6 +129,10 @@ export class StoreReads {
     // The query would go back to an old revision without a pause.
     const old = ranges.find(({ revision }) => revision > 0);
     if (old !== undefined) await this.#node.viewAt(old.revision);
+    const key = onlyKeyOf(query);
+    const bytes = key === undefined ? 0 : (this.#node.get(key)?.value.length ?? 0);
+    const turn = this.#turnFor(bytes, reader);
+    if (turn !== undefined) await turn;
     return this.#node.query(query);
   }
 
@@ -264,6 +272,20 @@ export class StoreReads {
 
 export function isLinearizable({ revision, isStale }: Consistency): boolean {
   return !revision && !isStale;
+}
+
+/** The key of a query that is no more than a get. Like a get, it is answered when there is room for the value. */
+export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
+  const [only] = success;
+  if (only?.type !== 'range' || success.length + failure.length > 1) return undefined;
+  return only.revision === 0 && only.end === rangeOfKey(only.start).end ? only.start : undefined;
+}
+
+/** @throws NOT_FOUND */
+function foundIn(view: KeysView, key: ByteString): Found {
+  const item = view.get(key);
+  if (item === undefined) throw keyNotFound(textOf(key));
+  return { item, revision: view.revision };
 }
 
 function notExpired(): MokvError {

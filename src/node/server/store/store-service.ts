@@ -11,6 +11,7 @@ import type {
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
+import type { CallMemory } from '../memory/call-memory.ts';
 import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
@@ -38,6 +39,7 @@ export interface StoreServiceOptions {
   readonly hasCaughtUp: () => boolean;
   readonly audit: AuditRecorder;
   readonly limits: ServiceLimits;
+  readonly memory: Pick<CallMemory, 'budget'>;
 }
 
 /** A command that changes keys. */
@@ -69,7 +71,7 @@ export class StoreService {
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #audit: AuditRecorder;
 
-  constructor({ node, authorization, hasCaughtUp, audit, limits }: StoreServiceOptions) {
+  constructor({ node, authorization, hasCaughtUp, audit, limits, memory }: StoreServiceOptions) {
     const rights = new LeaseRights(node, authorization);
     this.node = node;
     this.#authorization = authorization;
@@ -83,7 +85,7 @@ export class StoreService {
       reads: this.#reads,
       writes: this.#writes,
     });
-    this.watchHub = new WatchHub(node);
+    this.watchHub = new WatchHub(node, memory.budget.responseBytes);
     this.lists = new UserSemaphore({
       what: 'lists',
       perUserMax: limits.listsPerUserMax,
@@ -130,14 +132,13 @@ export class StoreService {
 
   /** Throws like `admit`. Rejects with NOT_FOUND, and when this node cannot answer with that consistency. */
   get(caller: Caller, key: ByteString, consistency: Consistency): Promise<Found> {
-    return this.#get(caller, key, () => this.#reads.get(key, consistency, caller.peer));
+    return this.#get(caller, key, () => this.#reads.get(key, consistency, caller));
   }
 
   /** Passes one barrier for many linearizable gets. If that fails, each of them does. */
   reader(caller: Caller): Promise<KeyReader> {
     return this.#reads.barrier().then(
-      (): KeyReader => (key) =>
-        this.#get(caller, key, () => this.#reads.getPresent(key, caller.peer)),
+      (): KeyReader => (key) => this.#get(caller, key, () => this.#reads.getPresent(key, caller)),
       (error: unknown): KeyReader =>
         (key) =>
           this.#get(caller, key, () => Promise.reject(error)),
@@ -172,7 +173,8 @@ export class StoreService {
   query(caller: Caller, query: Query, consistency: Consistency): Promise<CommandOutcome> {
     return new Promise((applied, failed) => {
       const listener = this.#admitted(caller, query, { applied, failed });
-      if (listener) this.#reads.query(query, consistency).then(listener.applied, listener.failed);
+      if (listener)
+        this.#reads.query(query, consistency, caller).then(listener.applied, listener.failed);
     });
   }
 

@@ -15,6 +15,7 @@ export class Replay {
   readonly bytes: number;
   readonly #batches: Iterator<EventBatch, EventBatch>;
   #revision: number;
+  #next: IteratorResult<EventBatch, EventBatch> | undefined;
 
   /** The revisions from `first` to `last`. Its `next` throws COMPACTED when the history has dropped one. */
   static ofHistory(node: LocalNode, range: KeyRange, first: number, last: number): Replay {
@@ -39,12 +40,20 @@ export class Replay {
 
   /** The revision that it has reached. */
   get revision(): number {
-    return this.#revision;
+    return this.#next?.value.revision || this.#revision;
+  }
+
+  /** The size of the next batch. @throws like `next` */
+  get nextBytes(): number {
+    this.#next ??= this.#batches.next();
+    return this.#next.value.bytes;
   }
 
   /** The next batch, which may be empty. `done` comes with the last one. */
   next(): IteratorResult<EventBatch, EventBatch> {
-    return this.#batches.next();
+    const next = this.#next ?? this.#batches.next();
+    this.#next = undefined;
+    return next;
   }
 
   *#cut(

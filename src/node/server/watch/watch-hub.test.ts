@@ -22,7 +22,7 @@ describe('WatchHub', () => {
   beforeEach(() => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     node = new FakeNode();
-    hub = new WatchHub(node);
+    hub = new WatchHub(node, 2 ** 29);
   });
 
   afterEach(() => vi.useRealTimers());

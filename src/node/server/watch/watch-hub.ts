@@ -13,9 +13,8 @@ import { Watch, type WatchEncoder, type WatchHost } from './watch.ts';
 const limits = {
   /** How often the hub looks at the node, and lets each watch look at itself. */
   lookMs: 500,
-  /** What may wait for the reader of one watch, and for those of all. The rest comes from the history. */
+  /** What may wait for the reader of one watch. The rest comes from the history. */
   queuedBytesMax: 4 * 1024 * 1024,
-  allQueuedBytesMax: 512 * 1024 * 1024,
   /** A revision with more is large: its events are not made while the store applies it. */
   eventsAtOnceMax: 2048,
   bytesAtOnceMax: 4 * 1024 * 1024,
@@ -43,7 +42,8 @@ export class WatchHub {
   #revision = 0;
   #following: Disposable | undefined;
 
-  constructor(node: LocalNode) {
+  /** @param allQueuedBytesMax what may wait for the readers of all watches */
+  constructor(node: LocalNode, allQueuedBytesMax: number) {
     this.#node = node;
     this.#live = new Line(node.pacer, () => 'call');
     this.#replays = new Line(node.pacer, (watch) =>
@@ -52,8 +52,7 @@ export class WatchHub {
     this.#host = {
       node,
       behind: () => this.behind(),
-      queuedBytesMax: () =>
-        Math.min(limits.queuedBytesMax, limits.allQueuedBytesMax / this.#watches.size),
+      queuedBytesMax: () => Math.min(limits.queuedBytesMax, allQueuedBytesMax / this.#watches.size),
       join: (watch) => this.#join(watch),
       schedule: (watch) =>
         (watch.replayRevision === undefined ? this.#live : this.#replays).add(watch),

@@ -13,8 +13,8 @@ const limits = {
 
 /** Takes the events of a watch to a client, in the messages of one API. What `send` or `look` throws ends the watch. */
 export interface WatchEncoder {
-  /** Undefined if it can take a batch. Otherwise the watch waits for the promise, and ends if that rejects. */
-  room(): Promise<unknown> | undefined;
+  /** Undefined if it can take a batch of this size. Otherwise the watch waits for the promise, and ends if that rejects. */
+  room(bytes: number): Promise<unknown> | undefined;
   /** Whether the client has not read anything for a long time. */
   isStalled(): boolean;
   /** Gets the events in order, without a gap. A batch may be empty. */
@@ -117,7 +117,7 @@ export class Watch implements Disposable {
     let steps = 1;
     try {
       for (let next = this.#first?.changes; next !== undefined; next = this.#nextInTurn(steps)) {
-        const room = this.#encoder.room();
+        const room = this.#encoder.room(next instanceof Replay ? next.nextBytes : next.bytes);
         if (room !== undefined) {
           room.then(
             () => this.#scheduleAgain(),

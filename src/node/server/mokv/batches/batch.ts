@@ -1,7 +1,9 @@
 import { mokv } from '../../../../api/gen/messages.js';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Pacer } from '../../../pacer/pacer.ts';
+import { unanswered } from '../../memory/call-memory.ts';
 import { invalid } from '../../refusals.ts';
+import type { Caller } from '../../store/key-uses.ts';
 import { failureOf, itemBytesOf, resultBytesOf, txnTooLarge } from '../response-of-outcome.ts';
 import { type ExecutorOf, executeAll } from './operation-executor.ts';
 
@@ -20,6 +22,17 @@ export async function runBatch(
 ): Promise<mokv.v1.IOperationResult[]> {
   receive(operations, pacer);
   return fitting(await executeAll(executorOf, operations), limits.answerBytesMax);
+}
+
+/** Resolves when there is room to encode the response. */
+export async function batchAnswer(
+  { memory }: Caller,
+  results: mokv.v1.IOperationResult[],
+): Promise<mokv.v1.IBatchResponse> {
+  const bytes = results.reduce((sum, result) => sum + resultBytesOf(result), 0);
+  const room = memory.roomFor(bytes);
+  await (results.every(({ get }) => get) ? room : room?.catch(unanswered));
+  return { results };
 }
 
 /** Takes note of the operations of one message, and returns about how many bytes they have. @throws INVALID_ARGUMENT */

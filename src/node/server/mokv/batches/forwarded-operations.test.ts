@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { callMemory } from '../../../../../test/support/server/call-memory.ts';
 import { FakeNode } from '../../../../../test/support/server/fake-node.ts';
 import { FakeAudit } from '../../../../../test/support/server/fake-ports.ts';
 import { api, type mokv } from '../../../../api/gen/messages.js';
@@ -64,6 +65,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
   const contextOf = (node: FakeNode) => ({
     statistics: { operationEnded: () => {} },
     store: new StoreService({
+      memory: callMemory(),
       ...shared,
       node,
       hasCaughtUp: () => true,
@@ -79,6 +81,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     ...shared,
     node: leader,
     startedMs: 0,
+    memory: callMemory(),
     authentication: anonymousAuthentication,
     record: () => {},
   };
@@ -89,6 +92,7 @@ async function nodes({ refuses = [] }: { readonly refuses?: readonly number[] } 
     user: 'anonymous',
     peer: '127.0.0.1:1',
     leaderCalls,
+    memory: callMemory().connect('app'),
     repeatsItself: false,
     deadline: Number.POSITIVE_INFINITY,
     cancelled: false,

@@ -15,7 +15,7 @@ import { type Rpc, type ServedCall, unary } from '../../grpc/rpc.ts';
 import type { LocalNode } from '../../local-node.ts';
 import type { Caller } from '../../store/key-uses.ts';
 import { failureOf } from '../response-of-outcome.ts';
-import { fitting } from './batch.ts';
+import { batchAnswer, fitting } from './batch.ts';
 import {
   type Answer,
   type BatchContext,
@@ -30,7 +30,7 @@ const limits = {
   operationsMax: 1024,
   /** Their size, if they are sent to the leader. A message is never split: its second half could overtake the first. */
   requestBytesMax: frameLimits.messageBytesMax,
-  /** The size of their results, which the leader sends in one message. */
+  /** The size of their results, which the leader sends in one message. A leader with little memory allows less. */
   answerBytesMax: 64 * 1024 * 1024,
 } as const;
 
@@ -59,7 +59,11 @@ export function roundRpcs(context: BatchContext): Rpc[] {
       requires: { type: 'authenticated' },
       handle: async ({ operations }, call) => {
         const results = await executeAll(executorFor(context, call), operations);
-        return { results: fitting(results, limits.answerBytesMax) };
+        const bytesMax = Math.min(
+          limits.answerBytesMax,
+          call.memory.node.accounts.responses.bytesMax,
+        );
+        return batchAnswer(call, fitting(results, bytesMax));
       },
     }),
   );

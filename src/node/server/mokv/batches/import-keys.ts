@@ -7,6 +7,7 @@ import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
+import type { Claim } from '../../memory/account.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { setWriteOf } from '../command-of-request.ts';
 import { executorFor } from './forwarded-operations.ts';
@@ -44,6 +45,7 @@ export async function importKeys(
     return keys?.response() ?? {};
   } finally {
     place?.[Symbol.dispose]();
+    keys?.newKeys?.[Symbol.dispose]();
   }
 }
 
@@ -54,7 +56,8 @@ class KeyImport {
   readonly #dryRun: boolean;
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
   readonly #wouldExist = new Set<string>();
-  #newKeysBytes = 0;
+  /** Their memory. */
+  newKeys: Claim | undefined;
   #batch: SetWrite[] = [];
   #batchBytes = 0;
   #written = 0;
@@ -137,8 +140,8 @@ class KeyImport {
 
   #rememberNew(key: string): void {
     this.#wouldExist.add(key);
-    this.#newKeysBytes += key.length + overheadBytes;
-    if (this.#newKeysBytes <= limits.newKeysBytesMax) return;
+    this.newKeys = this.#call.memory.addBacklog(key.length + overheadBytes, this.newKeys);
+    if (this.newKeys.bytes <= limits.newKeysBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
       `a dry run remembers ${this.#wouldExist.size} new keys at most`,

@@ -3,6 +3,7 @@ import type { ByteString } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { OperationKind, Statistics } from '../../../observability/operation-statistics.ts';
 import { withClientAddress } from '../../grpc/call-context.ts';
+import { sizes } from '../../memory/call-memory.ts';
 import type { Caller } from '../../store/key-uses.ts';
 import type { KeyReader, StoreService } from '../../store/store-service.ts';
 import { batchedOperationOf, consistencyOf, isPlainRead } from '../command-of-request.ts';
@@ -150,10 +151,14 @@ export class OperationExecutor {
   async #answerGets({ reader, gets, answered }: Gets, answer: Answer): Promise<void> {
     const { node } = this.#context.store;
     const read = await reader;
-    if (gets.length >= limits.heavyGetsMin) await node.pacer.heavyStep(this.#caller.peer);
+    const isHeavy = gets.length >= limits.heavyGetsMin;
+    if (isHeavy) await node.pacer.heavyStep(this.#caller.peer);
+    // Values that need no room one by one need it together.
+    const room = isHeavy ? this.#caller.memory.roomFor(gets.length * sizes.freeBytes) : undefined;
     for (const { position, key, request } of gets) {
       let result: Result;
       try {
+        if (room !== undefined) await room;
         const found = read(key);
         result = {
           get: getResponseOf(request, found instanceof Promise ? await found : found, node),

@@ -1,6 +1,7 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import type { Pacer } from '../../../pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
+import type { ServedCall } from '../../grpc/rpc.ts';
 import { resultBytesOf } from '../response-of-outcome.ts';
 import { receive } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
@@ -14,31 +15,33 @@ const limits = {
   chunkBytesMin: 64 * 1024,
 } as const;
 
+interface Exchange {
+  readonly requests: AsyncIterable<mokv.v1.IPipelineRequest>;
+  readonly stream: ResponseStream<mokv.v1.IPipelineResponse>;
+  readonly call: Pick<ServedCall, 'keepRequest'>;
+}
+
 /**
  * Executes operations as they arrive, until the caller ends the stream. Rejects when the call must end with an error.
  */
 export async function runPipeline(
   executorOf: ExecutorOf,
   pacer: Pacer,
-  requests: AsyncIterable<mokv.v1.IPipelineRequest>,
-  stream: ResponseStream<mokv.v1.IPipelineResponse>,
+  exchange: Exchange,
 ): Promise<void> {
   const broken = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(executorOf(broken.reject), pacer, stream);
+  const pipeline = new Pipeline(executorOf(broken.reject), pacer, exchange.stream);
   try {
     // A bug ends the call at once, even while the caller sends nothing.
-    await Promise.race([submitAll(pipeline, requests), broken.promise]);
+    await Promise.race([submitAll(pipeline, exchange), broken.promise]);
   } finally {
     pipeline.close();
   }
 }
 
-async function submitAll(
-  pipeline: Pipeline,
-  requests: AsyncIterable<mokv.v1.IPipelineRequest>,
-): Promise<void> {
+async function submitAll(pipeline: Pipeline, { requests, call }: Exchange): Promise<void> {
   for await (const { operations } of requests) {
-    pipeline.submit(operations ?? []);
+    pipeline.submit(operations ?? [], call);
     await pipeline.room();
   }
   await pipeline.idle();
@@ -63,9 +66,10 @@ class Pipeline {
   }
 
   /** @throws INVALID_ARGUMENT */
-  submit(operations: readonly mokv.v1.IPipelinedOperation[]): void {
+  submit(operations: readonly mokv.v1.IPipelinedOperation[], call: Exchange['call']): void {
     const plain = operations.map(({ operation }) => operation ?? {});
     const bytes = receive(plain, this.#pacer);
+    const memory = call.keepRequest();
     let left = operations.length;
     this.#open += left;
     this.#openBytes += bytes;
@@ -73,7 +77,10 @@ class Pipeline {
       this.#answers.push({ id: operations[position]?.id ?? 0, result });
       left -= 1;
       this.#open -= 1;
-      if (left === 0) this.#openBytes -= bytes;
+      if (left === 0) {
+        this.#openBytes -= bytes;
+        memory?.[Symbol.dispose]();
+      }
       this.#flushSoon();
     });
   }

@@ -1,0 +1,74 @@
+import { MokvError } from '../../../shared/errors.ts';
+import { pacing } from '../../pacer/pacer.ts';
+import type { ServedCall } from '../grpc/rpc.ts';
+import type { Claim } from '../memory/account.ts';
+import { outOfMemory, releaseSoon, sizes } from '../memory/call-memory.ts';
+import { messageLimits } from './method.ts';
+
+type Call = Pick<ServedCall, 'memory' | 'cancelled'>;
+
+/**
+ * The memory of a response whose size shows only while it is being made. It waits for room for the largest response of
+ * one account, and if it outgrows that, of the next. So no two wait for each other with half of what they need.
+ */
+export class ResponseRoom implements Disposable {
+  readonly #call: Call;
+  /** The store's own share holds a response with all of it. */
+  readonly #bytesMax: number;
+  #bytes = 0;
+  #large: Claim | undefined;
+  #huge: Claim | undefined;
+
+  constructor(call: Call) {
+    this.#call = call;
+    const { stateBytes } = call.memory.node.budget;
+    this.#bytesMax = Math.min(
+      Math.max(stateBytes, 2 * sizes.largeBytesMax),
+      messageLimits.responseBytesMax,
+    );
+  }
+
+  /** Returns a promise if the response must wait before it grows. @throws RESOURCE_EXHAUSTED, or rejects with it */
+  grow(bytes: number): Promise<void> | undefined {
+    this.#bytes += bytes;
+    if (this.#bytes > this.#bytesMax) throw tooLarge(this.#bytesMax);
+    return this.#bytes > pacing.smallBytesMax ? this.expect(0) : this.#call.memory.roomFor(bytes);
+  }
+
+  /** Waits as `grow` would for so many more bytes, and does not count them. */
+  expect(bytes: number): Promise<void> | undefined {
+    const { memory } = this.#call;
+    const allBytes = this.#bytes + bytes;
+    if (allBytes <= pacing.smallBytesMax || this.#huge !== undefined) return undefined;
+    if (allBytes > sizes.largeBytesMax) {
+      this.#huge = memory.forResponse(allBytes).claim(this.#bytesMax);
+      return this.#huge.turn && this.#wait(this.#huge);
+    }
+    this.#large ??= memory.forGrowingResponse().claim(sizes.largeBytesMax);
+    return this.#large.turn && this.#wait(this.#large);
+  }
+
+  [Symbol.dispose](): void {
+    const last = this.#huge ?? this.#large;
+    if (last === undefined) return;
+    this.#large?.resize(0);
+    last.resize(this.#bytes);
+    releaseSoon(last);
+  }
+
+  /** What the response is made of stays alive meanwhile. */
+  async #wait(claim: Claim): Promise<void> {
+    const { memory } = this.#call;
+    const ended = Promise.withResolvers<never>();
+    using _view = memory.node.views.hold(ended.reject);
+    await Promise.race([memory.turnOf(claim), ended.promise]);
+    if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
+  }
+}
+
+function tooLarge(bytesMax: number): MokvError {
+  const message = `the answer is larger than ${bytesMax} bytes`;
+  const hint = 'read with a limit, or by RangeStream';
+  if (bytesMax < messageLimits.responseBytesMax) return outOfMemory(message, hint);
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint });
+}
