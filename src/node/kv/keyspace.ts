@@ -2,6 +2,7 @@ import { type ByteString, copyOf } from '../../shared/byte-string.ts';
 import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
+import { type Footprint, withLeases } from './footprint.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
@@ -43,6 +44,10 @@ export class Keyspace {
   /** The size of all keys and values, without what it costs to hold them. */
   get bytes(): number {
     return this.#items.bytes;
+  }
+
+  get footprint(): Footprint {
+    return withLeases(this.#items.footprint, this.leases.size, this.leases.withKeys);
   }
 
   /** The revision of the last change, committed or not. */

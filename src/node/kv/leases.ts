@@ -103,6 +103,11 @@ export class Leases {
     return this.#bytes;
   }
 
+  /** How many have keys. */
+  get withKeys(): number {
+    return this.#keys.size;
+  }
+
   /** The lease that expires first. */
   get firstExpiring(): Lease | undefined {
     const { first } = this.#expiries;

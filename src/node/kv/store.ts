@@ -18,7 +18,7 @@ import type {
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
 import { unknownIn } from './commands/command-versions.ts';
-import { type Footprint, footprintOf } from './footprint.ts';
+import type { Footprint } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import { Keyspace } from './keyspace.ts';
@@ -87,8 +87,7 @@ export class Store {
 
   /** The memory that keys, values and leases take. */
   get footprint(): Footprint {
-    const { size, bytes, leases } = this.#keys;
-    return footprintOf({ keys: size, bytes, leases: leases.size });
+    return this.#keys.footprint;
   }
 
   /** The size of the keys and values of an unfinished restore. */

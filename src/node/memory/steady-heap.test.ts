@@ -52,12 +52,22 @@ const objects = `
 /** Holds 400 MiB in buffers, and replaces them once. They take no memory, because nothing is written to them. */
 const buffers = `
   const live = new Array(400);
-  const profiler = new v8.GCProfiler();
-  profiler.start();
   for (let count = 0; count < 2 * live.length; count += 1) {
     live[count % live.length] = Buffer.allocUnsafeSlow(2 ** 20);
     await look();
     result.garbage = Math.max(result.garbage ?? 0, process.memoryUsage().arrayBuffers / 2 ** 20 - live.length);
+  }
+`;
+
+/** Makes objects that die young, and counts the full collections meanwhile. */
+const briefObjects = `
+  // V8 leaves a heap of less than 8 MiB alone.
+  live[1] = new Array(2_000_000);
+  const profiler = new v8.GCProfiler();
+  profiler.start();
+  for (let count = 0; count < 20_000; count += 1) {
+    live[0] = new Array(1000);
+    if (count % 100 === 0) await look();
   }
   result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
 `;
@@ -77,5 +87,5 @@ it('keeps dead buffers within the budget', { timeout: 30_000 }, async () => {
 it('does not collect all the time when buffers take several times the limit of the heap', {
   timeout: 30_000,
 }, async () => {
-  expect((await run(buffers, 96, 128)).collections).toBeLessThan(45);
+  expect((await run(buffers + briefObjects, 96, 128)).collections).toBeLessThan(8);
 });

@@ -4,7 +4,7 @@ import { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { fingerprintOfBytes } from '../tree/packed-item.ts';
 import { Page, type Slot, slotAt } from '../tree/page.ts';
-import { add, nothing, type Summary, widthInOrder } from '../tree/tree-node.ts';
+import { add, nothing, type Summary, summaryOfShape, widthInOrder } from '../tree/tree-node.ts';
 
 /**
  * Builds the items of a store from the records of its keys, a leaf at a time. A start spends most of its time here, so
@@ -34,19 +34,14 @@ export class ItemsReader {
   /** The key must have a valid length. Returns false when it does not come after the last one. */
   add(record: KeyRecord): boolean {
     if (!this.#takeKey(record)) return false;
-    const { bytes, start, end, keyStart, keyBytes, valueBytes, leaseId, expiresAtMs } = record;
+    const { bytes, start, end, keyStart, keyBytes } = record;
     if (end - start > stringBytesMax) this.#slots.push(record.packed());
     else {
       this.#slots.push(slotAt(this.#used, end - start));
       this.#used += bytes.copy(this.#bytes, this.#used, start, end);
     }
     this.#fingerprints.push(fingerprintOfBytes(bytes, keyStart, keyStart + keyBytes));
-    add(this.#summary, {
-      size: 1,
-      bytes: keyBytes + valueBytes,
-      leased: leaseId === 0 ? 0 : 1,
-      firstExpiryMs: expiresAtMs || nothing.firstExpiryMs,
-    });
+    add(this.#summary, summaryOfShape(record));
     if (this.#slots.length === widthInOrder) this.#finishLeaf();
     return true;
   }

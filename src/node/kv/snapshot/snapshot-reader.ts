@@ -7,7 +7,7 @@ import { limits as storeLimits } from '../../../shared/size-limits.ts';
 import { type AnsweredRequest, type ClientSession, ClientSessions } from '../client-sessions.ts';
 import { readLimits, readStagedKey, readStagedLease } from '../commands/command-message.ts';
 import { unknownItem } from '../commands/command-versions.ts';
-import { footprintOf } from '../footprint.ts';
+import { leastHeapBytes } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
 import { StagedRestore } from '../staged-restore.ts';
@@ -54,10 +54,10 @@ export class SnapshotReader {
     return this.#keys.size;
   }
 
-  /** What the keys and leases that the header announces will take on the heap. */
+  /** What the keys and leases that the header announces will take on the heap, at least. */
   get heapBytes(): number {
     const { keys = 0, leases = 0 } = this.#header?.counts ?? {};
-    return footprintOf({ keys, leases, bytes: 0 }).heapBytes;
+    return leastHeapBytes(keys, leases);
   }
 
   /** Whether the pieces so far began as a snapshot of mokv does. */

@@ -39,9 +39,11 @@ export function leafFor(root: TreeNode, key: ByteString): TreeNode {
 }
 
 /** Counts that the value of a key has changed its length. The nodes on its way must be ready to be changed. */
-export function addBytes(node: TreeNode, key: ByteString, bytes: number): void {
-  node.bytes += bytes;
-  if (!isLeaf(node)) addBytes(childAt(node, placeOfChild(node, key)), key, bytes);
+export function resize(node: TreeNode, key: ByteString, from: Summary, to: Summary): void {
+  node.bytes += to.bytes - from.bytes;
+  node.memoryBytes += to.memoryBytes - from.memoryBytes;
+  node.heapBytes += to.heapBytes - from.heapBytes;
+  if (!isLeaf(node)) resize(childAt(node, placeOfChild(node, key)), key, from, to);
 }
 
 /** How many keys come before this one. */

@@ -1,7 +1,7 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import type { Footprint } from '../footprint.ts';
 import { contains } from '../key-range.ts';
 import {
-  addBytes,
   append,
   cut,
   firstExpiring,
@@ -11,6 +11,7 @@ import {
   lowestRoot,
   pick,
   rank,
+  resize,
   type Walk,
   write,
 } from './item-tree.ts';
@@ -37,6 +38,7 @@ import {
   leafOf,
   owned,
   type Summary,
+  summaryOf,
   type TreeNode,
   widthInOrder,
 } from './tree-node.ts';
@@ -97,6 +99,10 @@ export class Items implements ItemsView {
     return this.#root.bytes;
   }
 
+  get footprint(): Footprint {
+    return { bytes: this.#root.memoryBytes, heapBytes: this.#root.heapBytes };
+  }
+
   /** When the first key expires by a time of its own; infinite when none does. */
   get firstExpiryMs(): number {
     return this.#root.firstExpiryMs;
@@ -138,8 +144,9 @@ export class Items implements ItemsView {
     if (!isInPlace) this.write(key, packed);
     else {
       replaceItem(before.leaf, before.place, packed);
-      const bytes = item.value.length - before.item.value.length;
-      if (bytes !== 0) addBytes(this.#root, key, bytes);
+      if (item.value.length !== before.item.value.length) {
+        resize(this.#root, key, summaryOf(before.packed), summaryOf(packed));
+      }
     }
     return packed;
   }

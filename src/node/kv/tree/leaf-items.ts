@@ -6,8 +6,12 @@ const limits = {
   /** The size of a page for a leaf that grows, as a multiple of its items. Less room means more copies. */
   growth: 1.4,
   /** A page that is larger than so many times its items is replaced. */
-  wasteMax: 3,
+  wasteMax: 1.6,
+  /** The size of the page that replaces it, which leaves room for a change in either direction. */
+  shrunk: 1.2,
 } as const;
+
+export const pageWasteMax = limits.wasteMax;
 
 /** The items of a leaf, in the order of their keys. Only the owner may call the functions that change them. */
 export interface LeafItems {
@@ -134,7 +138,7 @@ function makeRoom(leaf: LeafItems, bytes: number): void {
 function dropWaste(leaf: LeafItems): void {
   const { page, slots } = leaf;
   if (page !== noPage && page.capacity > limits.wasteMax * bytesOfSlots(slots))
-    moveToNewPage(leaf, 0);
+    moveToNewPage(leaf, 0, limits.shrunk);
 }
 
 /** `+` would leave a tree of strings, which are five objects instead of one. */

@@ -231,10 +231,18 @@ export function leaseIdOf(packed: PackedItem): number {
   return takeNumber(packed, tags.leaseId);
 }
 
-/** Whether the item has neither a time at which it expires nor a lease, as most have. */
-export function isLasting(packed: PackedItem): boolean {
-  skipRevisions(packed);
-  return at === packed.length;
+/** What the tree counts of an item. */
+export interface ItemShape extends Pick<Item, 'expiresAtMs' | 'leaseId'> {
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+}
+
+export function shapeOf(packed: PackedItem): ItemShape {
+  const keyBytes = keyBytesOf(packed);
+  at += keyBytes;
+  const valueBytes = takeLength(packed);
+  const expiresAtMs = expiryOf(packed);
+  return { keyBytes, valueBytes, expiresAtMs, leaseId: takeNumber(packed, tags.leaseId) };
 }
 
 /** Skips the key, the value, the revisions and the version. */

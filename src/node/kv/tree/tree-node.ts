@@ -1,14 +1,8 @@
 import { type ByteString, copyOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { itemFootprint } from '../footprint.ts';
 import { addItems, itemAt, type LeafItems, moveToNewPage, takeItems } from './leaf-items.ts';
-import {
-  contentBytesOf,
-  expiryOf,
-  isLasting,
-  keyOf,
-  leaseIdOf,
-  type PackedItem,
-} from './packed-item.ts';
+import { type ItemShape, keyOf, type PackedItem, shapeOf } from './packed-item.ts';
 import { noPage, type Owner } from './page.ts';
 
 const limits = {
@@ -17,7 +11,7 @@ const limits = {
   /** What stays in a node that is split because it grows at its end, as with keys that come in order. */
   widthInOrder: 56,
   /** A narrower node joins a neighbour that has room for it. */
-  widthMin: 16,
+  widthMin: 24,
 } as const;
 
 /** What the items of a subtree add up to, so that whole subtrees can be counted, skipped and removed. */
@@ -25,6 +19,9 @@ export interface Summary {
   size: number;
   /** The size of the keys and values. */
   bytes: number;
+  /** The two numbers of their footprint. */
+  memoryBytes: number;
+  heapBytes: number;
   /** How many items have a lease. */
   leased: number;
   /** The lowest `expiresAtMs`; infinite when no item has one. */
@@ -80,7 +77,7 @@ export function owned(node: TreeNode, owner: Owner): TreeNode {
 }
 
 function nodeOf(
-  { size, bytes, leased, firstExpiryMs }: Summary,
+  { size, bytes, memoryBytes, heapBytes, leased, firstExpiryMs }: Summary,
   { owner, page, slots, fingerprints }: LeafItems,
   children: TreeNode[],
   separators: readonly ByteString[],
@@ -88,6 +85,8 @@ function nodeOf(
   return {
     size,
     bytes,
+    memoryBytes,
+    heapBytes,
     leased,
     firstExpiryMs,
     owner,
@@ -118,18 +117,36 @@ export function ownedChild(branch: TreeNode, place: number): TreeNode {
   return copy;
 }
 
-export const nothing: Readonly<Summary> = { size: 0, bytes: 0, leased: 0, firstExpiryMs: never };
+export const nothing: Readonly<Summary> = {
+  size: 0,
+  bytes: 0,
+  memoryBytes: 0,
+  heapBytes: 0,
+  leased: 0,
+  firstExpiryMs: never,
+};
 
 export function summaryOf(packed: PackedItem): Summary {
-  const lasts = isLasting(packed);
-  const leased = lasts || leaseIdOf(packed) === 0 ? 0 : 1;
-  const firstExpiryMs = lasts ? never : expiryOf(packed) || never;
-  return { size: 1, bytes: contentBytesOf(packed), leased, firstExpiryMs };
+  return summaryOfShape(shapeOf(packed));
+}
+
+export function summaryOfShape(shape: ItemShape): Summary {
+  const { bytes: memoryBytes, heapBytes } = itemFootprint(shape);
+  return {
+    size: 1,
+    bytes: shape.keyBytes + shape.valueBytes,
+    memoryBytes,
+    heapBytes,
+    leased: shape.leaseId === 0 ? 0 : 1,
+    firstExpiryMs: shape.expiresAtMs || never,
+  };
 }
 
 export function add(node: Summary, part: Summary): void {
   node.size += part.size;
   node.bytes += part.bytes;
+  node.memoryBytes += part.memoryBytes;
+  node.heapBytes += part.heapBytes;
   node.leased += part.leased;
   if (part.firstExpiryMs < node.firstExpiryMs) node.firstExpiryMs = part.firstExpiryMs;
 }
@@ -138,6 +155,8 @@ export function add(node: Summary, part: Summary): void {
 export function subtract(node: TreeNode, part: Summary): void {
   node.size -= part.size;
   node.bytes -= part.bytes;
+  node.memoryBytes -= part.memoryBytes;
+  node.heapBytes -= part.heapBytes;
   node.leased -= part.leased;
   if (part.firstExpiryMs === never || part.firstExpiryMs > node.firstExpiryMs) return;
   let firstMs = never;

@@ -1,0 +1,140 @@
+import { execFile } from 'node:child_process';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import type { Command, SetWrite } from '../../../src/node/kv/commands/command.ts';
+import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
+import { Store } from '../../../src/node/kv/store.ts';
+import { budgetOf } from '../../../src/node/memory/budget.ts';
+import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
+import { byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { seededRandom } from '../../../src/shared/random.ts';
+import { raiseVersion } from './store-model.ts';
+
+/** The commands for each key or lease. */
+interface Shape {
+  fill(at: number): Command[];
+  /** Follows when the store is full. */
+  change?(at: number): Command[];
+}
+
+const mebibyte = 2 ** 20;
+const values = Buffer.alloc(1.5 * mebibyte, 'v');
+const random = seededRandom(1);
+const between = (least: number, most: number) => Math.floor(least + random() * (most - least));
+
+/** Keys come in no order. */
+function keyAt(at: number, bytes = 20) {
+  const mixed = Math.imul(at, 0x85ebca6b);
+  return byteStringOfText(
+    (Math.imul(mixed ^ (mixed >>> 15), 0xc2b2ae35) >>> 0).toString(36).padStart(bytes, '/'),
+  );
+}
+
+function set(at: number, bytes: number, more?: Partial<SetWrite>): Command[] {
+  return [{ type: 'set', key: keyAt(at), value: values.subarray(0, bytes), ...more }];
+}
+
+function grant(at: number): Command {
+  const owner = byteStringOfText('kube-apiserver');
+  return { type: 'grantLease', ttlMs: 60_000, owner, leaseAlias: `${2n ** 62n + BigInt(at)}` };
+}
+
+function leased(keyBytes: number): Shape['fill'] {
+  return (at) => [
+    ...(at === 0 ? [grant(at)] : []),
+    ...set(at, 100, { key: keyAt(at, keyBytes), leaseId: 1 }),
+  ];
+}
+
+function deleting(share: number): Shape['fill'] {
+  return (at) => (random() < share ? [{ type: 'delete', key: keyAt(at) }] : []);
+}
+
+function overwritten(least: number, most: number): Shape {
+  const fill = (at: number) => set(at, between(least, most));
+  return { fill, change: (at) => [...fill(at), ...fill(between(0, at))] };
+}
+
+export const shapes: Readonly<Record<string, Shape>> = {
+  'tiny keys': { fill: (at) => set(at, 0, { key: keyAt(at, 0) }) },
+  'keys of 1 KiB': { fill: (at) => set(at, 0, { key: keyAt(at, 1024) }) },
+  'keys of 4 KiB': { fill: (at) => set(at, 0, { key: keyAt(at, 4096) }) },
+  '100 B': { fill: (at) => set(at, 100) },
+  '100 B, in order': {
+    fill: (at) => set(at, 100, { key: byteStringOfText(`${at}`.padStart(20)) }),
+  },
+  '100 B, with a time to live': { fill: (at) => set(at, 100, { ttlMs: 60_000 }) },
+  '100 B, overwritten': overwritten(0, 200),
+  '100 B, a third deleted': { fill: (at) => set(at, 100), change: deleting(0.35) },
+  '100 B, most deleted': { fill: (at) => set(at, 100), change: deleting(0.8) },
+  '1 KiB, halved': { fill: (at) => set(at, 1024), change: (at) => set(at, 512) },
+  '1 KiB, half deleted': { fill: (at) => set(at, 1024), change: deleting(0.5) },
+  '1 KiB, overwritten': overwritten(900, 1100),
+  '1 to 3 KiB': overwritten(1024, 3072),
+  '3 KiB': { fill: (at) => set(at, 3072) },
+  '100 KiB': overwritten(50_000, 150_000),
+  'up to 1.5 MiB': overwritten(100_000, values.length),
+  leases: { fill: (at) => [grant(at)] },
+  'a lease for each key': {
+    fill: (at) => [grant(at), ...set(at, 100, { leaseId: at + 1 })],
+    change: (at) => [{ type: 'keepLease', leaseId: at + 1 }],
+  },
+  'leased keys, most deleted': { fill: leased(20), change: deleting(0.8) },
+  'leased keys of 4 KiB': { fill: leased(4096) },
+};
+
+/** Measures in a process of its own, whose heap holds nothing else. */
+export async function measureApart(name: string, mebibytes: number): ReturnType<typeof measure> {
+  const program = `
+    import { measure, shapes } from '${import.meta.url}';
+    console.log(JSON.stringify(await measure(shapes['${name}'], ${mebibytes * mebibyte})));
+  `;
+  const words = ['--expose-gc', '--v8-pool-size=0', '--input-type=module', '--eval', program];
+  return JSON.parse((await promisify(execFile)(process.execPath, words)).stdout);
+}
+
+/** What a store frees when it is emptied. The resident bytes include the garbage of a node with 512 MiB. */
+export async function measure({ fill, change }: Shape, footprintBytes: number) {
+  keepHeapSteady(budgetOf({ bytes: 512 * mebibyte, heapBytes: 4096 * mebibyte }));
+  const { rss } = collected();
+  let store = raiseVersion(new Store());
+  let batch: Command[] = [];
+  const apply = async () => {
+    const data = encodeBatch(Date.now(), [...batch, { type: 'compact', revision: store.revision }]);
+    store.apply({ index: store.appliedIndex + 1, data });
+    batch = [];
+    await nextTurn();
+  };
+  const isFull = () =>
+    batch.length >= Math.min(256, (mebibyte * (store.keys || 1)) / (store.bytes || mebibyte));
+  let filled = 0;
+  for (; store.footprint.bytes < footprintBytes; filled += 1) {
+    batch.push(...fill(filled));
+    if (isFull()) await apply();
+  }
+  for (let at = 0; change && at < filled; at += 1) {
+    batch.push(...change(at));
+    if (isFull()) await apply();
+  }
+  // The second batch drops the history of the first.
+  await apply();
+  await apply();
+  const { footprint, keys } = store;
+  const full = collected();
+  store = new Store();
+  await apply();
+  const empty = collected();
+  return {
+    count: keys || filled,
+    footprint,
+    heapBytes: full.heapUsed - empty.heapUsed,
+    bufferBytes: full.arrayBuffers - empty.arrayBuffers,
+    residentBytes: full.rss - rss,
+  };
+}
+
+/** Compiled code may hold on to objects for one collection, and buffers are freed only after one. */
+function collected(): NodeJS.MemoryUsage {
+  for (let count = 0; count < 4; count += 1) globalThis.gc?.();
+  return process.memoryUsage();
+}
