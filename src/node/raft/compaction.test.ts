@@ -32,7 +32,10 @@ class Cluster {
 
   snapshot(raft: Raft, keptBytesMax = logBytes): void {
     const index = raft.commitIndex;
-    raft.snapshotTaken({ index, term: raft.term, ...raft.configurationAt(index) }, keptBytesMax);
+    raft.snapshotTaken(
+      { index, term: raft.term, ...raft.configurationAt(index) },
+      { logBytesMax: keptBytesMax, waitMs: 3000 },
+    );
   }
 
   pass(ms: number): void {
@@ -122,6 +125,23 @@ describe('a peer that gets a snapshot under steady writes', () => {
     expect(cluster.a.logRoom).toBe(room);
     expect(snapshotsUntilCurrent(cluster)).toBe(snapshots);
     expect(cluster.a.logRoom).toBe('ample');
+  });
+
+  it('is not waited for again after a wait in vain', () => {
+    const cluster = catchingUp();
+    const crowd = () => {
+      cluster.write(40);
+      cluster.snapshot(cluster.a);
+      while (cluster.a.logRoom === 'ample') cluster.write(1);
+      cluster.write(26);
+      return cluster.a.logRoom;
+    };
+    expect(crowd()).toBe('reserve');
+    cluster.pass(3500);
+    cluster.snapshot(cluster.a);
+    cluster.holds = ({ type }) => type === 'installSnapshot' && cluster.snapshotsSent > 0;
+    cluster.pass(100);
+    expect(crowd()).toBe('ample');
   });
 
   it('never holds up small commands', () => {

@@ -1,15 +1,12 @@
 import { isSilent } from './current.ts';
-import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
 const limits = {
   /** Shares of `logBytesMax`; see `LogRoom`. */
   shortShare: 5 / 8,
   reserveShare: 7 / 8,
-  /** Large commands wait so long for a peer that catches up, ... */
-  waitMs: 3000,
-  /** ... once in this time. A peer that is slow for good must not set the pace. */
-  waitEveryMs: 30_000,
+  /** After a wait in vain there is none for so many times as long: a peer that is slow for good must not set the pace. */
+  restPerWait: 4,
 } as const;
 
 /**
@@ -27,42 +24,54 @@ export function logRoomOf({ log, settings, commitIndex, snapshot }: RaftState): 
 }
 
 /**
- * Deletes the entries that the snapshot covers, except for the last ones. While the log is not longer than
- * `keptBytesMax`, those stay that a peer still needs: it would else get one snapshot after the other under steady writes.
+ * Deletes the entries that a new snapshot covers, except for the last ones and those that a peer still needs. Under
+ * steady writes that peer would else get one snapshot after the other.
  */
-export function compactLog(state: RaftState, keptBytesMax: number): void {
-  const { persistence, log, settings, snapshot, role } = state;
-  if (snapshot === undefined) return;
-  let first = log.trailing(snapshot.index, {
-    entriesMax: settings.trailingEntries,
-    bytesMax: settings.trailingBytesMax,
-  });
-  const peers = role.type === 'leader' && log.bytes <= keptBytesMax ? role.peers.values() : [];
-  for (const peer of peers) {
-    const needed = firstNeededBy(peer);
-    if (needed < first && needed >= log.firstIndex && waitFor(state, peer)) first = needed;
-  }
-  if (first > log.firstIndex) persistence.compactThrough(first - 1);
+export function compactLog(state: RaftState): void {
+  if (isCrowded(state)) makeRoom(state);
+  else deleteBefore(state, Math.min(firstTrailing(state), firstNeeded(state)));
 }
 
-/** Gives up what was kept for peers, once commands wait for its room. */
+/**
+ * Deletes what was kept for peers, once commands wait for its room. Large commands first let the peers catch up. No room
+ * is made bit by bit meanwhile, because a peer that is no faster than the others would never gain.
+ */
 export function makeRoom(state: RaftState): void {
-  if (isCrowded(state)) compactLog(state, state.settings.logBytesMax);
+  if (!isCrowded(state)) return;
+  const { catchUp, now, log, settings } = state;
+  const first = firstTrailing(state);
+  const mayWait = now >= catchUp.restsUntil && log.memoryBytes < settings.logBytesMax;
+  if (mayWait && firstNeeded(state) < first) {
+    catchUp.waitsSince ??= now;
+    if (now - catchUp.waitsSince < catchUp.waitMs) return;
+    catchUp.restsUntil = now + limits.restPerWait * catchUp.waitMs;
+  }
+  deleteBefore(state, first);
 }
 
 function isCrowded({ log, settings }: RaftState): boolean {
   return log.memoryBytes >= limits.reserveShare * settings.logBytesMax;
 }
 
-function firstNeededBy({ inflight, nextIndex }: Progress): number {
-  return inflight[0] === undefined ? nextIndex : inflight[0].prevLogIndex + 1;
+function firstTrailing({ log, settings, snapshot }: RaftState): number {
+  const limit = { entriesMax: settings.trailingEntries, bytesMax: settings.trailingBytesMax };
+  return log.trailing(snapshot?.index ?? 0, limit);
 }
 
-/** Returns whether the entries of this peer stay. Small commands never wait for it. */
-function waitFor(state: RaftState, peer: Progress): boolean {
-  const { log, settings, now } = state;
-  if (isSilent(state, peer) || log.memoryBytes >= settings.logBytesMax) return false;
-  if (!isCrowded(state)) return true;
-  if (now - peer.awaitedAt >= limits.waitEveryMs) peer.awaitedAt = now;
-  return now - peer.awaitedAt < limits.waitMs;
+/** The first entry from which a peer that answers can go on; infinite if there is none. */
+function firstNeeded(state: RaftState): number {
+  const { role, log, catchUp } = state;
+  let first = Number.POSITIVE_INFINITY;
+  if (role.type !== 'leader' || log.bytes > catchUp.logBytesMax) return first;
+  for (const peer of role.peers.values()) {
+    const [oldest] = peer.inflight;
+    const needed = oldest === undefined ? peer.nextIndex : oldest.prevLogIndex + 1;
+    if (needed >= log.firstIndex && !isSilent(state, peer)) first = Math.min(first, needed);
+  }
+  return first;
+}
+
+function deleteBefore({ log, persistence, catchUp }: RaftState, first: number): void {
+  catchUp.waitsSince = undefined;
+  if (first > log.firstIndex) persistence.compactThrough(first - 1);
 }

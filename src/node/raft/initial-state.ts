@@ -64,6 +64,7 @@ export function initialState(options: RaftOptions): RaftState {
     lag: new Lag(),
     paceMs: 0,
     slowWritesMs: 0,
+    catchUp: { logBytesMax: 0, waitMs: 0, waitsSince: undefined, restsUntil: 0 },
     gaveWay: undefined,
     snapshot: durable.snapshot,
     restore: undefined,

@@ -61,8 +61,7 @@ export interface Progress {
   busyAt: number;
   /** When entries last reached it, or it needed none (give-way.ts). */
   servedAt: number;
-  /** When large commands last began to wait for it (compaction.ts). */
-  awaitedAt: number;
+
   /** A snapshot for it was lost, and it has answered heartbeats ever since. */
   hasLostSnapshot: boolean;
   /** How far it is from what a majority has committed. */
@@ -124,7 +123,7 @@ export function newProgress(
     lastWriteMs: 0,
     busyAt: Number.NEGATIVE_INFINITY,
     servedAt: now,
-    awaitedAt: Number.NEGATIVE_INFINITY,
+
     hasLostSnapshot: false,
     lag: new Lag(),
     unapplied: 0,

@@ -32,7 +32,13 @@ import { isSnapshotAwaited, onRequestLost, syncPeers } from './replication.ts';
 import { stepDown } from './role.ts';
 import type { RaftSettings } from './settings.ts';
 import { onSnapshotTaken } from './snapshot.ts';
-import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
+import {
+  type CatchUpLimits,
+  knownCluster,
+  knownLeader,
+  type Leadership,
+  type RaftState,
+} from './state.ts';
 import { currencyOf, type OwnCurrency, type RaftStatus, statusOf } from './status.ts';
 import { step, willRefuse } from './step.ts';
 import { beginTransfer, retire, transferLost } from './transfer.ts';
@@ -245,10 +251,10 @@ export class Raft {
 
   /**
    * Reports that a snapshot of the applied state is durable. It was made with
-   * `configurationAt(meta.index)`. A log of up to `keptBytesMax` stays for a peer that needs it.
+   * `configurationAt(meta.index)`.
    */
-  snapshotTaken(meta: SnapshotMeta, keptBytesMax = 0): void {
-    onSnapshotTaken(this.#state, meta, keptBytesMax);
+  snapshotTaken(meta: SnapshotMeta, limits?: CatchUpLimits): void {
+    onSnapshotTaken(this.#state, meta, limits);
   }
 
   /** The driver proposes no more than this allows, and saves a snapshot when there is none. */

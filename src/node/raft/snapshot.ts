@@ -6,7 +6,7 @@ import { removedMembersOf } from './membership/removed-members.ts';
 import type { InstallSnapshot } from './messages.ts';
 import { rejectionTo, responseTo } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
-import type { RaftState } from './state.ts';
+import type { CatchUpLimits, RaftState } from './state.ts';
 
 /**
  * Handles InstallSnapshot as a follower (Raft paper §7), once the file is durable. A log that holds
@@ -39,7 +39,7 @@ export function onInstallSnapshot(state: RaftState, request: InstallSnapshot): v
 export function onSnapshotTaken(
   state: RaftState,
   snapshot: SnapshotMeta,
-  keptBytesMax: number,
+  limits?: CatchUpLimits,
 ): void {
   const { log, membership } = state;
   // A newer snapshot may have been received in the meantime.
@@ -51,7 +51,8 @@ export function onSnapshotTaken(
   );
   state.snapshot = snapshot;
   membership.compactThrough(snapshot.index);
-  compactLog(state, keptBytesMax);
+  state.catchUp = { ...state.catchUp, ...limits };
+  compactLog(state);
 }
 
 /** Replaces the whole log by a received snapshot (Raft paper §7, raft-wire §8.1). */

@@ -74,6 +74,7 @@ export interface RaftState {
   paceMs: number;
   /** How long the last writes to this node's disk took together, as far as all were slow. */
   slowWritesMs: number;
+  catchUp: CatchUp;
   /**
    * When this node gave up leadership for lack of progress, if no other has led since, and how long
    * the last write of the slowest peer had taken.
@@ -266,4 +267,17 @@ export function knownLeader(state: RaftState): Leader | undefined {
     case 'candidate':
       return undefined;
   }
+}
+
+/** What a leader spends on peers that catch up (compaction.ts). The driver knows what a snapshot costs instead. */
+export interface CatchUpLimits {
+  /** A longer log is not kept for them. */
+  readonly logBytesMax: number;
+  /** Large commands wait so long for them. */
+  readonly waitMs: number;
+}
+
+interface CatchUp extends CatchUpLimits {
+  waitsSince: number | undefined;
+  restsUntil: number;
 }

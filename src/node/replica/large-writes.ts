@@ -1,11 +1,21 @@
 import { type Pacer, pacing } from '../pacer/pacer.ts';
+import type { LogRoom } from '../raft/compaction.ts';
 
 const limits = {
   /** From the start of a large write to the end of its pause, even if its entry is never applied. */
   heldMsMax: 120,
 } as const;
 
-export function isLarge({ bytes }: { readonly bytes: number }): boolean {
+/** A write takes commands above `smallBytesMax` until it has `largeBytesMax` of them. */
+export interface Allowance {
+  readonly smallBytesMax: number;
+  readonly largeBytesMax: number;
+}
+
+/** The last room of the log is for what keeps leases and locks alive. Nobody fills it quickly with such commands. */
+const ofReserve: Allowance = { smallBytesMax: 512, largeBytesMax: 0 };
+
+function isLarge({ bytes }: { readonly bytes: number }): boolean {
   return bytes > pacing.smallBytesMax;
 }
 
@@ -23,8 +33,12 @@ export class LargeWrites {
     this.#pacer = pacer;
   }
 
-  /** A write may take large commands until it has so many bytes of them. */
-  bytesMax(now: number): number {
+  allowance(room: LogRoom, now: number): Allowance {
+    if (room === 'reserve') return ofReserve;
+    return { smallBytesMax: pacing.smallBytesMax, largeBytesMax: this.#bytesMax(now) };
+  }
+
+  #bytesMax(now: number): number {
     if (!this.#pacer.areOthersActive) return Number.POSITIVE_INFINITY;
     return now < this.#heldUntil ? 0 : pacing.bulkBytesMax;
   }

@@ -11,7 +11,7 @@ it('lets small commands overtake large ones, but none of their own sequence or k
   };
   const nextWrite = () =>
     proposals
-      .takeBatches('batch', Number.POSITIVE_INFINITY)
+      .takeBatches('batch', { smallBytesMax: 16_384, largeBytesMax: Number.POSITIVE_INFINITY })
       .flatMap((batch) => batch.map(({ command }) => 'key' in command && command.key));
   for (const key of ['a', 'b', 'c']) add(key, 1024 * 1024, mine);
   add('mine', 1, mine);

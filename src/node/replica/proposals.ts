@@ -6,7 +6,7 @@ import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts'
 import { unknownIn } from '../kv/commands/command-versions.ts';
 import type { Proposed, Refusal } from '../raft/output.ts';
 import { HeldBack } from './held-back.ts';
-import { isLarge } from './large-writes.ts';
+import type { Allowance } from './large-writes.ts';
 import type { Done } from './ports.ts';
 
 const limits = {
@@ -88,13 +88,13 @@ export class Proposals {
 
   /**
    * Takes the commands of one write, in batches of one entry each. With the format `single`, commands that nodes of mökv
-   * cannot read are refused. No further large command is taken after `largeBytesMax` of them.
+   * cannot read are refused.
    */
-  takeBatches(format: CommandFormat, largeBytesMax: number): readonly (readonly Waiting[])[] {
+  takeBatches(format: CommandFormat, allowance: Allowance): readonly (readonly Waiting[])[] {
     const entries: Waiting[][] = [];
     let current: Waiting[] = [];
     let bytes = 0;
-    for (const waiting of this.#takeWrite(largeBytesMax)) {
+    for (const waiting of this.#takeWrite(allowance)) {
       if (format === 'single' && !fitsSingle(waiting.command)) {
         waiting.done(notForEverybody(), undefined);
         continue;
@@ -169,7 +169,7 @@ export class Proposals {
   }
 
   /** The oldest commands, and small ones of other callers: these would wait for all megabytes before them. */
-  #takeWrite(largeBytesMax: number): Waiting[] {
+  #takeWrite({ smallBytesMax, largeBytesMax }: Allowance): Waiting[] {
     if (this.#waitingBytes <= Math.min(limits.turnBytesMax, largeBytesMax)) return this.#takeAll();
     const taken: Waiting[] = [];
     const heldBack = new HeldBack();
@@ -177,14 +177,14 @@ export class Proposals {
     let largeBytes = 0;
     let overtakingBytes = 0;
     for (const waiting of this.#waiting.splice(0)) {
-      const hasRoom =
-        bytes < limits.turnBytesMax && (!isLarge(waiting) || largeBytes < largeBytesMax);
+      const isLarge = waiting.bytes > smallBytesMax;
+      const hasRoom = bytes < limits.turnBytesMax && (!isLarge || largeBytes < largeBytesMax);
       if (hasRoom && !this.hasWaiting) {
         bytes += waiting.bytes;
-        if (isLarge(waiting)) largeBytes += waiting.bytes;
+        if (isLarge) largeBytes += waiting.bytes;
       } else if (
         overtakingBytes < limits.overtakingBytesMax &&
-        !isLarge(waiting) &&
+        !isLarge &&
         heldBack.letsPass(waiting)
       ) {
         overtakingBytes += waiting.bytes;

@@ -349,8 +349,8 @@ export class Replica {
       if (configuration.servers.length === 1) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
-    const largeBytesMax = isLeader && logRoom === 'reserve' ? 0 : this.#largeWrites.bytesMax(now);
-    return this.#proposals.takeBatches(format, largeBytesMax);
+    const allowance = this.#largeWrites.allowance(isLeader ? logRoom : 'ample', now);
+    return this.#proposals.takeBatches(format, allowance);
   }
 
   /**

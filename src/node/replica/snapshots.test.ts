@@ -53,9 +53,11 @@ it('lets large commands, then all, wait while the log is full and its snapshot i
     return harness.replica.store.keys;
   };
   expect(write('large', 12, 100_000)).toBe(9);
-  expect(write('small', 15, 10_000)).toBe(9 + 10);
+  expect(write('medium', 1, 1000)).toBe(9);
+  expect(write('small', 200, 500)).toBeGreaterThan(100);
+  expect(harness.replica.store.keys).toBeLessThan(130);
   expect(saving).toHaveLength(1);
   saving[0]?.();
   harness.settle();
-  expect(harness.replica.store.keys).toBe(12 + 15);
+  expect(harness.replica.store.keys).toBe(12 + 1 + 200);
 });

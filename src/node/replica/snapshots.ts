@@ -4,6 +4,7 @@ import type { Store } from '../kv/store.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { entryOverheadBytes } from '../raft/log.ts';
 import type { Raft } from '../raft/raft.ts';
+import type { CatchUpLimits } from '../raft/state.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 
 /** When the log after the last snapshot is long enough for the next one. */
@@ -22,8 +23,11 @@ export function snapshotLimitsOf(logBytes: number): SnapshotLimits {
 }
 
 const costs = {
-  /** The log of so many snapshots stays for a peer that catches up. A new snapshot is cheaper than more. */
-  snapshotsKept: 4,
+  /** A peer that catches up is worth the log of so many snapshots, and the time to save as many, ... */
+  snapshotsPerCatchUp: 4,
+  /** ... but within these times. */
+  catchUpMsMin: 3000,
+  catchUpMsMax: 15_000,
   /**
    * The log of a small store may be this many times as large as the store, so that snapshots take a hundredth of the
    * work, ...
@@ -118,15 +122,16 @@ export class Snapshots {
     this.#entriesSince = 0;
     this.#revisionBefore = state.revision;
     this.#burst = new Burst();
-    const keptBytesMax = costs.snapshotsKept * Math.max(dueBytesOf(store), costs.smallLogBytesMax);
+    const dueBytes = dueBytesOf(store);
     const saved: Done<void> = (error) => {
       this.#saving = false;
       if (error !== undefined) {
         done(error, undefined);
         return this.#ports.fail(error);
       }
-      this.#ports.observer.snapshotSaved(meta, this.#ports.now() - started);
-      raft.snapshotTaken(meta, keptBytesMax);
+      const durationMs = this.#ports.now() - started;
+      this.#ports.observer.snapshotSaved(meta, durationMs);
+      raft.snapshotTaken(meta, catchUpLimitsOf(dueBytes, durationMs));
       this.#taken();
       done(undefined, meta.index);
     };
@@ -157,6 +162,14 @@ function dueBytesOf({ bytes, historyBytes }: Store): number {
     bytes + historyBytes,
     Math.min(costs.logPerStore * bytes, costs.smallLogBytesMax),
   );
+}
+
+function catchUpLimitsOf(dueBytes: number, saveMs: number): CatchUpLimits {
+  const { snapshotsPerCatchUp: factor, smallLogBytesMax, catchUpMsMin, catchUpMsMax } = costs;
+  return {
+    logBytesMax: factor * Math.max(dueBytes, smallLogBytesMax),
+    waitMs: Math.min(Math.max(factor * saveMs, catchUpMsMin), catchUpMsMax),
+  };
 }
 
 /** Follows the rate of writes. */
