@@ -4,7 +4,7 @@ import type { Footprint } from '../kv/footprint.ts';
 import { areSameLimits, type StateLimits, stateBytesMin } from '../kv/state-limits.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Replica } from '../replica/replica.ts';
-import { gossipTags, isOfOtherCluster } from './reconcile-steps.ts';
+import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
 import type { GossipPool } from './reconciler.ts';
 
 const limits = {
@@ -52,9 +52,11 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
   const known = new Map<string, MemberMemory>();
   let isProposing = false;
   const learn = (members: readonly string[], clusterId: string | undefined): void => {
-    for (const member of pool.members()) {
+    for (const member of pool.members().filter((one) => !isOfOtherCluster(one, clusterId))) {
       const memory = memoryOfTag(member.tags.get(gossipTags.memory));
-      if (memory && !isOfOtherCluster(member, clusterId)) known.set(member.name, memory);
+      if (member.status === 'left') known.delete(member.name);
+      // A node that is too small to join must not stop the writes of the cluster while it tries.
+      else if (memory && joinTokenOf(member) === undefined) known.set(member.name, memory);
     }
     for (const name of known.keys()) if (!members.includes(name)) known.delete(name);
     quota.others = [...known].flatMap(([member, memory]) =>

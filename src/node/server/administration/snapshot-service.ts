@@ -5,6 +5,7 @@ import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
+import { footprintOf } from '../../kv/footprint.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -85,6 +86,7 @@ class Restore {
   #expectedDigest: Buffer | undefined;
   #keepsVersions = false;
   #hasStaged = false;
+  readonly #taken = { keys: 0, bytes: 0, leases: 0 };
 
   /** `beginDryRun` is called if the caller only wants to see what would happen. */
   constructor(node: LocalNode, step: RestoreStep, beginDryRun: () => void) {
@@ -108,8 +110,8 @@ class Restore {
     const backup = this.#backup.finish(this.#expectedDigest);
     const { keys: keysBefore, revision } = this.#node.status();
     const response = { keys: backup.keys, keysBefore, keepsVersions: this.#keepsVersions };
-    if (this.#isDryRun) return { ...response, revision };
     await this.#stage();
+    if (this.#isDryRun) return { ...response, revision };
     return { ...response, revision: await this.#finishRestore(backup) };
   }
 
@@ -160,8 +162,19 @@ class Restore {
     }
   }
 
+  /** The budgets of the members are known on every node, so this need not be the leader. */
+  #checkQuota({ keys, leases = [] }: ReturnType<BackupReader['takeBatch']>): void {
+    const taken = this.#taken;
+    taken.keys += keys.length;
+    taken.leases += leases.length;
+    for (const { key, value } of keys) taken.bytes += key.length + value.length;
+    const refusal = this.#node.quota.refusalToRestore({ ...taken, footprint: footprintOf(taken) });
+    if (refusal !== undefined) throw refusal;
+  }
+
   async #stage(): Promise<void> {
     const batch = this.#backup.takeBatch();
+    this.#checkQuota(batch);
     if (this.#isDryRun) return;
     const keys = this.#keepsVersions ? batch.keys : batch.keys.map(withoutVersion);
     this.#hasStaged = true;

@@ -1,0 +1,90 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { until } from '../support/poll.ts';
+import { refusal } from '../support/processes/broken-node.ts';
+import { NodeProcess } from '../support/processes/mokv-process.ts';
+import { createGossipCluster, untilVoters } from '../support/processes/node-clusters.ts';
+import { RawClient } from '../support/raw-client.ts';
+
+const mebibyte = Buffer.alloc(1024 * 1024, 'v');
+let home: string;
+let n1: NodeProcess;
+let n2: NodeProcess;
+let n3: NodeProcess;
+
+beforeEach(async () => {
+  home = await mkdtemp(join(tmpdir(), 'mokv-memory-'));
+  [n1, n2, n3] = await createGossipCluster(home);
+});
+
+afterEach(async () => {
+  for (const node of [n1, n2, n3]) await node.end('SIGKILL');
+  await rm(home, { recursive: true });
+});
+
+async function fill(mebibytes: number): Promise<void> {
+  const client = new RawClient(n1.endpoint, home);
+  try {
+    for (let n = 0; n < mebibytes; n += 1) await client.set(`k/${n}`, mebibyte);
+  } finally {
+    client.close();
+  }
+}
+
+it('warns, and then refuses writes that add, by the budget of its smallest member', async () => {
+  n3 = n3.with('--memory-max=256MiB', '--history-bytes-max=8MiB');
+  await Promise.all([n1, n2, n3].map((node) => node.start()));
+  await untilVoters(n1, ['n1', 'n2', 'n3']);
+  await n1.logged('"historyBytes":8388608');
+  await fill(27);
+  await n3.logged('store-nearly-full');
+  expect((await n2.run(['get', 'k/0', '--rev', '2'])).stderr).toContain('no longer known');
+  await expect(fill(33)).rejects.toThrow('the store holds');
+  await n3.logged('"store-full"');
+
+  await n3.end('SIGKILL');
+  expect((await n2.run(['set', 'a', '1'])).stderr).toContain('give n3 more memory');
+  expect((await n2.run(['get', 'k/0'])).stdout).toHaveLength(mebibyte.length);
+  expect((await n2.run(['snapshot', 'save', join(home, 'backup')])).code).toBe(0);
+  expect((await n2.run(['delete', 'k/0'])).code).toBe(0);
+  await expect(fill(33)).rejects.toThrow('the store holds');
+
+  expect((await n1.run(['member', 'remove', 'n3', '--yes'])).code).toBe(0);
+  await n1.logged('"historyBytes":67108864');
+  await fill(40);
+});
+
+it('serves a store above its budget, and refuses one that cannot fit in one line', async () => {
+  n1 = n1.with('--memory-max=1GiB', '--store-bytes-max=0', '--history-bytes-max=8MiB');
+  await n1.start();
+  await fill(180);
+  await until(
+    'a snapshot',
+    async () => (await n1.run(['raft', 'compact'])).code === 0 || undefined,
+  );
+  const tooSmall = { code: 78, hint: 'nothing is lost; raise memory-max' };
+  n2 = n2.with('--memory-max=256MiB');
+  expect(await refusal(n2)).toEqual(tooSmall);
+  await n1.logged('gossip member left');
+  await n1.end('SIGKILL');
+
+  n1 = n1.with('--memory-max=256MiB');
+  expect(await refusal(n1)).toEqual(tooSmall);
+  expect(n1.log).toMatch(/the data needs more than .* of memory, and this node has 256.0 MiB/);
+
+  n1 = await NodeProcess.create(
+    home,
+    ['--node-name=n1', `--data-dir=${join(home, 'n1')}`, '--memory-max=512MiB'],
+    n1.ports,
+  );
+  await n1.start();
+  expect((await n1.run(['get', 'k/179'])).stdout).toHaveLength(mebibyte.length);
+  await expect(fill(1)).rejects.toThrow('the store holds');
+  const backup = join(home, 'backup');
+  expect((await n1.run(['snapshot', 'save', backup])).code).toBe(0);
+  expect((await n1.run(['snapshot', 'restore', backup, '--yes'])).stderr).toContain(
+    'the keys to restore take more than',
+  );
+});
