@@ -1,0 +1,192 @@
+import { keysService, kvService, type Method } from '../../../src/api/services.ts';
+import type { KvClient } from '../../../src/client/index.ts';
+import { RawClient } from '../../support/raw-client.ts';
+import type { SmallCluster } from './small-cluster.ts';
+
+const kibibyte = 1024;
+const mebibyte = 1024 * kibibyte;
+
+/** Resolves with a remark on how it went. */
+type Load = (cluster: SmallCluster, kv: KvClient) => Promise<string>;
+
+/** Each begins with the store as the one before has left it, and most with a store that is nearly full. */
+export const loads: Readonly<Record<string, readonly [title: string, run: Load]>> = {
+  small: ['values of 100 B until the store is full', (_, kv) => fillAnew(kv, 100)],
+  medium: ['values of 3 KiB until it is full', (_, kv) => fillAnew(kv, 3 * kibibyte)],
+  leases: [
+    'leases with a key each until it is full',
+    async (_, kv) => {
+      await kv.deleteRange({ prefix: 'k/' });
+      const ids: number[] = [];
+      await untilFull(256, async (n) => {
+        const { id } = await kv.grantLease(3_600_000);
+        ids.push(id);
+        await kv.set(`k/${n}`, 'v', { leaseId: id });
+      });
+      await repeat(
+        256,
+        (n) => n < ids.length,
+        (n) => kv.revokeLease(ids[n] ?? 0),
+      );
+      return `${ids.length} leases`;
+    },
+  ],
+  overwrite: [
+    '8 writers overwrite values of 100 KiB',
+    async (_, kv) => overwrite(kv, await nearlyFill(kv, 100 * kibibyte), (n) => n < 6000),
+  ],
+  previous: [
+    '300 clients get previous values of 1 MiB',
+    async (cluster, kv) => {
+      const { keys, value } = await nearlyFill(kv, mebibyte);
+      await repeat(
+        8,
+        (n) => n < 300,
+        async (n) => {
+          await using client = await cluster.connect();
+          await client.set(`k/${n % keys}`, value, { returnPrevious: true });
+        },
+      );
+      return '';
+    },
+  ],
+  sets: [
+    '900 Sets of 1 MiB at once, at all nodes',
+    async (cluster, kv) => {
+      const { keys, value } = await nearlyFill(kv, mebibyte);
+      return burst(cluster, 900, kvService.set, (n) => ({ key: `k/${n % keys}`, value }));
+    },
+  ],
+  gets: [
+    '3,000 Gets of 1 MiB at once, at all nodes',
+    async (cluster, kv) => {
+      const { keys } = await nearlyFill(kv, mebibyte);
+      return burst(cluster, 3000, kvService.get, (n) => ({ key: `k/${n % keys}` }));
+    },
+  ],
+  readers: [
+    'those 8 writers, and 300 watches and 300 lists that read nothing',
+    async (cluster, kv) => {
+      const store = await nearlyFill(kv, 100 * kibibyte);
+      using clients = rawClients(cluster);
+      // Each list holds the store as it was at another time.
+      return await overwrite(kv, store, (n) => {
+        for (const method of n % 20 === 0 ? [keysService.watch, keysService.range] : []) {
+          const request = method.requestSerialize({ range: { prefix: 'k/' } });
+          const same = (bytes: Buffer): Buffer => bytes;
+          clients
+            .at(n / 20)
+            .channel.makeServerStreamRequest(method.path, same, same, request)
+            .on('error', () => {});
+        }
+        return n < 6000 - 20;
+      });
+    },
+  ],
+  member: [
+    'those 8 writers, and a new member',
+    async (cluster, kv) => {
+      const store = await nearlyFill(kv, 100 * kibibyte);
+      const started = performance.now();
+      let isJoining = true;
+      const joined = cluster.addMember().finally(() => {
+        isJoining = false;
+      });
+      const [rate] = await Promise.all([overwrite(kv, store, () => isJoining), joined]);
+      return `${rate}; it votes after ${Math.round((performance.now() - started) / 1000)} s`;
+    },
+  ],
+};
+
+interface Filled {
+  readonly keys: number;
+  readonly value: Buffer;
+}
+
+async function fillAnew(kv: KvClient, valueBytes: number): Promise<string> {
+  await kv.deleteRange({ prefix: 'k/' });
+  const value = Buffer.alloc(valueBytes, 'v');
+  await untilFull(Math.min(512, Math.ceil(mebibyte / valueBytes)), (n) => kv.set(`k/${n}`, value));
+  const { keys, storeBytes } = await kv.cluster.leaderStatus({});
+  return `${keys} keys, ${Math.round(storeBytes / mebibyte)} MiB`;
+}
+
+async function nearlyFill(kv: KvClient, valueBytes: number): Promise<Filled> {
+  await fillAnew(kv, valueBytes);
+  const { keys: most } = await kv.cluster.leaderStatus({});
+  const keys = Math.floor(0.9 * most);
+  for (let n = keys; n < most; n += 1) await kv.delete(`k/${n}`);
+  return { keys, value: Buffer.alloc(valueBytes, 'w') };
+}
+
+async function untilFull(callers: number, write: (n: number) => Promise<unknown>): Promise<void> {
+  let isFull = false;
+  const failed = (error: Error): void => {
+    if (!error.message.includes('the store holds')) throw error;
+    isFull = true;
+  };
+  await repeat(
+    callers,
+    () => !isFull,
+    (n) => write(n).catch(failed),
+  );
+}
+
+async function overwrite(
+  kv: KvClient,
+  { keys, value }: Filled,
+  goesOn: (n: number) => boolean,
+): Promise<string> {
+  const started = performance.now();
+  const writes = await repeat(8, goesOn, (n) => kv.set(`k/${n % keys}`, value));
+  const seconds = (performance.now() - started) / 1000;
+  return `${Math.round((writes * value.length) / mebibyte / seconds)} MiB/s`;
+}
+
+async function burst<Shape>(
+  cluster: SmallCluster,
+  count: number,
+  method: Method<Shape, unknown, unknown, unknown>,
+  requestOf: (n: number) => Shape,
+): Promise<string> {
+  using clients = rawClients(cluster);
+  const failures: string[] = [];
+  await repeat(
+    count,
+    (n) => n < count,
+    (n) =>
+      clients
+        .at(n)
+        .unary(method, requestOf(n), 120_000)
+        .catch((error: Error) => failures.push(error.message)),
+  );
+  return failures.length === 0
+    ? 'none failed'
+    : `${failures.length} failed, such as: ${failures[0]}`;
+}
+
+/** Ten connections to each node. They repeat no call. */
+function rawClients({ nodes, home }: SmallCluster) {
+  const clients = Array.from({ length: 10 }, () =>
+    nodes.map(({ endpoint }) => new RawClient(endpoint, home)),
+  ).flat();
+  return {
+    at: (n: number) => clients[n % clients.length] as RawClient,
+    [Symbol.dispose]: () => {
+      for (const client of clients) client.close();
+    },
+  };
+}
+
+async function repeat(
+  callers: number,
+  goesOn: (n: number) => boolean,
+  call: (n: number) => Promise<unknown>,
+): Promise<number> {
+  let next = 0;
+  const caller = async (): Promise<void> => {
+    while (goesOn(next)) await call(next++);
+  };
+  await Promise.all(Array.from({ length: callers }, caller));
+  return next;
+}
