@@ -65,13 +65,14 @@ describe.skipIf(!runsContainers('the tests of the container image'))('the image'
     expect(await host.shell('podman exec mokv mokv get greeting --rev 1')).toBe('hello');
   });
 
-  it('gives the heap three quarters of the memory limit', async () => {
-    const tooMuch = ['serve', '--store-bytes-max=4000000000'];
-    const node = podman.run(['--read-only', '--memory=2000m', Podman.image, ...tooMuch]);
+  it('finds its memory limit, and gives the heap three quarters of it', async () => {
+    const node = podman.run(['--read-only', '--memory=2000m', Podman.image, 'serve']);
     await ready(node.address);
+    const metrics = await (await fetch(`http://${node.address}:4000/metrics`)).text();
     await node.signal('SIGKILL');
+    expect(metrics).toContain(`mokv_memory_max_bytes ${2000 * 2 ** 20}\n`);
     // V8 adds the space for new objects. By itself it would take half of the limit.
-    const heapMebibytes = Number(/this process has (\d+)/.exec(node.log)?.[1]);
+    const heapMebibytes = Number(/^mokv_heap_max_bytes (\d+)/m.exec(metrics)?.[1]) / 2 ** 20;
     expect(heapMebibytes).toBeGreaterThanOrEqual(1500);
     expect(heapMebibytes).toBeLessThan(1800);
   });

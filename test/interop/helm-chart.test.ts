@@ -71,6 +71,15 @@ describe.skipIf(!hasHelm)('the chart', () => {
     expect([...new Set(stdout.match(/(?<=nodeSelector: ).*/g))]).toEqual([selector]);
   });
 
+  it.each([
+    ['memory=512Mi', ['HISTORY_BYTES_MAX, value: 16MiB', 'SESSIONS_BYTES_MAX, value: 16MiB']],
+    ['config.history-bytes-max=64MiB', ['SESSIONS_BYTES_MAX, value: 32MiB']],
+    ['memory=2Gi', []],
+  ])('sizes history and sessions for %s', (value, variables) => {
+    const { stdout, status } = helm(`template kv ${chart} ${image} --set=${value}`);
+    expect([status, [...(stdout.match(/(?<=MOKV_)\w+_MAX[^}]*/g) ?? [])]]).toEqual([0, variables]);
+  });
+
   it('has no symbolic link, which Flux would drop', () => {
     const entries = readdirSync(chart, { recursive: true, withFileTypes: true });
     expect(entries.filter((entry) => entry.isSymbolicLink())).toEqual([]);

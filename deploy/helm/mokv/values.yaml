@@ -11,7 +11,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Request and limit of each node, 512Mi or more, in Mi or Gi. Keys and values may take a tenth of it (store-bytes-max).
+# Request and limit of each node, 512Mi or more, in Mi or Gi. The limits of the node follow from it.
 memory: 1Gi
 # A request only. A node that is throttled misses heartbeats.
 cpu: 250m

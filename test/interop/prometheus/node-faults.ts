@@ -65,14 +65,14 @@ export const nodeFaults: readonly Fault[] = [
     ],
   },
   {
-    name: 'one node, whose store outgrows the heap',
-    cluster: { size: 1, prefix: () => withHeap(80) },
+    name: 'one node, whose store has no limit and outgrows the memory',
+    cluster: { size: 1, flags: () => ['--store-bytes-max=0'], prefix: () => withMemory(256) },
     stages: [
       {
         act: async ({ client }) => {
-          // 44 MiB, beside the 20 that a node needs for itself.
+          // 180 MiB, beside the 20 that a node needs for itself.
           const value = Buffer.alloc(mebibyte / 16, 'v');
-          for (let round = 0; round < 44; round += 1) {
+          for (let round = 0; round < 180; round += 1) {
             await Promise.all(
               Array.from({ length: 16 }, (_, key) => client.set(`${round}/${key}`, value)),
             );
@@ -85,7 +85,7 @@ export const nodeFaults: readonly Fault[] = [
         act: async (cluster) => {
           const node = cluster.node('n1');
           await node.end('SIGTERM');
-          node.prefix = withHeap(512);
+          node.prefix = withMemory(1024);
           await node.start();
         },
         minutes: 1,
@@ -229,8 +229,8 @@ function isPast(seconds: number): boolean {
   return seconds * 1000 < Date.now();
 }
 
-function withHeap(mebibytes: number): string[] {
-  return ['env', `NODE_OPTIONS=--max-old-space-size=${mebibytes}`];
+function withMemory(mebibytes: number): string[] {
+  return ['env', `MOKV_MEMORY_MAX=${mebibytes}MiB`];
 }
 
 function logAlarms(cluster: WatchedCluster, count: number): Promise<true> {

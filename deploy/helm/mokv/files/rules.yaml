@@ -144,7 +144,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The store of {{ $labels.job }} holds {{ $value | humanizePercentage }} of store-bytes-max.
+          summary: The store of {{ $labels.job }} holds {{ $value | humanizePercentage }} of its limit.
           runbook: docs/running/alerts.md#mokvstorenearlyfull
 
       - alert: MokvStoreFull
@@ -153,19 +153,20 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The store of {{ $labels.job }} has reached store-bytes-max, and nothing more can be set.
+          summary: The store of {{ $labels.job }} has reached its limit, and nothing more can be set.
           runbook: docs/running/alerts.md#mokvstorefull
 
-      # Small items lie in buffers beside the heap. The lowest value is the one with the least garbage.
+      # The lowest value is the one with the least garbage.
       - alert: MokvHeapNearlyFull
         expr: |
-          (min_over_time(nodejs_heap_size_used_bytes[5m]) + min_over_time(nodejs_external_memory_bytes[5m]))
-          / mokv_heap_max_bytes > 0.75
+          min_over_time(nodejs_heap_size_used_bytes[5m]) / mokv_heap_max_bytes > 0.75
+            or (min_over_time(nodejs_heap_size_used_bytes[5m]) + min_over_time(nodejs_external_memory_bytes[5m]))
+            / mokv_memory_max_bytes > 0.75
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit of its heap, with its buffers."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap or its memory."
           runbook: docs/running/alerts.md#mokvheapnearlyfull
 
       # Less than a tenth of the disk and less than 5 GiB, or too little for a snapshot and the log until then.

@@ -47,11 +47,20 @@ labels:
 {{- prepend .Values.certificates.users "root" | uniq | join "," -}}
 {{- end }}
 
-{{- define "mokv.config" -}}
+{{/* These are variables, because a pod of an older release that restarts during an upgrade refuses unknown keys. */}}
+{{- define "mokv.memoryVariables" -}}
 {{- $mebibytes := mul (regexFind "^[0-9]+" .Values.memory) (ternary 1024 1 (hasSuffix "Gi" .Values.memory)) -}}
 {{- if lt $mebibytes 512 }}{{ fail "memory: a node needs at least 512Mi" }}{{ end -}}
+{{- range list "history-bytes-max" "sessions-bytes-max" -}}
+  {{- if and (lt $mebibytes 2048) (not (hasKey $.Values.config .)) }}
+- {name: MOKV_{{ . | upper | replace "-" "_" }}, value: {{ div $mebibytes 32 }}MiB}
+  {{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- define "mokv.config" -}}
 {{- $name := include "mokv.name" . -}}
-{{- $config := dict "store-bytes-max" (div (mul $mebibytes 1048576) 10) "audit-file" "stdout" -}}
+{{- $config := dict "audit-file" "stdout" -}}
 {{- if .Values.backup.enabled -}}
   {{- $_ := set $config "backup-dir" (ternary "/var/lib/mokv/backups" "/var/backups/mokv" (empty .Values.backup.volume)) -}}
   {{- $_ := set $config "backup-every" .Values.backup.every -}}

@@ -55,6 +55,7 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             {{- include "mokv.rootVariables" "/etc/mokv/root" | nindent 12 }}
+            {{- include "mokv.memoryVariables" . | trim | nindent 12 }}
           ports:
             - {name: client, containerPort: 8400}
             - {name: gossip-tcp, containerPort: 8401}
