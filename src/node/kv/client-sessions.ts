@@ -1,6 +1,7 @@
-import type { ByteString } from '../../shared/byte-string.ts';
+import { type ByteString, bytesOf } from '../../shared/byte-string.ts';
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
+import { copyOfPart } from '../../shared/stored-bytes.ts';
 import type {
   CommandOutcome,
   LoggedRequest,
@@ -10,6 +11,7 @@ import type {
 import { byteOrder, type OrderedMap, orderedMap, type TimeOrder } from './ordered-map.ts';
 import { SessionsByUser, type UserSessions } from './sessions-by-user.ts';
 import { defaultStateLimits } from './state-limits.ts';
+import type { Item } from './tree/items.ts';
 
 const limits = {
   /** For so much of `bytesMax` one client has remembered answers: 65,536 by default. */
@@ -21,6 +23,8 @@ const limits = {
   /** Answers to one client. They can hold previous values, and what a transaction read. */
   clientBytesMax: 8 * 1024 * 1024,
 
+  /** A value of this size is remembered without a copy: no key adds much to it. */
+  sharedValueBytesMin: 32 * 1024,
   /** `seenMs` is rounded to this, so that a client that writes all the time seldom changes its place in the order. */
   seenStepMs: 1000,
 } as const;
@@ -119,7 +123,7 @@ export class ClientSessions {
   ): void {
     const held = this.#changeable(client);
     invariant(held !== undefined, 'a client is held when its request is done');
-    const request = { sequence, commandHash, outcome };
+    const request = { sequence, commandHash, outcome: withOwnValues(outcome) };
     const position = positionOf(held, sequence);
     // Requests nearly always come in their order, and `splice` would allocate an empty array.
     if (position === held.requests.length) held.requests.push(request);
@@ -306,6 +310,32 @@ function positionOf({ requests }: HeldSession, sequence: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** A value shares the memory of its key, which may be far longer, and which the size of an answer does not count. */
+function withOwnValues<Result extends CommandOutcome | TransactionResult>(result: Result): Result {
+  switch (result.type) {
+    case 'set':
+    case 'delete':
+      return result.previous ? { ...result, previous: withOwnValue(result.previous) } : result;
+    case 'get':
+      return { ...result, item: result.item && withOwnValue(result.item) };
+    case 'conditionFailed':
+      return { ...result, current: result.current && withOwnValue(result.current) };
+    case 'txn':
+      return { ...result, results: result.results.map(withOwnValues) };
+    default:
+      return result;
+  }
+}
+
+function withOwnValue(item: Item): Item {
+  const { value, leaseAlias } = item;
+  if (value.length >= limits.sharedValueBytesMin) return item;
+  const own = { ...item, value: copyOfPart(bytesOf(value), 0, value.length) };
+  return leaseAlias === undefined
+    ? own
+    : { ...own, leaseAlias: Buffer.from(leaseAlias).toString() };
 }
 
 function requestBytes({ outcome }: AnsweredRequest): number {

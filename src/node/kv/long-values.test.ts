@@ -30,6 +30,14 @@ it.each([
   memoryOf(answer?.type === 'set' ? answer.previous : undefined, first);
 });
 
+it('remembers a value without its long key', () => {
+  const store = raiseVersion(new Store());
+  const set = { type: 'set', key: byteStringOfText('k'.repeat(4096)), value: first } as const;
+  applyBatches(store, [[set, { ...set, condition: { absent: true }, request }]]);
+  const answer = store.outcomeOf(request);
+  memoryOf(answer?.type === 'conditionFailed' ? answer.current : undefined, first);
+});
+
 /** Expects that the item has this value, and keeps little else in memory. */
 function memoryOf(item: Item | undefined, value: Buffer): ArrayBufferLike {
   if (!Buffer.isBuffer(item?.value)) return expect.unreachable('the value is on the heap');

@@ -8,6 +8,8 @@ const limits = {
   pageBytesMax: 1024 * 1024,
   /** A block stays in memory until its last revision is forgotten. So it takes no more when it has this size. */
   bytesMax: 512 * 1024,
+  /** A full block gives back its room if that is more, because the size of the history does not count it. */
+  roomBytesMax: 8 * 1024,
 } as const;
 
 /** Stand for the item that an event lacks. */
@@ -17,7 +19,7 @@ const expired = -2;
 /** The events of consecutive revisions, with their items in a page. It only grows, so views of the history share it. */
 export class HistoryBlock {
   readonly #first: number;
-  readonly #page: Page;
+  #page: Page;
   /** Two for each part of a revision: its item and the previous one, or a removal and `absent`. */
   readonly #slots: (Slot | Removal)[] = [];
   /** For each revision: where its slots end, how many events it has, and what it counts in the size of the history. */
@@ -41,7 +43,10 @@ export class HistoryBlock {
 
   /** Adds the next revision, unless the block is full. Returns whether it did. */
   add(events: Events, bytes: number): boolean {
-    if (this.#bytes >= limits.bytesMax || pageBytesOfAll(events) > this.#page.room) return false;
+    if (this.#bytes >= limits.bytesMax || pageBytesOfAll(events) > this.#page.room) {
+      if (this.#page.room > limits.roomBytesMax) this.#page = this.#page.withoutRoom();
+      return false;
+    }
     this.#push(events, bytes);
     return true;
   }

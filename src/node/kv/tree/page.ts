@@ -35,7 +35,7 @@ export class Page {
   }
 
   /** A full page with a copy of these bytes. */
-  static of(bytes: Buffer, owner: Owner): Page {
+  static of(bytes: Buffer, owner?: Owner): Page {
     const page = new Page(bytes.length, owner);
     page.#used = bytes.copy(page.#bytes);
     return page;
@@ -47,6 +47,11 @@ export class Page {
 
   get room(): number {
     return this.#bytes.length - this.#used;
+  }
+
+  /** A full page in which the slots of this one hold. */
+  withoutRoom(): Page {
+    return Page.of(this.#bytes.subarray(0, this.#used), this.#owner);
   }
 
   /** The result does not keep the page in memory. */
