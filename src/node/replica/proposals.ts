@@ -18,9 +18,8 @@ const limits = {
   turnBytesMax: 2 * 1024 * 1024,
   /** Small commands need not wait for the rest, until so many bytes of them have overtaken it in one write. */
   overtakingBytesMax: 64 * 1024,
-  /** Commands that wait to be proposed, and their bytes; more are refused. */
+  /** Commands that wait to be proposed; more are refused. */
   waitingMax: 65_536,
-  waitingBytesMax: 256 * 1024 * 1024,
 } as const;
 
 interface Waiting {
@@ -42,6 +41,7 @@ interface Pending {
  * Each is answered once. When its fate is not known, the answer says so.
  */
 export class Proposals {
+  readonly #waitingBytesMax: number;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
   /**
@@ -49,6 +49,11 @@ export class Proposals {
    * of an entry whose fate is still open, because another node may have that entry and win an election with it.
    */
   readonly #pending = new Map<number, Pending[]>();
+
+  /** Requests wait for their memory before they come here. But behind a disk that hangs, commands outlast their calls. */
+  constructor(waitingBytesMax = Number.POSITIVE_INFINITY) {
+    this.#waitingBytesMax = waitingBytesMax;
+  }
 
   get hasWaiting(): boolean {
     return this.#waiting.length > 0;
@@ -60,9 +65,9 @@ export class Proposals {
   }
 
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
-    if (this.#waiting.length >= limits.waitingMax || this.#waitingBytes >= limits.waitingBytesMax) {
+    if (this.#waiting.length >= limits.waitingMax || this.#waitingBytes >= this.#waitingBytesMax) {
       const message = `${this.#waiting.length} commands already wait on this node`;
-      done(overloaded(message, 'retry later'), undefined);
+      done(overloaded(message, 'nothing was written; retry later, or raise memory-max'), undefined);
       return;
     }
     const bytes = commandBytes(command);

@@ -38,6 +38,8 @@ export interface ReplicaOptions {
   readonly store: Store;
   readonly ports: ReplicaPorts;
   readonly snapshotLimits: SnapshotLimits;
+  /** The size of the commands that may wait to be proposed. */
+  readonly waitingBytesMax?: number;
 }
 
 /**
@@ -48,7 +50,7 @@ export interface ReplicaOptions {
 export class Replica {
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
-  readonly #proposals = new Proposals();
+  readonly #proposals: Proposals;
   readonly #largeWrites: LargeWrites;
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
@@ -65,9 +67,10 @@ export class Replica {
   #hedgeDue = false;
   #stopped = false;
 
-  constructor({ id, raft, store, ports, snapshotLimits }: ReplicaOptions) {
+  constructor({ id, raft, store, ports, snapshotLimits, waitingBytesMax }: ReplicaOptions) {
     this.#raft = raft;
     this.#ports = ports;
+    this.#proposals = new Proposals(waitingBytesMax);
     this.#largeWrites = new LargeWrites(ports.pacer);
     this.#formats = new CommandFormats(
       raft,

@@ -222,6 +222,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     store: await loadFittingStore(parts, durable),
     // The clock of the core starts after the load, or its first write would seem to have hung for that long.
     raft: raftOf(config, durable),
+    waitingBytesMax: config.memory.requestBytes,
     snapshotLimits: snapshotLimitsOf(config.memory.logBytes),
     ports: {
       now: monotonicMs,

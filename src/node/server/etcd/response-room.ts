@@ -13,7 +13,7 @@ type Call = Pick<ServedCall, 'memory' | 'cancelled'>;
  */
 export class ResponseRoom implements Disposable {
   readonly #call: Call;
-  /** The store's own share holds a response with all of it. */
+  /** No store within its budget is larger. */
   readonly #bytesMax: number;
   #bytes = 0;
   #large: Claim | undefined;
@@ -23,7 +23,7 @@ export class ResponseRoom implements Disposable {
     this.#call = call;
     const { stateBytes } = call.memory.node.budget;
     this.#bytesMax = Math.min(
-      Math.max(stateBytes, 2 * sizes.largeBytesMax),
+      Math.max(stateBytes / 2, 2 * sizes.largeBytesMax),
       messageLimits.responseBytesMax,
     );
   }

@@ -189,11 +189,12 @@ export class RequestReader implements StreamReader, Transfer {
 
   /** @throws RESOURCE_EXHAUSTED */
   #countBacklog(): void {
-    const bytes = this.#isAsked ? 0 : this.#frames.heldBytes + this.#earlyBytes;
+    const callBytes = this.#claim?.turn === undefined ? 0 : sizes.openedCallBytes;
+    const bytes = this.#isAsked ? 0 : callBytes + this.#frames.heldBytes + this.#earlyBytes;
     if (bytes > 0) this.#frames.shrink();
     const more = bytes - (this.#backlog?.bytes ?? 0);
-    const isFree = bytes <= sizes.freeBytes && this.#claim?.turn === undefined;
-    if (more > 0 && !isFree) this.#backlog = this.#memory.addBacklog(more, this.#backlog);
+    if (more > 0 && bytes > sizes.freeBytes)
+      this.#backlog = this.#memory.addBacklog(more, this.#backlog);
     else this.#backlog?.resize(bytes);
   }
 

@@ -133,3 +133,14 @@ export class StreamingCall<Request, Response> extends EventEmitter {
     }
   }
 }
+
+/** In place of `for await`, which keeps each request in memory until the next one has arrived. */
+export async function forEachRequest<Request>(
+  requests: AsyncIterable<Request>,
+  take: (request: Request) => Promise<void>,
+): Promise<void> {
+  const iterator = requests[Symbol.asyncIterator]();
+  for (let hasMore = true; hasMore; ) {
+    hasMore = await iterator.next().then((next) => !next.done && take(next.value).then(() => true));
+  }
+}

@@ -8,7 +8,7 @@ const limits = {
   stalledLooks: 10,
   /** Less is no progress. */
   progressBytes: 4 * 1024,
-  /** Stalled transfers may keep this part of an account, as long as those who wait get their turns. */
+  /** Clients that stall may have this part of an account together, as long as the others get their turns. */
   stalledPartMax: 1 / 4,
 } as const;
 
@@ -43,6 +43,8 @@ export class Account {
   readonly #line = new Set<User>();
   readonly #watched = new ChurningMap<Claim, Watched>();
   #looking: NodeJS.Timeout | undefined;
+  /** What the shares hold that have stalled before. */
+  #suspectBytes = 0;
   #isGrantDue = false;
   #hasGrantedSinceLook = false;
 
@@ -74,6 +76,7 @@ export class Account {
     share.heldBytes += bytes;
     share.user.heldBytes += bytes;
     this.heldBytes += bytes;
+    if (share.isSuspect) this.#suspectBytes += bytes;
     if (bytes < 0) this.#grantSoon();
   }
 
@@ -104,10 +107,18 @@ export class Account {
   }
 
   unwatch(claim: Claim): void {
-    this.#watched.delete(claim);
+    if (this.#watched.delete(claim)) this.#setSuspect(claim.share, false);
   }
 
-  #fitsConnection({ heldBytes }: Share): boolean {
+  #setSuspect(share: Share, isSuspect: boolean): void {
+    if (share.isSuspect === isSuspect) return;
+    share.isSuspect = isSuspect;
+    this.#suspectBytes += isSuspect ? share.heldBytes : -share.heldBytes;
+    this.#grantSoon();
+  }
+
+  #fitsConnection({ heldBytes, isSuspect }: Share): boolean {
+    if (isSuspect && this.#suspectBytes >= limits.stalledPartMax * this.bytesMax) return false;
     return heldBytes < this.bytesMax - this.heldBytes;
   }
 
@@ -138,10 +149,13 @@ export class Account {
     const stalled = this.#findStalled();
     const stalledBytes = stalled.reduce((sum, [{ bytes }]) => sum + bytes, 0);
     const areInTheWay =
-      !this.#hasGrantedSinceLook || stalledBytes > limits.stalledPartMax * this.bytesMax;
+      !this.#hasGrantedSinceLook || stalledBytes >= limits.stalledPartMax * this.bytesMax;
     const isFull = this.heldBytes >= this.bytesMax && this.#line.size > 0;
     for (const [claim, { transfer }] of stalled) {
-      if (areInTheWay && (isFull || claim.share.user.line.size > 0)) transfer.giveUp();
+      if (!(areInTheWay && (isFull || claim.share.user.line.size > 0))) continue;
+      this.#watched.delete(claim);
+      transfer.giveUp();
+      this.#setSuspect(claim.share, true);
     }
     this.#hasGrantedSinceLook = false;
     this.#looking = this.#watched.size > 0 ? this.#looking?.refresh() : undefined;
@@ -168,6 +182,8 @@ export class Share {
   readonly account: Account;
   readonly user: User;
   readonly line = new Set<Claim>();
+  /** Its last transfer was given up. A client that hangs may have hundreds more in line. */
+  isSuspect = false;
   heldBytes = 0;
 
   constructor(account: Account, user: User) {

@@ -10,14 +10,18 @@ export const sizes = {
   freeBytes: 1024,
   /** Only a response of etcd's API can be larger, or one to a follower. */
   largeBytesMax: 4 * 1024 * 1024,
-  /** What a call takes while it waits for room for its response, about. */
-  waitingCallBytes: 2048,
+  /** What a call takes while its request waits, and while its response does, about. */
+  openedCallBytes: 2560,
+  servedCallBytes: 4096,
 } as const;
 
-type Budget = Pick<MemoryBudget, 'requestBytes' | 'responseBytes' | 'stateBytes'>;
+type Budget = Pick<
+  MemoryBudget,
+  'connectionBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes'
+>;
 
 /** Messages of different sizes wait in different lines, so that small ones pass. */
-function accountsOf({ requestBytes, responseBytes }: Budget) {
+function accountsOf({ connectionBytes, requestBytes, responseBytes }: Budget) {
   return {
     // A request is copied about three times on its way to the log, or to the leader.
     smallRequests: new Account(requestBytes / 16),
@@ -25,8 +29,8 @@ function accountsOf({ requestBytes, responseBytes }: Budget) {
     smallResponses: new Account(responseBytes / 4),
     responses: new Account((responseBytes * 3) / 4),
     hugeResponses: new Account(responseBytes),
-    /** What calls hold while they wait for the others. Nobody can wait for this one. */
-    backlog: new Account(requestBytes),
+    /** Calls that wait for the other accounts, with their streams and what has arrived of them. Beyond it they are refused. */
+    backlog: new Account(requestBytes + connectionBytes),
   };
 }
 
@@ -49,7 +53,8 @@ export class CallMemory {
   constructor(budget: Budget, store: ViewedStore) {
     this.budget = budget;
     this.accounts = accountsOf(budget);
-    this.views = new HeldViews(budget.stateBytes, store);
+    // The store itself takes as much, and history and sessions about the rest.
+    this.views = new HeldViews(budget.stateBytes / 3, store);
   }
 
   /** What each connection may send before it is asked to. Early connections keep more than their part for a while. */
@@ -125,7 +130,7 @@ export class ConnectionMemory {
   turnOf(claim: Claim, heldBytes = 0): Promise<void> | undefined {
     try {
       if (claim.turn === undefined) return undefined;
-      const backlog = this.addBacklog(sizes.waitingCallBytes + heldBytes);
+      const backlog = this.addBacklog(sizes.servedCallBytes + heldBytes);
       return claim.turn.then(() => backlog[Symbol.dispose]());
     } catch (error) {
       claim[Symbol.dispose]();

@@ -7,6 +7,7 @@ import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import { pacing } from '../../../pacer/pacer.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
+import { forEachRequest } from '../../grpc/streaming-call.ts';
 import type { Claim } from '../../memory/account.ts';
 import { expectOutcome } from '../../store/outcomes.ts';
 import { setWriteOf } from '../command-of-request.ts';
@@ -31,7 +32,7 @@ export async function importKeys(
   let place: Disposable | undefined;
   const slices = context.store.node.pacer.slices('bulk');
   try {
-    for await (const request of requests) {
+    await forEachRequest(requests, async (request) => {
       // A dry run is not limited like writes, but reads as much as a list.
       if (keys === undefined && request.dryRun) place = context.store.lists.take(call.user);
       keys ??= new KeyImport(context, call, request);
@@ -40,7 +41,8 @@ export async function importKeys(
         await keys.finishBatch();
         await slices.next();
       }
-    }
+      keys.detachBatch();
+    });
     await keys?.finishBatch();
     return keys?.response() ?? {};
   } finally {
@@ -80,6 +82,15 @@ class KeyImport {
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
     return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
+  }
+
+  /** The values that wait for the next message must not keep all of a large one in memory. */
+  detachBatch(): void {
+    this.#batch = this.#batch.map((write) =>
+      write.value.buffer.byteLength > pacing.bulkBytesMax
+        ? { ...write, value: Buffer.from(write.value) }
+        : write,
+    );
   }
 
   async finishBatch(): Promise<void> {

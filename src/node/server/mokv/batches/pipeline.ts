@@ -2,6 +2,7 @@ import type { mokv } from '../../../../api/gen/messages.js';
 import type { Pacer } from '../../../pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
+import { forEachRequest } from '../../grpc/streaming-call.ts';
 import { resultBytesOf } from '../response-of-outcome.ts';
 import { receive } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
@@ -40,10 +41,10 @@ export async function runPipeline(
 }
 
 async function submitAll(pipeline: Pipeline, { requests, call }: Exchange): Promise<void> {
-  for await (const { operations } of requests) {
+  await forEachRequest(requests, ({ operations }) => {
     pipeline.submit(operations ?? [], call);
-    await pipeline.room();
-  }
+    return pipeline.room();
+  });
   await pipeline.idle();
 }
 

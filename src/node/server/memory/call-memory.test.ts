@@ -1,0 +1,205 @@
+import { once } from 'node:events';
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
+import { gzipSync } from 'node:zlib';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
+import { TestServer } from '../../../../test/support/server/test-server.ts';
+import { frameOf } from '../../../api/message-frame.ts';
+import { clusterService, keysService, kvService } from '../../../api/services.ts';
+import { kvMethods } from '../etcd/kv-service.ts';
+
+interface Request {
+  readonly path: string;
+  readonly body: Buffer;
+  readonly headers?: Record<string, string>;
+}
+
+function grpc<Shape>(
+  method: { path: string; requestSerialize(shape: Shape): Buffer },
+  ...messages: Shape[]
+): Request {
+  const body = Buffer.concat(messages.map((message) => frameOf(method.requestSerialize(message))));
+  return { path: method.path, body };
+}
+
+function json(name: string, message: object): Request {
+  const headers = { 'content-type': 'application/json' };
+  return { path: `/v3/kv/${name}`, body: Buffer.from(JSON.stringify(message)), headers };
+}
+
+const value = Buffer.alloc(300_000, 'v');
+const item = { key: 'k', value };
+const set = grpc(kvService.set, item);
+const get = grpc(kvService.get, { key: 'k' });
+const allKeys = { key: Buffer.of(0), rangeEnd: Buffer.of(0) };
+const pipelinedSet = { operations: [{ operation: { set: item } }] };
+const compressed = frameOf(gzipSync(kvService.set.requestSerialize(item))).fill(1, 0, 1);
+
+let server: TestServer;
+
+beforeEach(async () => {
+  const policy = 'p, app, *, consume\np, app, *, produce\np, app, cluster, admin\n';
+  server = await TestServer.start({
+    policy,
+    memoryBytes: 64 * 2 ** 20,
+    limits: { listsPerUserMax: 100 },
+  });
+  onTestFinished(() => server.stop());
+  server.node.put('k', `${value}`);
+});
+
+it.each([
+  ['sets', 'requests', set],
+  [
+    'compressed sets',
+    'requests',
+    { ...set, body: compressed, headers: { 'grpc-encoding': 'gzip' } },
+  ],
+  ['pipelined sets', 'requests', grpc(keysService.pipeline, pipelinedSet, pipelinedSet)],
+  ['imports', 'requests', grpc(keysService.import, { items: [item] }, { items: [item] })],
+  ['puts in JSON', 'requests', json('put', { key: 'aw==', value: value.toString('base64') })],
+  ['gets', 'responses', get],
+  ['sets that return a value', 'responses', grpc(kvService.set, { ...item, returnPrevious: true })],
+  ['batches', 'responses', grpc(keysService.batch, { operations: [{ get: { key: 'k' } }] })],
+  ['lists', 'responses', grpc(keysService.range, {})],
+  ['ranges of etcd', 'responses', grpc(kvMethods.range, allKeys)],
+  ['gets in JSON', 'responses', json('range', { key: 'aw==' })],
+] as const)('%s wait for memory, while small calls pass', async (_, account, request) => {
+  const session = await connected();
+  const others = fill(account);
+  let ended = 0;
+  const burst = Array.from({ length: 12 }, () =>
+    call(session, request).finally(() => (ended += 1)),
+  );
+  const small = grpc(kvService.set, { key: 'small', value: value.subarray(0, 500) });
+  // The burst has as many round trips as it would need.
+  for (let trips = 0; trips < 20; trips += 1) expect(await call(session, small)).toBe('OK');
+  expect(ended).toBe(0);
+  expect(server.memory.accounts.backlog.heldBytes).toBeLessThan(1_000_000);
+  others[Symbol.dispose]();
+  expect(new Set(await Promise.all(burst))).toEqual(new Set(['OK']));
+  await untilAllFree();
+});
+
+it('frees the memory of calls whose caller leaves, whether they wait or not', async () => {
+  const session = await connected();
+  const watch = grpc(keysService.watch, { fromRevision: 1 });
+  for (let count = 0; count < 10; count += 1) {
+    open(session, set).write(set.body.subarray(0, -1));
+    for (const read of [get, watch, grpc(kvMethods.range, allKeys)])
+      open(session, read).end(read.body);
+  }
+  await untilHeld('requests', 'responses', 'backlog');
+  session.destroy();
+  await untilAllFree();
+});
+
+it('ends calls that hang when others need their memory', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  const session = await connected();
+  const [writer, reader] = [open(session, set), open(session, get).end(get.body)];
+  writer.write(set.body.subarray(0, -1));
+  await untilHeld('requests', 'responses');
+  for (const account of ['requests', 'responses'] as const) fill(account).share.claim(1);
+  const status = statusOf(writer);
+  await until('their ends', () => {
+    vi.advanceTimersByTime(1000);
+    return (writer.closed && reader.closed) || undefined;
+  });
+  expect(await status).toMatch(/has stopped arriving/);
+  expect(reader.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
+});
+
+it('refuses calls that have no room even to wait', async () => {
+  const session = await connected();
+  for (const account of ['requests', 'responses', 'backlog'] as const) fill(account);
+  for (const request of [
+    grpc(kvMethods.put, { key: Buffer.from('k'), value }),
+    grpc(kvMethods.range, allKeys),
+  ]) {
+    expect(await call(session, request)).toMatch(/nothing of this request was done.* memory-max/);
+  }
+  expect(server.node.revision).toBe(1);
+});
+
+it('answers ranges that are larger than its accounts, up to the size of a full store', async () => {
+  const session = await connected();
+  const range = () => call(session, grpc(kvMethods.range, allKeys));
+  overwrite(20);
+  expect(await Promise.all([range(), range(), range()])).toEqual(['OK', 'OK', 'OK']);
+  overwrite(40);
+  expect(await range()).toMatch(/the answer is larger than.* memory-max/);
+  await untilAllFree();
+});
+
+it.each([
+  grpc(keysService.range, {}),
+  grpc(kvMethods.rangeStream, allKeys),
+  grpc(clusterService.saveSnapshot, {}),
+])('lets one slow $path keep an old store alive, but not two', async (request) => {
+  const session = await connected();
+  const slowReader = async () => {
+    const stream = open(session, request).end(request.body);
+    await once(stream, 'response');
+    overwrite(5);
+    return stream;
+  };
+  overwrite(5);
+  const readers = [await slowReader(), await slowReader()];
+  expect(await Promise.all(readers.map(statusOf))).toEqual([
+    expect.stringMatching(/was overwritten/),
+    'OK',
+  ]);
+});
+
+type AccountName = keyof typeof server.memory.accounts;
+
+function fill(name: AccountName) {
+  const account = server.memory.accounts[name];
+  return account.share({}).take(Math.ceil(account.bytesMax));
+}
+
+function overwrite(keys: number): void {
+  for (let key = 0; key < keys; key += 1) server.node.put(`${key}`, `${value}`);
+}
+
+async function untilHeld(...names: AccountName[]): Promise<void> {
+  const { accounts } = server.memory;
+  await until(
+    'held memory',
+    () => names.every((name) => accounts[name].heldBytes > 0) || undefined,
+  );
+}
+
+async function untilAllFree(): Promise<void> {
+  const accounts = Object.values(server.memory.accounts);
+  await expect
+    .poll(() => accounts.map(({ heldBytes }) => heldBytes), { timeout: 10_000 })
+    .toEqual(accounts.map(() => 0));
+}
+
+async function connected(): Promise<ClientHttp2Session> {
+  const options = { ...(await server.authority.client('app')), maxSessionMemory: 100 };
+  const session = connect(`https://127.0.0.1:${server.port}`, options).on('error', () => {});
+  onTestFinished(() => session.destroy());
+  return session;
+}
+
+function open(session: ClientHttp2Session, { path, headers }: Request): ClientHttp2Stream {
+  const head = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', ...headers };
+  return session.request(head).on('error', () => {});
+}
+
+function call(session: ClientHttp2Session, request: Request): Promise<string> {
+  return statusOf(open(session, request).end(request.body));
+}
+
+/** Reads the response. Resolves with OK, or with the message of its error. */
+async function statusOf(stream: ClientHttp2Stream): Promise<string> {
+  const fields = { ':status': 200, 'grpc-message': 'OK' };
+  for (const event of ['response', 'trailers'])
+    stream.on(event, (more) => Object.assign(fields, more));
+  await once(stream.resume(), 'close');
+  return fields[':status'] === 200 ? decodeURI(fields['grpc-message']) : `${fields[':status']}`;
+}
