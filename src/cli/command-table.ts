@@ -260,6 +260,12 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./cluster/snapshot.ts'),
   },
   {
+    name: 'from-etcd',
+    summary: 'Move the keys and leases of an etcd here',
+    group: 'Cluster',
+    load: () => import('./cluster/from-etcd.ts'),
+  },
+  {
     name: 'acl',
     summary: 'Tell who may do what, and change it',
     group: 'Cluster',

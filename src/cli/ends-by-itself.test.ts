@@ -46,6 +46,7 @@ const words: Readonly<Record<string, string>> = {
   'gossip keys remove': Buffer.alloc(32).toString('base64'),
   'snapshot save': 'new.snap',
   'snapshot restore': 'old.snap -y',
+  'from-etcd': '',
   'acl test': 'a produce a',
   'acl explain': 'a produce a',
   'acl who-can': 'produce a',
@@ -120,7 +121,7 @@ async function endOf(line: string, port: number): Promise<string> {
     .split(' ')
     .map((word) => (/\.(json|ndjson|csv|snap)$/.test(word) ? join(directory, word) : word));
   const result = runCommand([...connection, '--timeout', `${limits.timeoutMs}ms`, ...argv], {
-    environment: { home: directory },
+    environment: { home: directory, etcdEndpoints: `127.0.0.1:${port}` },
     signal: ending.signal,
   });
   const end: CommandResult | undefined = await Promise.race([

@@ -27,6 +27,12 @@ export const variableNames = {
   visual: 'VISUAL',
   editor: 'EDITOR',
   pager: 'PAGER',
+  etcdEndpoints: 'ETCDCTL_ENDPOINTS',
+  etcdCacert: 'ETCDCTL_CACERT',
+  etcdCert: 'ETCDCTL_CERT',
+  etcdKey: 'ETCDCTL_KEY',
+  etcdUser: 'ETCDCTL_USER',
+  etcdPassword: 'ETCDCTL_PASSWORD',
 } as const;
 
 export type VariableKey = keyof typeof variableNames;

@@ -153,7 +153,7 @@ export function refuseDatabaseOfEtcd(
     code,
     `${name} is a snapshot of etcd, or another BoltDB file, which mokv does not read`,
     {
-      hint: "take the keys from an etcd that runs on it: etcdctl get '' --prefix -w json | mokv import -",
+      hint: 'take the keys from an etcd that runs on it: mokv from-etcd HOST:2379',
     },
   );
 }

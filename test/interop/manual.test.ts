@@ -21,6 +21,8 @@ const runs = Map.groupBy(samples, ({ page, marks }) => [page, marks.run ?? ''].j
 const situations: Readonly<Record<string, string>> = {
   'docs/from-etcd.md': `
     etcd --data-dir etcd &> etcd.log &
+    etcd --data-dir back --{listen,advertise}-client-urls=http://127.0.0.1:3379 \\
+      --listen-peer-urls=http://127.0.0.1:3380 &> back.log &
     old() { etcdctl --endpoints 127.0.0.1:2379 "$@"; }
     old put app/port 8080 --command-timeout 60s; old put app/empty ''
     old put services/web-1 up --lease "$(old lease grant 600 | cut -d' ' -f2)"`,

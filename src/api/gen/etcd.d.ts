@@ -123,6 +123,88 @@ export namespace etcdserverpb {
         public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthStatusResponse;
     }
 
+    /** Properties of an AuthenticateRequest. */
+    interface IAuthenticateRequest {
+
+        /** AuthenticateRequest name */
+        name?: (string|null);
+
+        /** AuthenticateRequest password */
+        password?: (string|null);
+    }
+
+    /** Represents an AuthenticateRequest. */
+    class AuthenticateRequest implements IAuthenticateRequest {
+
+        /**
+         * Constructs a new AuthenticateRequest.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAuthenticateRequest);
+
+        /** AuthenticateRequest name. */
+        public name: string;
+
+        /** AuthenticateRequest password. */
+        public password: string;
+
+        /**
+         * Encodes the specified AuthenticateRequest message. Does not implicitly {@link etcdserverpb.AuthenticateRequest.verify|verify} messages.
+         * @param message AuthenticateRequest message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAuthenticateRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AuthenticateRequest message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AuthenticateRequest
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateRequest;
+    }
+
+    /** Properties of an AuthenticateResponse. */
+    interface IAuthenticateResponse {
+
+        /** AuthenticateResponse token */
+        token?: (string|null);
+    }
+
+    /** Represents an AuthenticateResponse. */
+    class AuthenticateResponse implements IAuthenticateResponse {
+
+        /**
+         * Constructs a new AuthenticateResponse.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcdserverpb.IAuthenticateResponse);
+
+        /** AuthenticateResponse token. */
+        public token: string;
+
+        /**
+         * Encodes the specified AuthenticateResponse message. Does not implicitly {@link etcdserverpb.AuthenticateResponse.verify|verify} messages.
+         * @param message AuthenticateResponse message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: etcdserverpb.IAuthenticateResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an AuthenticateResponse message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns AuthenticateResponse
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcdserverpb.AuthenticateResponse;
+    }
+
     /** Properties of a ResponseHeader. */
     interface IResponseHeader {
 

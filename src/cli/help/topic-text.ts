@@ -52,6 +52,12 @@ export const variableMeanings: Readonly<Record<VariableKey, string>> = {
   visual: "editor for 'mokv edit'",
   editor: "editor for 'mokv edit' if VISUAL is not set (default: vi)",
   pager: 'shows long output in the shell (default: less)',
+  etcdEndpoints: "endpoints of etcd, for 'mokv from-etcd'",
+  etcdCacert: "--etcd-cacert, for 'mokv from-etcd'",
+  etcdCert: "--etcd-cert, for 'mokv from-etcd'",
+  etcdKey: "--etcd-key, for 'mokv from-etcd'",
+  etcdUser: "--etcd-user, for 'mokv from-etcd'",
+  etcdPassword: "password of that user, for 'mokv from-etcd'",
 };
 
 const variables = `${block(keysOf(variableMeanings).map((key) => [variableNames[key], variableMeanings[key]]))}

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import type { mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService, type Method } from '../../../api/services.ts';
+import { noOwner } from '../../kv/leases.ts';
 
 const policy = `p, root, *, produce
 p, root, *, consume
@@ -64,6 +65,17 @@ describe('a lease', () => {
     }
     expect((await as('admin', keysService.keepLease, { leaseId })).code).toBe('OK');
     expect((await as('admin', keysService.revokeLease, { leaseId })).code).toBe('OK');
+  });
+
+  it('without an owner is for those who may write its keys', async () => {
+    leaseId = 77;
+    server.node.apply({ type: 'grantLease', leaseId, ttlMs: 5000, owner: noOwner });
+    expect((await set('owner', { key: 'blind/a', leaseId })).code).toBe('OK');
+    expect((await as('owner', keysService.keepLease, { leaseId })).code).toBe('OK');
+    expect((await set('other', { key: 'app/a', leaseId })).code).toBe('NOT_FOUND');
+    expect((await as('other', keysService.revokeLease, { leaseId })).code).toBe(
+      'PERMISSION_DENIED',
+    );
   });
 
   it('is shown to its owner and to who observes the cluster', async () => {

@@ -1,0 +1,113 @@
+import { randomInt } from 'node:crypto';
+import type { mvccpb } from '../../api/gen/etcd.js';
+import { mokv } from '../../api/gen/messages.js';
+import { lengthBytes } from '../../api/record-splitter.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { limits as sizes } from '../../shared/size-limits.ts';
+import type { EtcdReader } from './etcd-reader.ts';
+
+const limits = {
+  pieceBytes: 64 * 1024,
+  leasesAtOnce: 64,
+  /** A lease that is about to end gets this much, or its whole time if that is less, so that its holder can follow. */
+  leaseLeftMsMin: 300_000,
+} as const;
+
+/** A lease that has ended during the copy ends right after the restore, and takes its keys along. */
+const ended = { ttlMs: 1, leftMs: 1 } as const;
+
+interface LeaseName {
+  readonly id: number;
+  readonly alias: string;
+}
+
+/** Makes the data of Cluster.RestoreSnapshot of what etcd holds. */
+export class EtcdBackup {
+  /** How many living leases `data` has given. */
+  leases = 0;
+  readonly #etcd: EtcdReader;
+  readonly #names = new Map<bigint, LeaseName>();
+  /** Far from the ids that a store counts and that people choose. */
+  #lastId = 2 ** 52 + randomInt(2 ** 47);
+
+  constructor(etcd: EtcdReader) {
+    this.#etcd = etcd;
+  }
+
+  /** Throws before its end if the copy must not count. */
+  async *data(progress: (keys: number) => void): AsyncGenerator<Uint8Array, void, void> {
+    const etcd = this.#etcd;
+    yield* piecesOf([{ header: { format: 1, revision: etcd.revision, keys: etcd.keys } }]);
+    for await (const page of etcd.pages()) {
+      yield* piecesOf(page.map((kv) => this.#keyRecord(kv)));
+      progress(page.length);
+    }
+    // The leases come after the wait for writers, so that their times are fresh.
+    await etcd.checkQuiet();
+    const ids = [...new Set([...this.#names.keys(), ...(await etcd.leaseIds())])];
+    for (let at = 0; at < ids.length; at += limits.leasesAtOnce) {
+      const some = ids.slice(at, at + limits.leasesAtOnce);
+      yield* piecesOf(await Promise.all(some.map((id) => this.#leaseRecord(id))));
+    }
+    await etcd.checkQuiet();
+  }
+
+  #keyRecord(kv: mvccpb.KeyValue): mokv.v1.ISnapshotRecord {
+    const { key, value, createRevision, version, lease } = kv;
+    checkSize(kv, 'key', sizes.keyBytesMax);
+    checkSize(kv, 'value', sizes.valueBytesMax);
+    const record = { key, value, createRevision, version };
+    if (!lease) return record;
+    const { id: leaseId, alias: leaseAlias } = this.#nameOf(lease);
+    return { staged: { ...record, leaseId, leaseAlias } };
+  }
+
+  async #leaseRecord(id: bigint): Promise<mokv.v1.ISnapshotRecord> {
+    const lease = await this.#etcd.lease(id);
+    if (lease !== undefined) this.leases += 1;
+    const { ttlMs, leftMs } = lease ?? ended;
+    const givenMs = Math.min(Math.max(leftMs, limits.leaseLeftMsMin), ttlMs);
+    return { stagedLease: { ...this.#nameOf(id), ttlMs, leftMs: givenMs } };
+  }
+
+  /** An id that no number holds becomes the alias, by which the clients of etcd go on to know the lease. */
+  #nameOf(id: bigint): LeaseName {
+    const known = this.#names.get(id);
+    if (known !== undefined) return known;
+    this.#lastId += 1;
+    const fits = id > 0n && id <= Number.MAX_SAFE_INTEGER;
+    const name = fits ? { id: Number(id), alias: '' } : { id: this.#lastId, alias: `${id}` };
+    this.#names.set(id, name);
+    return name;
+  }
+}
+
+function checkSize(kv: mvccpb.KeyValue, part: 'key' | 'value', bytesMax: number): void {
+  const { length } = kv[part];
+  if (length <= bytesMax) return;
+  const message = `etcd has a ${part} of ${length} bytes, and mokv takes ${bytesMax}: ${quoted(`${kv.key}`)}`;
+  throw new MokvError('INVALID_ARGUMENT', message, {
+    hint: 'nothing was changed; delete or shorten it in etcd',
+  });
+}
+
+function* piecesOf(records: readonly mokv.v1.ISnapshotRecord[]): Generator<Uint8Array> {
+  let parts: Uint8Array[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    const encoded = mokv.v1.SnapshotRecord.encode(record).finish();
+    const length = Buffer.allocUnsafe(lengthBytes);
+    length.writeBigUInt64BE(BigInt(encoded.length));
+    parts.push(length, encoded);
+    bytes += lengthBytes + encoded.length;
+    if (bytes < limits.pieceBytes && record !== records.at(-1)) continue;
+    yield Buffer.concat(parts);
+    [parts, bytes] = [[], 0];
+  }
+}
+
+/** A dry run with it shows whether a cluster would take a copy. */
+export async function* emptyBackup(): AsyncGenerator<Uint8Array, void, void> {
+  yield* piecesOf([{ header: { format: 1 } }]);
+}
