@@ -23,7 +23,7 @@ export class ResponseRoom implements Disposable {
     this.#call = call;
     const { stateBytes } = call.memory.node.budget;
     this.#bytesMax = Math.min(
-      Math.max(stateBytes / 2, 2 * sizes.largeBytesMax),
+      Math.max(Math.floor(stateBytes / 2), 2 * sizes.largeBytesMax),
       messageLimits.responseBytesMax,
     );
   }

@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../test/support/poll.ts';
 import { TestServer } from '../../../../test/support/server/test-server.ts';
+import { clusterHeader } from '../../../api/cluster-header.ts';
 import { frameOf } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
@@ -79,6 +80,14 @@ it.each([
   others[Symbol.dispose]();
   expect(new Set(await Promise.all(burst))).toEqual(new Set(['OK']));
   await untilAllFree();
+});
+
+it('shows a pipeline that waits that its server is alive', async () => {
+  fill('requests');
+  const headers = { [clusterHeader.name]: clusterHeader.unknown };
+  const request = { ...grpc(keysService.pipeline, pipelinedSet), headers };
+  const stream = open(await connected(), request).end(request.body);
+  expect(await once(stream, 'data')).toEqual([frameOf(Buffer.alloc(0))]);
 });
 
 it('frees the memory of calls whose caller leaves, whether they wait or not', async () => {

@@ -87,6 +87,11 @@ export class ConnectionMemory {
     this.user = user;
   }
 
+  /** Whether a call of this connection waits for memory. */
+  get isWaiting(): boolean {
+    return Object.values(this.#shares).some(({ line }) => line.size > 0);
+  }
+
   forRequest(bytes: number): Share {
     return this.#share(bytes > pacing.smallBytesMax ? 'requests' : 'smallRequests');
   }

@@ -110,7 +110,7 @@ function batchRpcs(context: BatchContext): Rpc[] {
       method: withBoundedRequest(keysService.pipeline, mokv.v1.PipelineRequest),
       ...usesKeys('pipeline'),
       handle: (requests, stream, call) =>
-        runPipeline(executorFor(context, call), pacer, { requests, stream, call }),
+        runPipeline(executorFor(context, call), context.store.node, { requests, stream, call }),
     }),
     clientStream({
       method: withBoundedRequest(keysService.import, mokv.v1.ImportRequest),

@@ -3,6 +3,7 @@ import type { Pacer } from '../../../pacer/pacer.ts';
 import type { ResponseStream } from '../../grpc/response-stream.ts';
 import type { ServedCall } from '../../grpc/rpc.ts';
 import { forEachRequest } from '../../grpc/streaming-call.ts';
+import type { LocalNode } from '../../local-node.ts';
 import { resultBytesOf } from '../response-of-outcome.ts';
 import { receive } from './batch.ts';
 import type { Executor, ExecutorOf } from './operation-executor.ts';
@@ -14,12 +15,14 @@ const limits = {
   bytesMax: 4 * 1024 * 1024,
   /** A message of answers is sent when it has reached this size. */
   chunkBytesMin: 64 * 1024,
+  /** mokv's client leaves a server that is silent for 2.5 s. It would lose its place in line, again and again. */
+  signOfLifeMs: 1000,
 } as const;
 
 interface Exchange {
   readonly requests: AsyncIterable<mokv.v1.IPipelineRequest>;
   readonly stream: ResponseStream<mokv.v1.IPipelineResponse>;
-  readonly call: Pick<ServedCall, 'keepRequest'>;
+  readonly call: Pick<ServedCall, 'keepRequest' | 'memory' | 'repeatsItself'>;
 }
 
 /**
@@ -27,15 +30,21 @@ interface Exchange {
  */
 export async function runPipeline(
   executorOf: ExecutorOf,
-  pacer: Pacer,
+  node: Pick<LocalNode, 'pacer' | 'leader'>,
   exchange: Exchange,
 ): Promise<void> {
+  const { stream, call } = exchange;
   const broken = Promise.withResolvers<never>();
-  const pipeline = new Pipeline(executorOf(broken.reject), pacer, exchange.stream);
+  const pipeline = new Pipeline(executorOf(broken.reject), node.pacer, stream);
+  const signOfLife = setInterval(() => {
+    const isInLine = call.memory.isWaiting && node.leader !== undefined;
+    if (isInLine && call.repeatsItself && stream.isReady) stream.write({ results: [] }, 0);
+  }, limits.signOfLifeMs);
   try {
     // A bug ends the call at once, even while the caller sends nothing.
     await Promise.race([submitAll(pipeline, exchange), broken.promise]);
   } finally {
+    clearInterval(signOfLife);
     pipeline.close();
   }
 }
