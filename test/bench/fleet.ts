@@ -10,7 +10,8 @@ import { stopSystem } from './systems/system.ts';
 
 const usage = `Connects a fleet of clientv3, kills the leader and restarts every node, on mokv and then on etcd.
 Ends with 1 if mokv loses a lease, leaves a gap in a watch, or holds an election while clients connect.
-  --clients N      each with a connection to every node, a watch and a lease (10000)
+  --clients N      each with a TLS connection, a watch and a lease (10000)
+  --round-robin    each connects to every node
   --nodes N        of the cluster (3)
   --systems NAMES  with commas between them: mokv, etcd
   --program FILE   another build of mokv than dist/mokv.js
@@ -24,11 +25,13 @@ const settings = orUsageError(() => {
       nodes: text,
       systems: text,
       program: text,
+      'round-robin': { type: 'boolean' },
       help: { type: 'boolean' },
     },
   });
   return {
     ...values,
+    roundRobin: values['round-robin'] === true,
     clients: countOf('--clients', values.clients ?? '10000'),
     nodes: countOf('--nodes', values.nodes ?? '3'),
     systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),
@@ -46,7 +49,7 @@ async function measure(): Promise<string> {
     remarks.push(`**${name}**: ${description}`);
     const system = await start({ nodes, security: 'TLS', directory: join(directory, name) });
     const hasHeld = await remarking(run, `${name} failed`, async () => {
-      const { broken, repeated } = await measureFleet(system, clients, (figure, value) => {
+      const { broken, repeated } = await measureFleet(system, settings, (figure, value) => {
         figures.set(`${name} ${figure}`, value);
         run.progress(`${name}: ${figureTitles[figure]}: ${countText(value)}`);
       });
@@ -64,7 +67,7 @@ async function measure(): Promise<string> {
     ...cellsOf(figures.get(`mokv ${figure}`), figures.get(`etcd ${figure}`)),
   ]);
   const sections = [
-    `${describeMachine()}. Clients: ${countText(clients)}. Nodes: ${nodes}.`,
+    `${describeMachine()}. Clients: ${countText(clients)}${settings.roundRobin ? ', at every node' : ''}. Nodes: ${nodes}.`,
     table(['figure', 'mokv', 'etcd', 'mokv / etcd'], rows),
     remarks.map((remark) => `- ${remark}`).join('\n'),
   ];

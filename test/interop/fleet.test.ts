@@ -15,6 +15,9 @@ describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () 
     onTestFinished(() => rm(directory, { recursive: true }));
     const system = await startMokv({ nodes: 3, security: 'TLS', directory });
     onTestFinished(() => stopSystem(system));
-    expect(await measureFleet(system, 200, () => {})).toEqual({ broken: [], repeated: [] });
+    expect(await measureFleet(system, { clients: 300, roundRobin: false }, () => {})).toEqual({
+      broken: [],
+      repeated: [],
+    });
   });
 });

@@ -23,6 +23,17 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
+/** The first of so many such ports in a row. */
+export async function freePortRange(count: number): Promise<number> {
+  for (;;) {
+    const first = range.first + Math.floor(Math.random() * (range.count - count));
+    const ports = Array.from({ length: count }, (_, at) => first + at);
+    if (ports.some((port) => given.has(port))) continue;
+    for (const port of ports) given.add(port);
+    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first;
+  }
+}
+
 async function isFree(port: number): Promise<boolean> {
   const server = createServer();
   const socket = createSocket('udp4');

@@ -1,19 +1,20 @@
 import { ControlledProcess } from '../../interop/controlled-process.ts';
 import type { TlsFiles } from '../load/plan.ts';
 
-/** A process has an open file for each of its clients and each node. */
+/** A process may have an open file for each of its clients and each node. */
 const clientsPerProcessMax = 5000;
 
 /** What all clients do at once. test/interop/etcd/go/clientv3/fleet.go carries it out. */
 type Order =
-  | { readonly type: 'join' | 'list' | 'renew' }
+  | { readonly type: 'join'; readonly roundRobin: boolean }
+  | { readonly type: 'list' | 'renew' }
   | { readonly type: 'awaitConnections'; readonly connections: number }
   | { readonly type: 'awaitRevision'; readonly revision: number };
 
 /** How often each promise was broken so far, and each error made a program repeat its call. */
 type Counts = Readonly<Record<'broken' | 'repeated', Readonly<Record<string, number>>>>;
 
-/** Clients of clientv3, each with a connection to every node, a watch and a lease. */
+/** Clients of clientv3, each with TLS, a watch and a lease. */
 export class Fleet implements AsyncDisposable {
   readonly #parts: Part[] = [];
   #counts: readonly Counts[] = [];

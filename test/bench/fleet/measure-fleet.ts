@@ -6,9 +6,9 @@ import { etcdProgram } from '../../interop/etcd/programs.ts';
 import { until } from '../../support/poll.ts';
 import type { Target } from '../load/plan.ts';
 import { cpuSecondsOf, residentBytesOf } from '../load/process-cpu.ts';
-import { withEtcdApi } from '../systems/etcd-api.ts';
+import { type Ask, withEtcdApi } from '../systems/etcd-api.ts';
 import type { NodeProgram } from '../systems/node-program.ts';
-import { onLoopback, pidsOf, type System } from '../systems/system.ts';
+import { onLoopback, pidsOf, type System, untilFound } from '../systems/system.ts';
 import { Fleet } from './fleet.ts';
 
 const limits = {
@@ -16,23 +16,30 @@ const limits = {
   changes: 9,
   /** etcd passes a write on to a dead leader, and waits 7 seconds for it. So a further one is sent after this time. */
   writeMs: 250,
+  waitMs: 120_000,
 } as const;
 
 export const figureTitles = {
   join: 'all are connected, with lease and watch, ms',
-  joinCpu: '... CPU of a node for that, ms',
-  clientMemory: 'memory of a node for each client, bytes',
-  nodeMemory: '... of the whole node, MB',
+  joinCpu: '... CPU of all nodes for that, ms',
+  clientMemory: 'memory for each client, bytes',
+  nodeMemory: '... of a whole node, MB',
   change: 'a change has reached all, ms',
   kill: '... counted from a kill of the leader, ms',
   changeAfterKill: '... at the nodes that are left, ms',
-  memoryAfterKill: 'memory of such a node for each client, bytes',
-  restart: 'all are back at a node, from its start, ms',
+  memoryAfterKill: 'memory for each client at those, bytes',
+  restarts: 'all nodes have restarted in turn, and all clients are back, ms',
   list: 'all list at once, ms',
   renew: 'all renew their lease at once, ms',
 } as const;
 
 export type Figure = keyof typeof figureTitles;
+
+export interface FleetShape {
+  readonly clients: number;
+  /** Whether a client connects to every node. Otherwise it has one connection, and makes another when that is lost. */
+  readonly roundRobin: boolean;
+}
 
 export interface FleetOutcome {
   /** Leases that were lost, gaps in watches, and elections while clients connected. */
@@ -48,11 +55,10 @@ interface Node {
   readonly idleBytes: number;
 }
 
-interface Run {
+interface Run extends FleetShape {
   readonly system: System;
   readonly nodes: readonly Node[];
   readonly fleet: Fleet;
-  readonly clients: number;
   readonly elections: string[];
   readonly report: (figure: Figure, value: number) => void;
 }
@@ -60,7 +66,7 @@ interface Run {
 /** Starts all clients at once, kills the leader, and then restarts every node in turn. */
 export async function measureFleet(
   system: System,
-  clients: number,
+  shape: FleetShape,
   report: Run['report'],
 ): Promise<FleetOutcome> {
   const { tls } = await system.leader();
@@ -70,19 +76,11 @@ export async function measureFleet(
     target: onLoopback(system.ports[at] ?? 0, tls),
     idleBytes: residentBytesOf([program.pid]),
   }));
-  await using fleet = new Fleet(await etcdProgram('clientv3'), clients, system.ports, tls);
-  const run: Run = { system, nodes, fleet, clients, elections: [], report };
+  await using fleet = new Fleet(await etcdProgram('clientv3'), shape.clients, system.ports, tls);
+  const run: Run = { ...shape, system, nodes, fleet, elections: [], report };
   await join(run);
-  const { node: leader } = await leaderOf(nodes);
-  const followers = nodes.filter((node) => node !== leader);
-  if (followers.length > 0) await kill(run, leader, followers);
-  const restartsMs = [];
-  for (const node of [leader, ...followers]) {
-    await node.program.stop('SIGTERM');
-    restartsMs.push(await startAgain(run, node));
-  }
-  report('restart', medianOf(restartsMs));
-  await fleet.all({ type: 'awaitRevision', revision: await changeSoon(nodes) });
+  if (nodes.length > 1) await killLeader(run);
+  report('restarts', await msOf(() => restartInTurn(run)));
   report('list', await msOf(() => fleet.all({ type: 'list' })));
   report('renew', await msOf(() => fleet.all({ type: 'renew' })));
   return {
@@ -92,52 +90,89 @@ export async function measureFleet(
 }
 
 async function join(run: Run): Promise<void> {
-  const { system, nodes, fleet, report } = run;
-  await changeSoon(nodes);
-  const cpuSeconds = cpuSecondsOf(pidsOf(system));
-  report('join', await msToConnect(run, nodes, () => fleet.all({ type: 'join' })));
-  report('joinCpu', (1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds)) / nodes.length);
+  const { system, nodes, fleet, roundRobin, report } = run;
+  await withEtcdApi(await system.leader(), changeSoon);
+  await withoutElection(run, nodes, async () => {
+    const cpuSeconds = cpuSecondsOf(pidsOf(system));
+    report(
+      'join',
+      await msOf(() => fleet.all({ type: 'join', roundRobin }).then(() => untilConnected(run))),
+    );
+    report('joinCpu', 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
+  });
   report('change', await msOfChange(run, nodes));
   report('clientMemory', bytesPerClient(run, nodes));
   report('nodeMemory', residentBytesOf(pidsOf(system)) / nodes.length / 1e6);
 }
 
-async function kill(run: Run, leader: Node, others: readonly Node[]): Promise<void> {
-  const { fleet, report } = run;
-  const killAndChange = async (): Promise<void> => {
-    const killed = leader.program.stop('SIGKILL');
-    await fleet.all({ type: 'awaitRevision', revision: await changeSoon(others) });
-    await killed;
-  };
-  report('kill', await msOf(killAndChange));
-  report('changeAfterKill', await msOfChange(run, others));
-  report('memoryAfterKill', bytesPerClient(run, others));
-}
-
-/** Makes a change while the watches of a stopped node move, starts it, and returns the time until all are back. */
-async function startAgain(run: Run, node: Node): Promise<number> {
+async function killLeader(run: Run): Promise<void> {
+  const { node } = await leaderOf(run.nodes);
   const others = run.nodes.filter((other) => other !== node);
-  if (others.length > 0) await changeSoon(others);
-  await run.fleet.all({ type: 'awaitConnections', connections: others.length });
-  return msToConnect(run, others, async () => node.program.startAgain());
+  run.report('kill', await msToMove(run, node, 'SIGKILL'));
+  run.report('changeAfterKill', await msOfChange(run, others));
+  run.report('memoryAfterKill', bytesPerClient(run, others));
+  await withoutElection(run, others, () => startAgain(run, node));
 }
 
-/** The time from `begin` until every client has all its connections. Notes an election among the running nodes. */
-async function msToConnect(
-  { fleet, nodes, elections }: Run,
-  running: readonly Node[],
-  begin: () => Promise<void>,
-): Promise<number> {
-  const before = running.length > 0 ? await leaderOf(running) : undefined;
-  const ms = await msOf(async () => {
-    await begin();
-    await fleet.all({ type: 'awaitConnections', connections: nodes.length });
-  });
-  const { term } = await leaderOf(nodes);
-  if (before && term !== before.term) {
-    elections.push(`the term went from ${before.term} to ${term} while clients connected`);
+async function restartInTurn(run: Run): Promise<void> {
+  for (const node of run.nodes) {
+    const others = run.nodes.filter((other) => other !== node);
+    if (others.length === 0) {
+      await node.program.stop('SIGTERM');
+      await startAgain(run, node);
+    } else {
+      await msToMove(run, node, 'SIGTERM');
+      await withoutElection(run, others, () => startAgain(run, node));
+    }
   }
-  return ms;
+}
+
+/** Ends a node, and makes a change while its clients move. Returns the time until that has reached all. */
+async function msToMove(run: Run, node: Node, signal: 'SIGKILL' | 'SIGTERM'): Promise<number> {
+  const others = run.nodes.filter((other) => other !== node);
+  invariant(others[0] !== undefined, 'a node is left');
+  const before = await leaderOf(run.nodes);
+  return withEtcdApi(others[0].target, async (ask) => {
+    const startMs = performance.now();
+    await node.program.stop(signal);
+    const { revision, term } = await changeSoon(ask);
+    await run.fleet.all({ type: 'awaitRevision', revision });
+    const ms = performance.now() - startMs;
+    await expectTerm(run, others, before.node === node ? term : before.term);
+    return ms;
+  });
+}
+
+async function startAgain(run: Run, { program, target }: Node): Promise<void> {
+  program.startAgain();
+  const change = () => withEtcdApi(target, changeSoon);
+  const { revision } = await untilFound([program], 'a node to serve again', change, limits.waitMs);
+  await run.fleet.all({ type: 'awaitRevision', revision });
+  await untilConnected(run);
+}
+
+function untilConnected({ fleet, nodes, roundRobin }: Run): Promise<void> {
+  return fleet.all({ type: 'awaitConnections', connections: roundRobin ? nodes.length : 1 });
+}
+
+async function withoutElection(
+  run: Run,
+  running: readonly Node[],
+  work: () => Promise<void>,
+): Promise<void> {
+  const { term } = await leaderOf(running);
+  await work();
+  await expectTerm(run, run.nodes, term);
+}
+
+async function expectTerm(
+  { elections }: Run,
+  nodes: readonly Node[],
+  expected: number,
+): Promise<void> {
+  const { term } = await leaderOf(nodes);
+  if (term !== expected)
+    elections.push(`the term went from ${expected} to ${term} while clients connected`);
 }
 
 async function msOfChange({ fleet }: Run, nodes: readonly Node[]): Promise<number> {
@@ -155,19 +190,18 @@ async function msOfChange({ fleet }: Run, nodes: readonly Node[]): Promise<numbe
 
 const setting = { key: Buffer.from('fleet/settings/colour'), value: Buffer.alloc(128, 'v') };
 
-/** Writes the setting as soon as the nodes have a leader, perhaps more than once. Returns the revision. */
-function changeSoon([node]: readonly Node[]): Promise<number> {
-  invariant(node !== undefined, 'a node runs');
-  return withEtcdApi(node.target, (ask) => {
-    const written = Promise.withResolvers<number>();
-    return until('a write', () => {
-      ask(kvMethods.put, setting).then(
-        ({ header }) => written.resolve(header?.revision ?? 0),
-        () => undefined, // the next one follows
-      );
-      return within(limits.writeMs, written.promise);
-    });
-  });
+/** Writes the setting as soon as the node has a leader, perhaps more than once. */
+function changeSoon(ask: Ask): Promise<{ revision: number; term: number }> {
+  const written = Promise.withResolvers<{ revision: number; term: number }>();
+  const attempt = () => {
+    ask(kvMethods.put, setting).then(
+      ({ header }) =>
+        written.resolve({ revision: header?.revision ?? 0, term: header?.raftTerm ?? 0 }),
+      () => undefined, // the next one follows
+    );
+    return within(limits.writeMs, written.promise);
+  };
+  return until('a write', attempt, limits.waitMs);
 }
 
 function leaderOf(nodes: readonly Node[]): Promise<{ node: Node; term: number }> {
@@ -182,7 +216,7 @@ function leaderOf(nodes: readonly Node[]): Promise<{ node: Node; term: number }>
 
 function bytesPerClient({ clients }: Run, nodes: readonly Node[]): number {
   const added = nodes.map(({ program, idleBytes }) => residentBytesOf([program.pid]) - idleBytes);
-  return added.reduce((sum, bytes) => sum + bytes) / nodes.length / clients;
+  return added.reduce((sum, bytes) => sum + bytes) / clients;
 }
 
 async function msOf(work: () => Promise<void>): Promise<number> {

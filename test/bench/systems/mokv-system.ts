@@ -2,10 +2,15 @@ import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { commitOfCheckout } from '../../../scripts/build/commit.ts';
-import { configFileOf, prepareDevCluster } from '../../../src/cli/nodes/dev-cluster.ts';
+import {
+  configFileOf,
+  portsPerNode,
+  prepareDevCluster,
+} from '../../../src/cli/nodes/dev-cluster.ts';
 import { nodeFlags } from '../../../src/cli/nodes/node-flags.ts';
 import { connect } from '../../../src/client/index.ts';
 import { buildText, version } from '../../../src/shared/version.ts';
+import { freePortRange } from '../../support/free-port.ts';
 import { clientFilesIn } from './client-files.ts';
 import { NodeProgram } from './node-program.ts';
 import {
@@ -45,7 +50,11 @@ export function mokvContender(options: MokvOptions): Contender {
 /** Nodes of the built binary, as `mokv dev` lays them out. */
 export async function startMokv(request: SystemRequest & MokvOptions): Promise<System> {
   const { nodes: count, directory, security, configuration = '' } = request;
-  const nodes = await prepareDevCluster({ directory, count, basePort: undefined });
+  const nodes = await prepareDevCluster({
+    directory,
+    count,
+    basePort: await freePortRange(count * portsPerNode),
+  });
   const programs: NodeProgram[] = [];
   for (const { name } of nodes) {
     const configFile = configFileOf(directory, name);

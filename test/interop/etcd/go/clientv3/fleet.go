@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
+	"math/rand/v2"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -33,10 +35,17 @@ func fleet() {
 		}
 		all.Wait()
 	}
-	for orders := json.NewDecoder(stdin); orders.More(); {
+	// The fleet ends with its input, also in the middle of an order.
+	input, relay := io.Pipe()
+	go func() {
+		must(io.Copy(relay, stdin))
+		os.Exit(0)
+	}()
+	for orders := json.NewDecoder(input); orders.More(); {
 		var order struct {
 			ID, Clients, Connections, Revision int64
 			Type                               string
+			RoundRobin                         bool
 		}
 		check(orders.Decode(&order))
 		switch order.Type {
@@ -44,7 +53,7 @@ func fleet() {
 			for range order.Clients {
 				members = append(members, &fleetMember{counts: counts})
 			}
-			each(func(member *fleetMember) { member.join(config) })
+			each(func(member *fleetMember) { member.join(config, order.RoundRobin) })
 		case "list":
 			each(func(member *fleetMember) { member.list() })
 		case "renew":
@@ -85,8 +94,15 @@ type fleetMember struct {
 	revision atomic.Int64
 }
 
-func (m *fleetMember) join(config clientv3.Config) {
+func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
 	config.DialOptions = []grpc.DialOption{grpc.WithStatsHandler(m)}
+	if !roundRobin {
+		// Without clientv3's service config, gRPC takes the first endpoint that answers.
+		config.DialOptions = append(config.DialOptions, grpc.WithDisableServiceConfig())
+		urls := endpoints()
+		rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
+		config.Endpoints = urls
+	}
 	m.client = must(clientv3.New(config))
 	m.lease = insist(m, func() (*clientv3.LeaseGrantResponse, error) {
 		return m.client.Grant(ctx, fleetLeaseSeconds)
