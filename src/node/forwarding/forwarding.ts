@@ -100,11 +100,12 @@ export class Forwarding implements LeaderCalls {
     return ending === 'refused' ? { type: 'refused', error: notLeader(leader) } : ending;
   }
 
-  /** All calls that wait share one timer. */
-  #untilLater(): Promise<void> {
+  /** All calls that wait share one timer, and then take turns: thousands at once would hold the election up. */
+  async #untilLater(): Promise<void> {
     this.#pause ??= delay(leaderWait.pauseMs).then(() => {
       this.#pause = undefined;
     });
-    return this.#pause;
+    await this.#pause;
+    await new Promise<void>((resolve) => this.#options.node.pacer.crowd.later(resolve));
   }
 }

@@ -14,7 +14,7 @@ const limits = {
 } as const;
 
 export interface LeaderConnectionsOptions {
-  readonly node: Pick<LocalNode, 'id' | 'leader' | 'clusterId' | 'electionTimeoutMs'>;
+  readonly node: Pick<LocalNode, 'id' | 'leader' | 'clusterId' | 'electionTimeoutMs' | 'pacer'>;
   /** Resolves with undefined if the program of the leader takes no calls. */
   dial(leader: Leader, signal: AbortSignal): Promise<Duplex | undefined>;
 }

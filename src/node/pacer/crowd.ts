@@ -1,8 +1,10 @@
 import { setImmediate } from 'node:timers';
 
 const limits = {
-  /** Some 30 ms, if each is a call. */
-  stepsPerTurn: 256,
+  /** How long connections are served in one turn of the event loop, and how long they then wait for accepts. */
+  sliceMs: 10,
+  /** More steps do not fit into a slice. */
+  stepsMax: 256,
 } as const;
 
 /**
@@ -10,30 +12,64 @@ const limits = {
  * has served all connections that are ready, so a fleet that calls at once would keep the heartbeats of a leader back.
  */
 export class Crowd {
+  readonly #now: () => number;
   readonly #waiting: (() => void)[] = [];
-  #steps = 0;
+  /** When the first step of this turn was taken, and the last of those that had waited. */
+  #firstStepMs: number | undefined;
+  #lastStepMs = Number.NEGATIVE_INFINITY;
+  #hasAccepted = false;
+  #isScheduled = false;
 
-  /** Counts a step if it may be taken now. Otherwise it must be given to `later`. */
+  constructor(now: () => number = () => performance.now()) {
+    this.#now = now;
+  }
+
+  /** Whether a step may be taken now. Otherwise it must be given to `later`. */
   mayStep(): boolean {
-    if (this.#steps >= limits.stepsPerTurn) return false;
-    this.#count(1);
-    return true;
+    this.#schedule();
+    return this.#waiting.length === 0 && !this.#hasAccepted && this.#hasTime();
   }
 
   later(step: () => void): void {
+    this.#schedule();
     this.#waiting.push(step);
   }
 
-  #count(steps: number): void {
-    if (this.#steps === 0) setImmediate(this.#nextTurn);
-    this.#steps += steps;
+  /**
+   * Node accepts one connection in each turn, and peers wait behind clients in the queue of the kernel. So while
+   * connections arrive, half of the time goes to turns without steps.
+   */
+  noteAccepted(): void {
+    this.#schedule();
+    this.#hasAccepted = true;
   }
 
-  readonly #nextTurn = (): void => {
-    this.#steps = 0;
+  #hasTime(): boolean {
+    const nowMs = this.#now();
+    this.#firstStepMs ??= nowMs;
+    return nowMs - this.#firstStepMs < limits.sliceMs;
+  }
+
+  #schedule(): void {
+    if (!this.#isScheduled) setImmediate(this.#endTurn);
+    this.#isScheduled = true;
+  }
+
+  readonly #endTurn = (): void => {
+    const rests = this.#hasAccepted && this.#now() - this.#lastStepMs < limits.sliceMs;
+    this.#firstStepMs = undefined;
+    this.#hasAccepted = false;
+    this.#isScheduled = false;
     if (this.#waiting.length === 0) return;
-    const due = this.#waiting.splice(0, limits.stepsPerTurn);
-    this.#count(due.length);
-    for (const step of due) step();
+    // Node runs the promises of one immediate before the next, so their time counts, too.
+    const steps = rests ? 0 : Math.min(this.#waiting.length, limits.stepsMax);
+    for (let step = 0; step < steps; step += 1) setImmediate(this.#stepInTime);
+    this.#schedule();
+  };
+
+  readonly #stepInTime = (): void => {
+    if (!this.#hasTime()) return;
+    this.#waiting.shift()?.();
+    this.#lastStepMs = this.#now();
   };
 }

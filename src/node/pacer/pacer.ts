@@ -1,4 +1,5 @@
 import { setImmediate, promises as timers } from 'node:timers';
+import { Crowd } from './crowd.ts';
 
 export const pacing = {
   /** How long a slice of work may hold the event loop. Its last step may end later. */
@@ -34,6 +35,7 @@ export type Priority = 'call' | 'bulk' | 'background';
 export class Pacer {
   /** Monotonic milliseconds. */
   readonly now: () => number;
+  readonly crowd = new Crowd();
   /** The callers who have taken a heavy step since the last turn of the event loop, or wait for one. */
   readonly #callers = new Map<string, HeavySteps>();
   #lastCallMs = Number.NEGATIVE_INFINITY;

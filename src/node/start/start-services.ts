@@ -236,6 +236,7 @@ async function listen(
     ...config.rpcAddress,
     log,
     limits: config.limits,
+    crowd: options.node.pacer.crowd,
     ...handlers,
     // The transport has its own deadline for the handshake.
     raft: (socket, established) => {

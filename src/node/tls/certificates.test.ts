@@ -19,6 +19,7 @@ import {
 import { builtInProfiles } from '../../pki/profiles.ts';
 import { Shutdown } from '../../shared/shutdown.ts';
 import { loadConfig } from '../config/load-config.ts';
+import { Crowd } from '../pacer/crowd.ts';
 import { lazyGateway } from '../server/gateway/lazy-gateway.ts';
 import { listenRpc } from '../server/grpc/rpc-listener.ts';
 import { certificateInfos } from './certificate-reports.ts';
@@ -176,7 +177,14 @@ it('ends the connection of a client when an intermediate CA that it has sent exp
     undefined,
   );
   const limits = { connectionsMax: 64, connectionsPerAddressMax: 32 };
-  const listener = await listenRpc({ host: '127.0.0.1', port: 0, log, limits, tls: accept });
+  const listener = await listenRpc({
+    crowd: new Crowd(),
+    host: '127.0.0.1',
+    port: 0,
+    log,
+    limits,
+    tls: accept,
+  });
   shutdown.add(() => listener.close());
   const identity = { cert: bob.pem + office.pem, key: bob.keyPem, rejectUnauthorized: false };
   const session = connect(`https://127.0.0.1:${listener.port}`, identity);

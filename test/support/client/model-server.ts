@@ -4,6 +4,7 @@ import { api, mokv } from '../../../src/api/gen/messages.js';
 import { keysService, kvService } from '../../../src/api/services.ts';
 import { statusOf } from '../../../src/api/status-of-error.ts';
 import { readTlsFiles } from '../../../src/node/config/read-tls-files.ts';
+import { Crowd } from '../../../src/node/pacer/crowd.ts';
 import type { RaftStatus } from '../../../src/node/raft/status.ts';
 import {
   allowAll,
@@ -151,6 +152,7 @@ export class ModelServer {
     });
     this.#server = server;
     this.#listener = await listenRpc({
+      crowd: new Crowd(),
       ...{ host: '127.0.0.1', port: this.#port, log },
       limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
       tls: (socket, established) => {

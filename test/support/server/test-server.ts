@@ -8,6 +8,7 @@ import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
+import { Crowd } from '../../../src/node/pacer/crowd.ts';
 import { Authentication } from '../../../src/node/server/access/authentication.ts';
 import {
   type Authorization,
@@ -300,6 +301,7 @@ export class TestServer {
       log,
     });
     this.#listener = await listenRpc({
+      crowd: new Crowd(),
       host,
       port: 0,
       log,

@@ -6,7 +6,6 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
-import { Crowd } from '../../pacer/crowd.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
 import type { CallMemory } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';
@@ -82,7 +81,6 @@ export class CallServer {
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
   readonly #streamPool: StreamPool;
-  readonly #crowd = new Crowd();
   readonly #methods = new Map<string, Accept>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   readonly #memory: CallMemory;
@@ -160,7 +158,7 @@ export class CallServer {
   }
 
   #serveHttp2(socket: Socket, connection: Connection, settled?: () => void): Http2Socket {
-    const served = new Http2Socket(socket, this.#crowd, {
+    const served = new Http2Socket(socket, this.pacer.crowd, {
       opened: (stream, fields) => this.#openHttp2(stream, fields, connection),
       unaskedBytesMax: this.#memory.unaskedBytesMax,
       settingsReceived: () => settled?.(),

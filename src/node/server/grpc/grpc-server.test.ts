@@ -58,8 +58,12 @@ describe('the gRPC server', () => {
   });
 
   it('does not warn of a client that hangs up in its handshake', async () => {
-    const startOfHello = Buffer.from([0x16, 3, 1, 2, 0, 1]);
-    createConnection(server.port, '127.0.0.1').end(startOfHello).resume();
+    const [near, wire] = duplexPair();
+    const client = connect({ socket: near });
+    const [hello] = await once(wire, 'data');
+    client.on('error', () => {}).destroy();
+    const socket = createConnection(server.port, '127.0.0.1');
+    socket.once('data', () => socket.end()).write(hello);
     const line = await until('the log line', () =>
       server.log.lines.find(({ facts }) => 'reason' in facts),
     );

@@ -1,12 +1,14 @@
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Client, credentials } from '@grpc/grpc-js';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { callMemory } from '../../../../test/support/server/call-memory.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { closeOf } from '../../../../test/support/transport/test-transport.ts';
 import { kvService } from '../../../api/services.ts';
+import { Crowd } from '../../pacer/crowd.ts';
 import { lazyGateway } from '../gateway/lazy-gateway.ts';
 import { type PlainGrpcServer, startPlainGrpcServer } from './grpc-server.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
@@ -37,6 +39,7 @@ beforeEach(async () => {
     },
   });
   listener = await listenRpc({
+    crowd: new Crowd(),
     host: '127.0.0.1',
     port: 0,
     log,
@@ -82,10 +85,14 @@ it.each(['PRI * HTTP/1.1\r\nHost: a\r\n\r\n', 'POSTAL / HTTP/1.1\r\nHost: a\r\n\
   },
 );
 
-it('closes what begins as HTTP/2 and does not go on, and keeps who did, after 5 seconds', async () => {
+it('closes what begins as HTTP/2 and does not go on, and keeps who did, after 20 seconds', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   await call(client, kvService.get, { key: 'a' });
   const stalled = connect(listener.port, '127.0.0.1');
   stalled.write('PRI * HTTP/2.0\r\n');
+  await once(stalled, 'data');
+  vi.advanceTimersByTime(20_000);
   await closed(stalled);
   expect(testServer.log.lines.filter(({ level }) => level === 'warn')).toMatchObject([
     { message: 'connection closed: no handshake in time' },

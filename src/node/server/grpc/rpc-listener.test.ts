@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CapturedLog } from '../../../../test/support/captured-log.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
 import { kvService } from '../../../api/services.ts';
+import { Crowd } from '../../pacer/crowd.ts';
 import { listenRpc, type RpcListener } from './rpc-listener.ts';
 
 const limits = { connectionsMax: 40, connectionsPerAddressMax: 32 };
@@ -19,6 +20,7 @@ describe('listenRpc', () => {
     log.lines.length = 0;
     raft.length = 0;
     listener = await listenRpc({
+      crowd: new Crowd(),
       host: '127.0.0.1',
       port: 0,
       limits,
@@ -72,13 +74,20 @@ describe('listenRpc', () => {
 
   it('refuses an address that is taken, with its name', async () => {
     await expect(
-      listenRpc({ host: '127.0.0.1', port: listener.port, limits, log, tls: () => {} }),
+      listenRpc({
+        crowd: new Crowd(),
+        host: '127.0.0.1',
+        port: listener.port,
+        limits,
+        log,
+        tls: () => {},
+      }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
       message: `cannot listen on 127.0.0.1:${listener.port}: another process listens there`,
     });
     await expect(
-      listenRpc({ host: '192.0.2.1', port: 0, limits, log, tls: () => {} }),
+      listenRpc({ crowd: new Crowd(), host: '192.0.2.1', port: 0, limits, log, tls: () => {} }),
     ).rejects.toMatchObject({
       code: 'CONFIG',
       message: 'cannot listen on 192.0.2.1:0: this machine has no such address',
@@ -124,10 +133,14 @@ describe('listenRpc', () => {
   });
 });
 
-describe.concurrent('the handshake deadline', () => {
-  it('closes what says nothing, and what never proves who it is, after 5 seconds', async () => {
+describe('the handshake deadline', () => {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
+  afterEach(() => void vi.useRealTimers());
+
+  it('closes what says nothing, and what never proves who it is, after 20 seconds', async () => {
     const raft: (() => void)[] = [];
     const listener = await listenRpc({
+      crowd: new Crowd(),
       host: '127.0.0.1',
       port: 0,
       limits,
@@ -135,7 +148,7 @@ describe.concurrent('the handshake deadline', () => {
       tls: () => {},
       raft: (_, established) => raft.push(established),
     });
-    const started = performance.now();
+
     const silent = connect(listener.port, '127.0.0.1');
     const stalled = connect(listener.port, '127.0.0.1');
     stalled.write(Buffer.from([1]));
@@ -144,8 +157,10 @@ describe.concurrent('the handshake deadline', () => {
     proven.write(Buffer.from([1]));
     const established = await until('the second Raft connection', () => raft[1]);
     established();
+    vi.advanceTimersByTime(19_999);
+    expect(vi.getTimerCount()).toBe(2);
+    vi.advanceTimersByTime(1);
     await Promise.all([closed(silent), closed(stalled)]);
-    expect(performance.now() - started).toBeGreaterThan(4500);
     expect(proven.readyState).toBe('open');
     proven.destroy();
     await listener.close();
@@ -160,6 +175,7 @@ describe.concurrent('the handshake deadline', () => {
     const allClosed = Promise.all(idle.map((socket) => closed(socket)));
     const answer = await call(server.connect(root), kvService.get, { key: 'a' });
     expect(answer.code).toBe('NOT_FOUND');
+    vi.advanceTimersByTime(20_000);
     await allClosed;
     await server.stop();
   });

@@ -2,6 +2,7 @@ import { createServer, type Socket } from 'node:net';
 import { type MokvError, messageOf } from '../../../shared/errors.ts';
 import { listenOn } from '../../../shared/listen.ts';
 import { type Logger, rateLimitedWarning } from '../../../shared/logger.ts';
+import type { Crowd } from '../../pacer/crowd.ts';
 import {
   type ConnectionLimits,
   ConnectionPlaces,
@@ -11,11 +12,12 @@ import {
 import { type Handshake, HandshakeQueue } from './listener/handshake-queue.ts';
 
 const limits = {
-  /** The time for the first byte, and for a TLS handshake once it has its turn. */
-  handshakeMs: 5000,
-  /** How long a handshake waits for its turn. The clients of gRPC have given up by then. */
-  turnMs: 20_000,
-  /** So much is read of a client meanwhile. */
+  /**
+   * The time from accepting a connection to the end of its handshake, which is as long as the clients of gRPC wait. In a
+   * storm both sides are slow, and whoever is cut off comes again.
+   */
+  handshakeMs: 20_000,
+  /** So much is read of a client that waits for its turn. */
   helloBytesMax: 16 * 1024,
   /** The queue is long, so that a flood does not push honest connections out of it. */
   backlog: 4096,
@@ -42,6 +44,7 @@ export interface RpcListenerOptions {
   readonly port: number;
   readonly log: Logger;
   readonly limits: ConnectionLimits;
+  readonly crowd: Crowd;
   /** Takes connections that begin with a TLS client hello, which is unread: gRPC. Undefined on a node without TLS. */
   readonly tls?: ConnectionHandler;
   /** Takes connections that begin with HTTP in plain text, which is unread: clients of a node without TLS. */
@@ -63,14 +66,14 @@ export interface RpcListener {
  * @throws CONFIG if the address cannot be bound, FILE_PERMISSION if the port needs privileges.
  */
 export async function listenRpc(options: RpcListenerOptions): Promise<RpcListener> {
-  const { host, port, log } = options;
+  const { host, port, log, crowd } = options;
   const warn = rateLimitedWarning(log, performance.now.bind(performance));
   const places = await ConnectionPlaces.within(options.limits, log);
   const entrance: Entrance = {
     ...options,
     warn,
     places,
-    handshakes: new HandshakeQueue(),
+    handshakes: new HandshakeQueue(crowd),
     unproven: new Set(),
   };
   const server = createServer({
@@ -83,7 +86,7 @@ export async function listenRpc(options: RpcListenerOptions): Promise<RpcListene
     socket.on('error', (error) =>
       log.debug({ peer, reason: messageOf(error) }, 'connection failed'),
     );
-    entrance.handshakes.noteAccepted();
+    crowd.noteAccepted();
     new Arrival(entrance, socket).route(places.take(socket, peer));
   });
   const bound = await listenOn(server, { host, port, backlog: limits.backlog });
@@ -110,7 +113,7 @@ interface Entrance extends Pick<RpcListenerOptions, 'tls' | 'http' | 'raft'> {
 class Arrival {
   readonly #entrance: Entrance;
   readonly #socket: Socket;
-  #deadline: NodeJS.Timeout | undefined;
+  readonly #deadline: NodeJS.Timeout;
   #handshake: Handshake | undefined;
 
   constructor(entrance: Entrance, socket: Socket) {
@@ -118,7 +121,10 @@ class Arrival {
     this.#socket = socket;
     entrance.unproven.add(socket);
     socket.on('close', this.#end);
-    this.#closeAfter(limits.handshakeMs, noHandshake);
+    this.#deadline = setTimeout(
+      () => this.#close('connection closed: no handshake in time'),
+      limits.handshakeMs,
+    ).unref();
   }
 
   /** Hands the connection over by its first byte. `met` is the limit that it is beyond. */
@@ -170,21 +176,14 @@ class Arrival {
     };
     socket.on('readable', read);
     read();
-    this.#closeAfter(limits.turnMs, 'connection closed: too many others wait for a handshake');
     this.#handshake = {
       start: () => {
-        if (!socket.readable) return;
+        if (!socket.readable) return; // the client has just left
         socket.off('readable', read).unshift(hello);
-        this.#closeAfter(limits.handshakeMs, noHandshake);
         shakeHands();
       },
     };
     this.#entrance.handshakes.add(this.#handshake);
-  }
-
-  #closeAfter(ms: number, message: string): void {
-    clearTimeout(this.#deadline);
-    this.#deadline = setTimeout(() => this.#close(message), ms).unref();
   }
 
   #close(message: string, facts: object = {}): void {
@@ -199,8 +198,6 @@ class Arrival {
     if (this.#handshake !== undefined) this.#entrance.handshakes.remove(this.#handshake);
   };
 }
-
-const noHandshake = 'connection closed: no handshake in time';
 
 function refusalOf(first: number, requiresTls: boolean): string {
   if (requiresTls) {

@@ -5,7 +5,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 function storm() {
-  const queue = new HandshakeQueue();
+  const queue = new HandshakeQueue({ later: setImmediate });
   const started: number[] = [];
   const all = Array.from({ length: 200 }, (_, at) => ({ start: () => started.push(at) }));
   for (const handshake of all) queue.add(handshake);
@@ -18,7 +18,7 @@ it('begins the newest handshakes, and another for each that ends', () => {
   expect([started.length, Math.min(...started)]).toEqual([128, 72]);
   for (const handshake of all.slice(-3)) queue.remove(handshake);
   vi.advanceTimersByTime(100);
-  expect(started.slice(128)).toEqual([69, 70, 71]);
+  expect(started.slice(128)).toEqual([71, 70, 69]);
 });
 
 it('does not wait for clients that stall, and skips those that have left', () => {

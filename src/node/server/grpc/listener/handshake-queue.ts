@@ -1,15 +1,10 @@
+import type { Crowd } from '../../../pacer/crowd.ts';
+
 const limits = {
-  /** The first half of a handshake takes about half a millisecond. */
-  startsPerTurn: 4,
-  /** The second halves take as long, and may all arrive in one turn of the event loop. */
+  /** The second half of a handshake takes half a millisecond, and all may arrive in one turn of the event loop. */
   underWayMax: 128,
   /** A client that takes longer holds nobody up. */
   underWayMs: 500,
-  /**
-   * Node accepts one connection in each turn, and peers wait behind clients in the queue of the kernel. So while
-   * connections arrive, turns are kept short, and handshakes begin only this often.
-   */
-  yieldMs: 10,
 } as const;
 
 export interface Handshake {
@@ -23,13 +18,12 @@ export interface Handshake {
 export class HandshakeQueue {
   readonly #waiting: Handshake[] = [];
   readonly #underWay = new Map<Handshake, NodeJS.Timeout>();
-  #startedMs = Number.NEGATIVE_INFINITY;
-  #hasAccepted = false;
-  #isScheduled = false;
+  readonly #crowd: Pick<Crowd, 'later'>;
+  /** The starts that wait in the crowd. */
+  #due = 0;
 
-  /** The port has accepted a connection, so more may wait in the kernel. */
-  noteAccepted(): void {
-    this.#hasAccepted = true;
+  constructor(crowd: Pick<Crowd, 'later'>) {
+    this.#crowd = crowd;
   }
 
   add(handshake: Handshake): void {
@@ -45,29 +39,19 @@ export class HandshakeQueue {
     this.#schedule();
   }
 
-  get #startsDue(): number {
-    const room = limits.underWayMax - this.#underWay.size;
-    return Math.min(this.#waiting.length, room, limits.startsPerTurn);
-  }
-
   #schedule(): void {
-    if (this.#isScheduled || this.#startsDue === 0) return;
-    this.#isScheduled = true;
-    setImmediate(() => {
-      if (!this.#hasAccepted || performance.now() - this.#startedMs >= limits.yieldMs)
-        this.#start();
-      this.#hasAccepted = false;
-      this.#isScheduled = false;
-      this.#schedule();
-    });
+    if (this.#due >= Math.min(this.#waiting.length, limits.underWayMax - this.#underWay.size))
+      return;
+    this.#due += 1;
+    this.#crowd.later(() => this.#startNewest());
   }
 
-  #start(): void {
-    this.#startedMs = performance.now();
-    for (const handshake of this.#waiting.splice(this.#waiting.length - this.#startsDue)) {
-      const timer = setTimeout(() => this.remove(handshake), limits.underWayMs).unref();
-      this.#underWay.set(handshake, timer);
-      handshake.start();
-    }
+  #startNewest(): void {
+    this.#due -= 1;
+    const handshake = this.#waiting.pop();
+    if (handshake === undefined) return;
+    const timer = setTimeout(() => this.remove(handshake), limits.underWayMs).unref();
+    this.#underWay.set(handshake, timer);
+    handshake.start();
   }
 }
