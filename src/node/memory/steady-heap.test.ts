@@ -59,7 +59,7 @@ const buffers = `
   }
 `;
 
-/** Makes objects that die young, and counts the full collections meanwhile. */
+/** Makes objects and buffers that die young, and counts the full collections meanwhile. */
 const briefObjects = `
   // V8 leaves a heap of less than 8 MiB alone.
   live[1] = new Array(2_000_000);
@@ -67,7 +67,9 @@ const briefObjects = `
   profiler.start();
   for (let count = 0; count < 20_000; count += 1) {
     live[0] = new Array(1000);
-    if (count % 100 === 0) await look();
+    if (count % 20 > 0) continue;
+    live[0] = Buffer.allocUnsafeSlow(2 ** 20);
+    await look();
   }
   result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
 `;
@@ -87,5 +89,5 @@ it('keeps dead buffers within the budget', { timeout: 30_000 }, async () => {
 it('does not collect all the time when buffers take several times the limit of the heap', {
   timeout: 30_000,
 }, async () => {
-  expect((await run(buffers + briefObjects, 96, 128)).collections).toBeLessThan(8);
+  expect((await run(buffers + briefObjects, 128, 1024)).collections).toBeLessThan(8);
 });

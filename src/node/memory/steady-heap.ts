@@ -16,8 +16,10 @@ const limits = {
    */
   beginShare: 0.3,
   endShare: 0.45,
-  /** The share of new buffers. V8 would let them take up to 128 MiB before it looks which are dead. */
-  newBufferShare: 0.15,
+  /** New buffers may take this share of what begins one. V8 would let 128 MiB of them wait for a scavenge. */
+  newBufferShare: 0.4,
+  /** Unless V8 counts buffers as contents, 64 MB of them begin a full collection. This is safely below that. */
+  uncountedBytesMax: 48 * mebibyte,
   /** V8 13.6 collects without end once what it counts reaches twice the limit of the heap. */
   countedHeapsMax: 1.75,
   /** A node makes up to a mebibyte of garbage in a millisecond. It looks less often while it makes less than one. */
@@ -25,12 +27,16 @@ const limits = {
   lookMsMax: 64,
 } as const;
 
+const v8Version = Number.parseFloat(process.versions.v8);
+/** Earlier versions never count buffers as contents, and later ones always do. */
+const hasChoice = v8Version === 13.6;
+
 /**
  * V8 sizes its heap by the memory of the machine, and lets it grow to four times its contents. This keeps garbage within
  * the node's budget instead (docs/internals/decisions.md, "A node sizes its heap"). It changes the whole process, so an
  * embedded node goes without it.
  */
-export function keepHeapSteady({ garbageBytes, heapBytes }: MemoryBudget): void {
+export function keepHeapSteady(budget: MemoryBudget): void {
   // On a shared core a scavenge waits for helper threads that are not running. V8 reads this flag
   // anew for each scavenge; those of the other parallel phases must not change once it runs.
   setFlagsFromString('--no-parallel-scavenge');
@@ -38,17 +44,10 @@ export function keepHeapSteady({ garbageBytes, heapBytes }: MemoryBudget): void 
   let inForce = '';
   const look = (waitedMs: number, bytesBefore: number): void => {
     const used = usedBytes();
-    const share = used.all < limits.smallBytesMax ? limits.smallGarbageShare : limits.garbageShare;
-    const beginBytes = Math.min(share * used.all, limits.beginShare * garbageBytes);
-    const wanted = growthFlags(used, beginBytes, heapBytes);
+    const wanted = growthFlags(used, budget);
     if (wanted !== inForce) setFlagsFromString(wanted);
     inForce = wanted;
-    // V8 paces its work by the growth of the heap, and so falls behind when large buffers come and go.
-    const grown = collector.growthTo(used);
-    if (grown.all > limits.endShare * garbageBytes) collector.collect('full');
-    // Once a full collection has begun, V8 13.6 would end that one instead.
-    else if (grown.all < beginBytes && grown.buffers > limits.newBufferShare * garbageBytes)
-      collector.collect('young');
+    collectIfDue(collector, used, budget);
     const isQuiet = Math.abs(used.all - bytesBefore) < mebibyte;
     const waitMs = isQuiet ? Math.min(2 * waitedMs, limits.lookMsMax) : limits.lookMsMin;
     setTimeout(look, waitMs, waitMs, used.all).unref();
@@ -57,20 +56,35 @@ export function keepHeapSteady({ garbageBytes, heapBytes }: MemoryBudget): void 
 }
 
 /** The sizes of the spaces are fixed once V8 runs, but it reads their rates of growth at each collection. */
-function growthFlags(
-  { heap, all, newSpace }: UsedBytes,
-  growthBytes: number,
-  heapBytes: number,
-): string {
-  // Unless V8 counts buffers as contents, each 64 MB of them start a full collection. Only 13.6 leaves the choice.
-  const version = Number.parseFloat(process.versions.v8);
-  const hasChoice = version === 13.6;
-  const countsBuffers = hasChoice ? all < limits.countedHeapsMax * heapBytes : version > 13.6;
-  return [
-    `--heap-growing-percent=${Math.ceil((100 * growthBytes) / (countsBuffers ? all : heap))}`,
-    `--semi-space-growth-factor=${newSpace < newSpaceBytesMax ? 2 : 1}`,
-    ...(hasChoice
-      ? [`--${countsBuffers ? '' : 'no-'}external-memory-accounted-in-global-limit`]
-      : []),
-  ].join(' ');
+function growthFlags(used: UsedBytes, budget: MemoryBudget): string {
+  const isCounted = countsBuffers(used, budget);
+  const growth = growthBytes(used, budget) / (isCounted ? used.all : used.heap);
+  const flags = [
+    `--heap-growing-percent=${Math.ceil(100 * growth)}`,
+    `--semi-space-growth-factor=${used.newSpace < newSpaceBytesMax ? 2 : 1}`,
+  ];
+  if (hasChoice) flags.push(`--${isCounted ? '' : 'no-'}external-memory-accounted-in-global-limit`);
+  return flags.join(' ');
+}
+
+/** V8 paces its work by the growth of the heap, and so falls behind when large buffers come and go. */
+function collectIfDue(collector: Collector, used: UsedBytes, budget: MemoryBudget): void {
+  const grown = collector.growthTo(used);
+  let beginBytes = limits.beginShare * budget.garbageBytes;
+  if (!countsBuffers(used, budget)) beginBytes = Math.min(beginBytes, limits.uncountedBytesMax);
+  // Once a full collection has begun, V8 13.6 would end that one in place of a scavenge.
+  const mayScavenge = grown.all < Math.min(beginBytes, growthBytes(used, budget));
+  if (grown.all > limits.endShare * budget.garbageBytes) collector.collect('full');
+  else if (mayScavenge && grown.buffers > limits.newBufferShare * beginBytes)
+    collector.collect('young');
+}
+
+/** By how much heap and buffers may grow before a full collection begins. */
+function growthBytes({ all }: UsedBytes, { garbageBytes }: MemoryBudget): number {
+  const share = all < limits.smallBytesMax ? limits.smallGarbageShare : limits.garbageShare;
+  return Math.min(share * all, limits.beginShare * garbageBytes);
+}
+
+function countsBuffers({ all }: UsedBytes, { heapBytes }: MemoryBudget): boolean {
+  return hasChoice ? all < limits.countedHeapsMax * heapBytes : v8Version > 13.6;
 }
