@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"net"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -97,11 +99,8 @@ type fleetMember struct {
 func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
 	config.DialOptions = []grpc.DialOption{grpc.WithStatsHandler(m)}
 	if !roundRobin {
-		// Without clientv3's service config, gRPC takes the first endpoint that answers.
-		config.DialOptions = append(config.DialOptions, grpc.WithDisableServiceConfig())
-		urls := endpoints()
-		rand.Shuffle(len(urls), func(i, j int) { urls[i], urls[j] = urls[j], urls[i] })
-		config.Endpoints = urls
+		config.Endpoints = config.Endpoints[:1]
+		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dialAny))
 	}
 	m.client = must(clientv3.New(config))
 	m.lease = insist(m, func() (*clientv3.LeaseGrantResponse, error) {
@@ -123,6 +122,18 @@ func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
 		}
 		m.counts.add(m.counts.Broken, "a client gave its lease up")
 	}()
+}
+
+// dialAny does what a load balancer would: it connects to any node that runs.
+func dialAny(ctx context.Context, _ string) (conn net.Conn, err error) {
+	urls := endpoints()
+	for _, at := range rand.Perm(len(urls)) {
+		conn, err = new(net.Dialer).DialContext(ctx, "tcp", strings.TrimPrefix(urls[at], "https://"))
+		if err == nil {
+			break
+		}
+	}
+	return conn, err
 }
 
 // There is one setting, so its versions show a change that is missing or repeated.
