@@ -22,7 +22,9 @@ const limits = {
   uncountedBytesMax: 48 * mebibyte,
   /** V8 13.6 collects without end once what it counts reaches twice the limit of the heap. */
   countedHeapsMax: 1.75,
-  /** A node makes up to a mebibyte of garbage in a millisecond. It looks less often while it makes less than one. */
+  /** A look is due for each such share of `garbageBytes`, or so many bytes, that come or go: it takes up to 0.1 ms. */
+  lookShare: 1 / 32,
+  lookBytesMax: 8 * mebibyte,
   lookMsMin: 2,
   lookMsMax: 64,
 } as const;
@@ -41,6 +43,7 @@ export function keepHeapSteady(budget: MemoryBudget): void {
   // anew for each scavenge; those of the other parallel phases must not change once it runs.
   setFlagsFromString('--no-parallel-scavenge');
   const collector = new Collector();
+  const lookBytes = Math.min(limits.lookShare * budget.garbageBytes, limits.lookBytesMax);
   let inForce = '';
   const look = (waitedMs: number, bytesBefore: number): void => {
     const used = usedBytes();
@@ -48,8 +51,11 @@ export function keepHeapSteady(budget: MemoryBudget): void {
     if (wanted !== inForce) setFlagsFromString(wanted);
     inForce = wanted;
     collectIfDue(collector, used, budget);
-    const isQuiet = Math.abs(used.all - bytesBefore) < mebibyte;
-    const waitMs = isQuiet ? Math.min(2 * waitedMs, limits.lookMsMax) : limits.lookMsMin;
+    const factor = Math.min(lookBytes / Math.abs(used.all - bytesBefore), 2);
+    const waitMs = Math.min(
+      Math.max(Math.round(factor * waitedMs), limits.lookMsMin),
+      limits.lookMsMax,
+    );
     setTimeout(look, waitMs, waitMs, used.all).unref();
   };
   look(limits.lookMsMin, 0);
