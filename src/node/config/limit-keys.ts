@@ -1,4 +1,3 @@
-import { defaultStateLimits } from '../kv/state-limits.ts';
 import { storeBudgetOf } from '../memory/budget.ts';
 import type { ConfigKey, DefaultSituation } from './config-key.ts';
 import { countRule, sizeRule } from './value-rules.ts';
@@ -24,15 +23,15 @@ export const limitKeys = {
   'history-bytes-max': {
     topic: 'limits',
     rule: sizeRule('8MiB', '4GiB'),
-    default: String(defaultStateLimits.historyBytes),
+    default: ({ stateLimits }: DefaultSituation) => String(stateLimits.historyBytes),
     defaultHelp: '64MiB',
     help: 'size of the changes that are kept for watches and old revisions; the lowest value of all members counts',
   },
   'sessions-bytes-max': {
     topic: 'limits',
     rule: sizeRule('8MiB', '1GiB'),
-    default: String(defaultStateLimits.sessionsBytes),
-    defaultHelp: '128MiB',
+    default: ({ stateLimits }: DefaultSituation) => String(stateLimits.sessionsBytes),
+    defaultHelp: '128MiB, or a 16th of the memory once they outgrow that',
     help: 'size of the answers that are kept so that a repeated write is applied once; the lowest value of all members counts',
   },
   'writes-per-user-max': {

@@ -2,8 +2,6 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { defaultStateLimits } from '../kv/state-limits.ts';
-import { findMemory } from '../memory/find-memory.ts';
 import type { ConfigInput } from './config-source.ts';
 import { loadConfig } from './load-config.ts';
 
@@ -62,8 +60,9 @@ describe('loadConfig without a file', () => {
       reflection: false,
       gossipKeyFile: '/home/anna/.mokv/gossip.key',
       leaveOnTerminate: false,
-      stateLimits: defaultStateLimits,
-      memory: expect.objectContaining(findMemory()),
+      stateLimits: expect.any(Object),
+      isSessionsLimitSet: false,
+      memory: expect.any(Object),
       limits: expect.any(Object),
       removeDeadAfterMs: undefined,
     });

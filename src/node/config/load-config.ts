@@ -1,7 +1,6 @@
 import { dirname, join } from 'node:path';
 import { openFilesMax } from '../../shared/open-files.ts';
-import { defaultStateLimits } from '../kv/state-limits.ts';
-import { budgetOf } from '../memory/budget.ts';
+import { budgetOf, stateLimitsOf } from '../memory/budget.ts';
 import { findMemory } from '../memory/find-memory.ts';
 import { advertisedValues } from './advertised-addresses.ts';
 import { checkValue } from './check-value.ts';
@@ -104,11 +103,12 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
 function memoryOf(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
   const found = findMemory(sizeOf('memory-max'));
+  const unset = stateLimitsOf(found);
   return {
     memory: { ...found, ...budgetOf(found) },
     stateLimits: {
-      historyBytes: sizeOf('history-bytes-max') ?? defaultStateLimits.historyBytes,
-      sessionsBytes: sizeOf('sessions-bytes-max') ?? defaultStateLimits.sessionsBytes,
+      historyBytes: sizeOf('history-bytes-max') ?? unset.historyBytes,
+      sessionsBytes: sizeOf('sessions-bytes-max') ?? unset.sessionsBytes,
     },
   };
 }

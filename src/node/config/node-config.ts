@@ -85,6 +85,7 @@ export interface NodeConfig {
   readonly memory: MemoryBudget & FoundMemory;
   /** What this node wants; the cluster follows its lowest. */
   readonly stateLimits: StateLimits;
+  readonly isSessionsLimitSet: boolean;
   /** 0 means no limit. Undefined if the memory of the members decides. */
   readonly storeBytesMax: number | undefined;
   /** Limits on the calls of users. */
@@ -150,6 +151,7 @@ export function nodeConfigOf(
       historyBytes: values['history-bytes-max'],
       sessionsBytes: values['sessions-bytes-max'],
     },
+    isSessionsLimitSet: sources['sessions-bytes-max'].type !== 'default',
     storeBytesMax:
       sources['store-bytes-max'].type === 'default' ? undefined : values['store-bytes-max'],
     limits: {

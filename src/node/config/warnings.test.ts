@@ -33,9 +33,9 @@ it.each([
 
 it.each([
   [{ 'memory-max': '1GiB' }, []],
-  [{ 'memory-max': '512MiB', 'history-bytes-max': '16MiB', 'sessions-bytes-max': '16MiB' }, []],
+  [{ 'memory-max': '512MiB' }, []],
   [
-    { 'memory-max': '512MiB' },
+    { 'memory-max': '512MiB', 'sessions-bytes-max': '128MiB' },
     [
       'history and sessions may take 192.0 MiB, too much for 512.0 MiB of memory: lower history-bytes-max and sessions-bytes-max',
     ],
@@ -43,7 +43,7 @@ it.each([
   [
     { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
     [
-      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 128.0 MiB: leave it out, or raise memory-max',
+      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 152.0 MiB: leave it out, or raise memory-max',
     ],
   ],
 ])('warns of what the memory cannot hold with %o', async (flags, warnings) => {

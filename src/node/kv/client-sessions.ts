@@ -90,6 +90,10 @@ export class ClientSessions {
     return this.#clients.size;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Adds a session from a snapshot. */
   add(client: ClientSession): void {
     this.#queue(this.#hold(client));

@@ -119,6 +119,10 @@ export class Store {
     return this.#cluster;
   }
 
+  get sessionsBytes(): number {
+    return this.#sessions.bytes;
+  }
+
   get limits(): StateLimits {
     return this.#limits;
   }

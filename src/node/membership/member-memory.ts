@@ -1,7 +1,15 @@
 import { clusterVersions } from '../../shared/cluster-identity.ts';
 import type { Logger } from '../../shared/logger.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import type { Footprint } from '../kv/footprint.ts';
-import { areSameLimits, type StateLimits, stateBytesMin } from '../kv/state-limits.ts';
+import {
+  areSameLimits,
+  defaultStateLimits,
+  type StateLimits,
+  stateBytesMin,
+} from '../kv/state-limits.ts';
+import type { Store } from '../kv/store.ts';
+import { storeBudgetOf } from '../memory/budget.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
 import type { Replica } from '../replica/replica.ts';
 import { gossipTags, isOfOtherCluster, joinTokenOf } from './reconcile-steps.ts';
@@ -13,25 +21,25 @@ const limits = {
   shrinkBytesMax: 16 * 1024 * 1024,
 } as const;
 
-/** What a member has room for: the budget of its store, and the limits that it is configured with. */
-export interface MemberMemory extends Footprint, StateLimits {}
+/** What a member has room for: the budget of its store, and its limits for history and sessions. */
+interface MemberMemory extends Footprint, StateLimits {
+  readonly isSessionsLimitSet: boolean;
+}
 
-export function memoryTagOf({
-  bytes,
-  heapBytes,
-  historyBytes,
-  sessionsBytes,
-}: MemberMemory): string {
-  return [bytes, heapBytes, historyBytes, sessionsBytes].join(',');
+export function memoryTagOf({ memory, stateLimits, isSessionsLimitSet }: NodeConfig): string {
+  const { bytes, heapBytes } = storeBudgetOf(memory, stateLimits);
+  const { historyBytes, sessionsBytes } = stateLimits;
+  return [bytes, heapBytes, historyBytes, sessionsBytes, Number(isSessionsLimitSet)].join(',');
 }
 
 /** Undefined for a member that does not tell, such as one of an older release. */
 function memoryOfTag(tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
-  const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0] = numbers;
+  const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
   const isValid =
     bytes > 0 && heapBytes > 0 && Math.min(historyBytes, sessionsBytes) >= stateBytesMin;
-  return isValid ? { bytes, heapBytes, historyBytes, sessionsBytes } : undefined;
+  if (!isValid) return undefined;
+  return { bytes, heapBytes, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1 };
 }
 
 export interface MemberMemoryOptions {
@@ -71,7 +79,7 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
     if (role !== 'leader' || isProposing || clusterVersion < clusterVersions.longRun) return;
     const next = nextLimits(
       inForce,
-      members.map((name) => known.get(name) ?? inForce),
+      members.map((name) => wantedBy(known.get(name), replica.store)),
     );
     if (areSameLimits(next, inForce)) return;
     isProposing = true;
@@ -82,6 +90,17 @@ export function followMemberMemory(options: MemberMemoryOptions): () => void {
   };
   const timer = setInterval(poll, limits.pollMs).unref();
   return () => clearInterval(timer);
+}
+
+/** Sessions seldom fill. So a small member that was told nothing leaves them their default until they outgrow its room. */
+function wantedBy(
+  member: MemberMemory | undefined,
+  { limits: inForce, sessionsBytes }: Store,
+): StateLimits {
+  if (member === undefined) return inForce;
+  const hasDefault = inForce.sessionsBytes === defaultStateLimits.sessionsBytes;
+  const mayStay = hasDefault && !member.isSessionsLimitSet && sessionsBytes <= member.sessionsBytes;
+  return mayStay ? { ...member, sessionsBytes: inForce.sessionsBytes } : member;
 }
 
 function nextLimits(inForce: StateLimits, wanted: readonly StateLimits[]): StateLimits {

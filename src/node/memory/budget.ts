@@ -1,5 +1,6 @@
 import type { Footprint } from '../kv/footprint.ts';
 import type { StateLimits } from '../kv/state-limits.ts';
+import { defaultStateLimits, stateBytesMin } from '../kv/state-limits.ts';
 
 const mebibyte = 1024 * 1024;
 const gibibyte = 1024 * mebibyte;
@@ -34,6 +35,8 @@ const costs = {
   storesAtOnce: 2,
   /** The store gets this share of the memory even if history and sessions leave less. */
   storeShareMin: 1 / 8,
+  /** Sessions get this share of the memory unless they are set, and no more than their default. */
+  sessionsShare: 1 / 16,
   /** The share of the heap that one store may take. */
   storeHeapShare: 1 / 4,
 } as const;
@@ -59,4 +62,10 @@ export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footpr
     bytes: Math.floor(Math.max(left / costs.storesAtOnce, costs.storeShareMin * memory.bytes)),
     heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
   };
+}
+
+/** What a node has room for if neither `history-bytes-max` nor `sessions-bytes-max` is set. */
+export function stateLimitsOf({ bytes }: Memory): StateLimits {
+  const room = Math.max(Math.floor(costs.sessionsShare * bytes), stateBytesMin);
+  return { ...defaultStateLimits, sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, room) };
 }

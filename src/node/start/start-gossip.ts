@@ -22,7 +22,6 @@ import { MembershipReconciler, tagsOf } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
 import { scaleReader } from '../membership/stateful-set/stateful-set.ts';
-import { storeBudgetOf } from '../memory/budget.ts';
 import type { Journal } from '../observability/journal.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
@@ -56,10 +55,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     nonVoter: config.nonVoter,
     founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
     clusterId: status.cluster?.id,
-    memory: memoryTagOf({
-      ...storeBudgetOf(config.memory, config.stateLimits),
-      ...config.stateLimits,
-    }),
+    memory: memoryTagOf(config),
   };
   let pod: Pod | undefined;
   const pool = await startGossipNode({
