@@ -20,7 +20,7 @@ export interface ClusterIdentity {
  *  3  A user cannot displace the client sessions of other users. Messages of removed members are refused.
  *  4  What etcd's API needs (kv/commands/command-versions.ts). The history is replicated, and leases run by elapsed time.
  *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
- *  6  A restore keeps versions, the order of creation and leases.
+ *  6  A restore keeps versions, the order of creation and leases. The log sets the sizes of history and sessions.
  */
 export const clusterVersions = {
   first: 1,

@@ -64,6 +64,14 @@ export const loads: Readonly<Record<string, readonly [title: string, run: Load]>
       return burst(cluster, 3000, kvService.get, (n) => ({ key: `k/${n % keys}` }));
     },
   ],
+  tiny: [
+    '30,000 Gets of a small value at once, at all nodes',
+    async (cluster, kv) => {
+      await nearlyFill(kv, mebibyte);
+      await kv.set('k/small', 'v');
+      return burst(cluster, 30_000, kvService.get, () => ({ key: 'k/small' }));
+    },
+  ],
   readers: [
     'those 8 writers, and 300 watches and 300 lists that read nothing',
     async (cluster, kv) => {
