@@ -68,11 +68,10 @@ export interface Contents {
   readonly keys: number;
   /** The size of the keys and values. */
   readonly bytes: number;
-  readonly leases?: number;
 }
 
 /** An estimate for items that are not at hand, as if all had the same size. */
-export function footprintOf({ keys, bytes, leases = 0 }: Contents): Footprint {
+export function footprintOf({ keys, bytes }: Contents): Footprint {
   const content = Math.ceil(bytes / Math.max(keys, 1));
   const keyBytes = Math.min(content, costs.usualKey);
   const each = itemFootprint({
@@ -81,7 +80,7 @@ export function footprintOf({ keys, bytes, leases = 0 }: Contents): Footprint {
     expiresAtMs: 0,
     leaseId: 0,
   });
-  return withLeases({ bytes: keys * each.bytes, heapBytes: keys * each.heapBytes }, leases);
+  return { bytes: keys * each.bytes, heapBytes: keys * each.heapBytes };
 }
 
 /** So many keys and leases cannot be loaded with less. */

@@ -78,6 +78,22 @@ describe('a snapshot over the API', () => {
     expect(granted).toMatchObject({ leaseId: node.revision });
   });
 
+  it('fits where its store did, also with values of mixed sizes', async () => {
+    const { node } = server;
+    node.putAll(
+      Array.from({ length: 2000 }, (_, at) => [`k${at}`, 'v'.repeat(at % 500 ? 1 : 1e6)]),
+    );
+    const [, ...parts] = await saved();
+    // A setting below the budgets leaves the decision to them.
+    node.limitStore(1);
+    const outcomeWith = async (bytes: number) => {
+      node.quota.others = [{ member: 'n2', bytes, heapBytes: bytes }];
+      return (await restored(parts, true)).code;
+    };
+    expect(await outcomeWith(4.6e6)).toBe('OK');
+    expect(await outcomeWith(3e6)).toBe('RESOURCE_EXHAUSTED');
+  });
+
   it('stages a large message in small commands', async () => {
     server.node.putAll(Array.from({ length: 3000 }, (_, at) => [`k${at}`, 'v'.repeat(100)]));
     const parts = await saved();

@@ -5,7 +5,7 @@ import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { footprintOf } from '../../kv/footprint.ts';
+import { itemFootprint, withLeases } from '../../kv/footprint.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -86,7 +86,7 @@ class Restore {
   #expectedDigest: Buffer | undefined;
   #keepsVersions = false;
   #hasStaged = false;
-  readonly #taken = { keys: 0, bytes: 0, leases: 0 };
+  readonly #taken = { bytes: 0, leases: 0, items: { bytes: 0, heapBytes: 0 } };
 
   /** `beginDryRun` is called if the caller only wants to see what would happen. */
   constructor(node: LocalNode, step: RestoreStep, beginDryRun: () => void) {
@@ -165,10 +165,16 @@ class Restore {
   /** The budgets of the members are known on every node, so this need not be the leader. */
   #checkQuota({ keys, leases = [] }: ReturnType<BackupReader['takeBatch']>): void {
     const taken = this.#taken;
-    taken.keys += keys.length;
     taken.leases += leases.length;
-    for (const { key, value } of keys) taken.bytes += key.length + value.length;
-    const refusal = this.#node.quota.refusalToRestore({ ...taken, footprint: footprintOf(taken) });
+    for (const { key, value, expiresAtMs, leaseId = 0 } of keys) {
+      const shape = { keyBytes: key.length, valueBytes: value.length, expiresAtMs, leaseId };
+      const { bytes, heapBytes } = itemFootprint(shape);
+      taken.bytes += key.length + value.length;
+      taken.items.bytes += bytes;
+      taken.items.heapBytes += heapBytes;
+    }
+    const footprint = withLeases(taken.items, taken.leases);
+    const refusal = this.#node.quota.refusalToRestore({ bytes: taken.bytes, footprint });
     if (refusal !== undefined) throw refusal;
   }
 
