@@ -23,3 +23,13 @@ it('lets small commands overtake large ones, but none of their own sequence or k
   expect(nextWrite()).toEqual(['c', 'mine', 'large', 'large']);
   expect(proposals.hasWaiting).toBe(false);
 });
+
+it('takes the renewal of a lease when values have used up the room to wait', () => {
+  const proposals = new Proposals(1000);
+  const set = { type: 'set', key: byteStringOfText('k'), value: Buffer.alloc(1000) } as const;
+  const refused: string[] = [];
+  for (const command of [set, set, { type: 'keepLease', leaseId: 1 } as const]) {
+    proposals.add(command, () => refused.push(command.type));
+  }
+  expect(refused).toEqual(['set']);
+});

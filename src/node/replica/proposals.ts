@@ -65,12 +65,14 @@ export class Proposals {
   }
 
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
-    if (this.#waiting.length >= limits.waitingMax || this.#waitingBytes >= this.#waitingBytesMax) {
+    const bytes = commandBytes(command);
+    // The renewal of a lease has no bytes, and passes the values that wait.
+    const lacksRoom = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
+    if (this.#waiting.length >= limits.waitingMax || lacksRoom) {
       const message = `${this.#waiting.length} commands already wait on this node`;
       done(overloaded(message, 'nothing was written; retry later, or raise memory-max'), undefined);
       return;
     }
-    const bytes = commandBytes(command);
     this.#waiting.push({ command, bytes, done, sequence });
     this.#waitingBytes += bytes;
   }

@@ -326,8 +326,12 @@ export class Replica {
    * peer.
    */
   #propose(now: number): void {
-    if (!this.#proposals.hasWaiting) return;
-    if (this.#raft.isLeader && (this.#isWriting || this.#raft.logRoom === 'none')) return;
+    if (this.#raft.isLeader && this.#raft.logRoom === 'none') {
+      // Nobody can renew a lease now, so this time does not count for leases.
+      this.#elapsed.logged(this.elapsedMs);
+      return;
+    }
+    if ((this.#isWriting && this.#raft.isLeader) || !this.#proposals.hasWaiting) return;
     const format = this.#formats.choose();
     const batches = this.#nextBatches(format, now);
     for (const [place, waiting] of batches.entries()) {

@@ -1,6 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { byteStringOfText } from '../../shared/byte-string.ts';
+import { clusterVersions } from '../../shared/cluster-identity.ts';
+import type { Command } from '../kv/commands/command.ts';
 import { defaultRaftSettings, withLogBytes } from '../raft/settings.ts';
 
 let harness: ReplicaHarness;
@@ -60,4 +62,32 @@ it('lets large commands, then all, wait while the log is full and its snapshot i
   saving[0]?.();
   harness.settle();
   expect(harness.replica.store.keys).toBe(12 + 1 + 200);
+});
+
+it('takes no time from leases while a full log lets their renewals wait', () => {
+  const harness = new ReplicaHarness(['n1'], {
+    settings: withLogBytes(defaultRaftSettings, 1e6),
+    clusterVersion: clusterVersions.current,
+  });
+  const saving: (() => void)[] = [];
+  harness.onSaving = (end) => saving.push(end);
+  harness.lead();
+  const outcomes: (string | undefined)[] = [];
+  const propose = (command: Command): void => {
+    harness.replica.propose(command, (_, outcome) => outcomes.push(outcome?.type));
+    harness.settle();
+  };
+  const key = byteStringOfText('k');
+  propose({ type: 'firstRevision' });
+  propose({ type: 'grantLease', ttlMs: 5000, owner: key });
+  propose({ type: 'set', key, value: Buffer.alloc(1e6) });
+  harness.tick(3000);
+  propose({ type: 'keepLease', leaseId: 1 });
+  harness.tick(3000);
+  expect(outcomes).toEqual(['done', 'lease', 'set']);
+  for (const end of saving) {
+    end();
+    harness.settle();
+  }
+  expect(outcomes.at(-1)).toBe('lease');
 });
