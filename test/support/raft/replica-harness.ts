@@ -62,6 +62,7 @@ export class ReplicaHarness {
         now: 0,
       }),
       store: new Store(),
+      waitingBytesMax: 256 * 1024 * 1024,
       snapshotLimits: {
         logBytesMin: manyEntries,
         logBytesMax: manyEntries,
