@@ -55,7 +55,8 @@ export function isLeaderRefusal({
 /** The error of an import that has set so many keys. It must not be one that promises that nothing was written. */
 export function afterWrites(error: unknown, written: number): unknown {
   if (written === 0 || !(error instanceof MokvError)) return error;
-  if (!(isForLeader(error) || error.code === 'UNAVAILABLE')) return error;
+  const isOverload = error.metadata.reason === overload;
+  if (!(isForLeader(error) || isOverload || error.code === 'UNAVAILABLE')) return error;
   return new MokvError('OUTCOME_UNKNOWN', `the import was cut short: ${error.message}`, {
     hint: 'some of the keys are set; import them again',
     cause: error,

@@ -83,7 +83,9 @@ export function kvRpcs(context: EtcdContext): Rpc[] {
     unary({
       method: kvMethods.txn,
       onLeader: (requestTxn) => !readsOnly({ requestTxn }, () => true),
-      awaitsLog: (requestTxn) => !readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed,
+      awaitsLog: (requestTxn) =>
+        readsOnly({ requestTxn }, () => true) &&
+        (!readsOnly({ requestTxn }, isSerializable) || member.lacksRelayed),
       relay,
       ...usesKeys('txn'),
       handle: (requestTxn, call) =>

@@ -68,6 +68,17 @@ it('keeps clients that have stalled to a small part, however many calls they hav
   expect(account.heldBytes).toBe(30);
 });
 
+it('serves a client that has stalled before, while one of another user still hangs', () => {
+  const account = new Account(100);
+  const [hanging, recovered] = [account.share({}), account.share({})];
+  hanging.isSuspect = true;
+  recovered.isSuspect = true;
+  transferOf(hanging.claim(30));
+  const waiting = recovered.claim(10);
+  vi.advanceTimersByTime(6000);
+  expect(isGranted(waiting)).toBe(true);
+});
+
 function transferOf(claim: Claim) {
   const transfer = { movedBytes: 0, giveUp: vi.fn(() => claim[Symbol.dispose]()) };
   claim.dependOn(transfer);

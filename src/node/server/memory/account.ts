@@ -117,9 +117,12 @@ export class Account {
     this.#grantSoon();
   }
 
-  #fitsConnection({ heldBytes, isSuspect }: Share): boolean {
-    if (isSuspect && this.#suspectBytes >= limits.stalledPartMax * this.bytesMax) return false;
-    return heldBytes < this.bytesMax - this.heldBytes;
+  #fitsConnection(share: Share): boolean {
+    return !this.#exceedsStalledPart(share) && share.heldBytes < this.bytesMax - this.heldBytes;
+  }
+
+  #exceedsStalledPart({ isSuspect }: Share): boolean {
+    return isSuspect && this.#suspectBytes >= limits.stalledPartMax * this.bytesMax;
   }
 
   /** Not at once: who gives up the room for a response is about to count the response itself. */
@@ -150,15 +153,20 @@ export class Account {
     const stalledBytes = stalled.reduce((sum, [{ bytes }]) => sum + bytes, 0);
     const areInTheWay =
       !this.#hasGrantedSinceLook || stalledBytes >= limits.stalledPartMax * this.bytesMax;
-    const isFull = this.heldBytes >= this.bytesMax && this.#line.size > 0;
     for (const [claim, { transfer }] of stalled) {
-      if (!(areInTheWay && (isFull || claim.share.user.line.size > 0))) continue;
+      if (!(areInTheWay && this.#isAwaited(claim.share))) continue;
       this.#watched.delete(claim);
       transfer.giveUp();
       this.#setSuspect(claim.share, true);
     }
     this.#hasGrantedSinceLook = false;
     this.#looking = this.#watched.size > 0 ? this.#looking?.refresh() : undefined;
+  }
+
+  /** Other users wait for what a share holds only if the account is full, or the part of those that have stalled. */
+  #isAwaited(share: Share): boolean {
+    const isFull = this.heldBytes >= this.bytesMax || this.#exceedsStalledPart(share);
+    return (isFull ? this.#line : share.user.line).size > 0;
   }
 
   /** On a slow connection a transfer may wait long for the others, so it has stalled only if none of them moves. */

@@ -132,6 +132,26 @@ it('refuses calls that have no room even to wait', async () => {
   expect(server.node.revision).toBe(1);
 });
 
+it('does not repeat a write of the leader whose answer finds no room', async () => {
+  const execute = vi.fn(async () => ({ type: 'response', response: value }));
+  Object.assign(server.gate, { leaderCalls: { execute } });
+  Object.assign(server.node, { isHeldUp: true, hasLeader: false });
+  for (const account of ['responses', 'backlog'] as const) fill(account);
+  const txn = grpc(kvMethods.txn, { success: [{ requestPut: { key: Buffer.from('k') } }] });
+  expect(await call(await connected(), txn)).toMatch(/request timed out/);
+  expect(execute).toHaveBeenCalledOnce();
+  expect(server.node.revision).toBe(1);
+});
+
+it('tells an import that finds no room halfway that some of its keys are set', async () => {
+  const request = grpc(keysService.import, { items: [item] });
+  const stream = open(await connected(), request);
+  stream.write(request.body);
+  await until('the first key', () => server.node.revision === 2 || undefined);
+  for (const account of ['requests', 'backlog'] as const) fill(account);
+  expect(await statusOf(stream.end(request.body))).toMatch(/the import was cut short/);
+});
+
 it('answers ranges that are larger than its accounts, up to the size of a full store', async () => {
   const session = await connected();
   const range = () => call(session, grpc(kvMethods.range, allKeys));

@@ -45,6 +45,8 @@ export async function importKeys(
     });
     await keys?.finishBatch();
     return keys?.response() ?? {};
+  } catch (error) {
+    throw afterWrites(error, keys?.keysSet ?? 0);
   } finally {
     place?.[Symbol.dispose]();
     keys?.newKeys?.[Symbol.dispose]();
@@ -75,6 +77,10 @@ class KeyImport {
     this.#dryRun = first.dryRun ?? false;
   }
 
+  get keysSet(): number {
+    return this.#dryRun ? 0 : this.#written;
+  }
+
   /** Returns whether the batch is full. @throws PERMISSION_DENIED, or what is wrong with the item */
   add(item: mokv.v1.IImportedItem): boolean {
     const write = setWriteOf(item);
@@ -100,7 +106,7 @@ class KeyImport {
     if (this.#dryRun) await this.#look(batch);
     else if (this.#call.leaderCalls === undefined) await this.#write(batch);
     else await this.#writeAtLeader(batch);
-    if (this.#failure !== undefined) throw afterWrites(this.#failure, this.#written);
+    if (this.#failure !== undefined) throw this.#failure;
   }
 
   response(): mokv.v1.IImportResponse {
