@@ -13,6 +13,7 @@ import { accepted, etcdError } from './errors.ts';
 import { type EtcdContext, timeToLiveMethod } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { leaseNameOf } from './operations.ts';
+import { SharedRenewals } from './shared-renewals.ts';
 
 const limits = {
   /** Seconds, both as in etcd. A shorter time is raised to the first. */
@@ -165,11 +166,12 @@ async function keepAlive(
 ): Promise<void> {
   call.countAsLasting('keepAlive');
   const failed = Promise.withResolvers<never>();
+  const renewals = new SharedRenewals((id) => renew(context, call, id));
   const answerAll = async (): Promise<void> => {
     let answered = Promise.resolve();
     let count = 0;
     for await (const { ID } of requests) {
-      answered = Promise.all([renew(context, call, ID), answered]).then(([TTL]) => {
+      answered = Promise.all([renewals.renew(ID), answered]).then(([TTL]) => {
         stream.write({ header: context.member.header(), ID, TTL }, responseBytes);
         return stream.drained();
       });
