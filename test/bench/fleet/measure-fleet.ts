@@ -1,3 +1,5 @@
+import { randomBytes } from 'node:crypto';
+import { etcdserverpb as pb } from '../../../src/api/gen/etcd.js';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
 import { invariant } from '../../../src/shared/invariant.ts';
@@ -190,13 +192,24 @@ async function msOfChange({ fleet }: Run, nodes: readonly Node[]): Promise<numbe
 
 const setting = { key: Buffer.from('fleet/settings/colour'), value: Buffer.alloc(128, 'v') };
 
-/** Writes the setting as soon as the node has a leader, perhaps more than once. */
+/** Writes the setting as soon as the node has a leader. Only one attempt changes it: each change goes to all. */
 function changeSoon(ask: Ask): Promise<{ revision: number; term: number }> {
   const written = Promise.withResolvers<{ revision: number; term: number }>();
+  const { key } = setting;
+  const value = randomBytes(setting.value.length);
+  const read = { requestRange: { key } };
+  const once = {
+    compare: [{ key, value, target: pb.Compare.CompareTarget.VALUE }],
+    success: [read],
+    failure: [{ requestPut: { key, value } }, read],
+  };
   const attempt = () => {
-    ask(kvMethods.put, setting).then(
-      ({ header }) =>
-        written.resolve({ revision: header?.revision ?? 0, term: header?.raftTerm ?? 0 }),
+    ask(kvMethods.txn, once).then(
+      ({ header, responses }) =>
+        written.resolve({
+          revision: responses.at(-1)?.responseRange?.kvs?.[0]?.modRevision ?? 0,
+          term: header?.raftTerm ?? 0,
+        }),
       () => undefined, // the next one follows
     );
     return within(limits.writeMs, written.promise);

@@ -92,7 +92,7 @@ type fleetMember struct {
 	connectionCounter
 	counts   *fleetCounts
 	client   *clientv3.Client
-	lease    clientv3.LeaseID
+	lease    atomic.Int64
 	revision atomic.Int64
 }
 
@@ -103,13 +103,7 @@ func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
 		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(dialAny))
 	}
 	m.client = must(clientv3.New(config))
-	m.lease = insist(m, func() (*clientv3.LeaseGrantResponse, error) {
-		return m.client.Grant(ctx, fleetLeaseSeconds)
-	}).ID
-	renewals := must(m.client.KeepAlive(ctx, m.lease))
-	insist(m, func() (*clientv3.PutResponse, error) {
-		return m.client.Put(ctx, fmt.Sprint("fleet/members/", m.lease), "here", clientv3.WithLease(m.lease))
-	})
+	renewals := m.announce()
 	listed := m.list()
 	watch := m.client.Watch(ctx, settingsPrefix,
 		clientv3.WithPrefix(), clientv3.WithRev(listed.Header.Revision+1), clientv3.WithCreatedNotify())
@@ -118,10 +112,25 @@ func (m *fleetMember) join(config clientv3.Config, roundRobin bool) {
 	<-renewals
 	go m.follow(watch, listed.Kvs[0].Version)
 	go func() {
-		for range renewals {
+		// A client that stayed without a lease would cost its cluster less than the others do.
+		for ; ; renewals = m.announce() {
+			for range renewals {
+			}
+			m.counts.add(m.counts.Broken, "a client gave its lease up")
 		}
-		m.counts.add(m.counts.Broken, "a client gave its lease up")
 	}()
+}
+
+func (m *fleetMember) announce() <-chan *clientv3.LeaseKeepAliveResponse {
+	lease := insist(m, func() (*clientv3.LeaseGrantResponse, error) {
+		return m.client.Grant(ctx, fleetLeaseSeconds)
+	}).ID
+	m.lease.Store(int64(lease))
+	renewals := must(m.client.KeepAlive(ctx, lease))
+	insist(m, func() (*clientv3.PutResponse, error) {
+		return m.client.Put(ctx, fmt.Sprint("fleet/members/", lease), "here", clientv3.WithLease(lease))
+	})
+	return renewals
 }
 
 // dialAny does what a load balancer would: it connects to any node that runs.
@@ -157,7 +166,7 @@ func (m *fleetMember) list() *clientv3.GetResponse {
 }
 
 func (m *fleetMember) renew() {
-	if _, err := m.client.KeepAliveOnce(ctx, m.lease); err != nil {
+	if _, err := m.client.KeepAliveOnce(ctx, clientv3.LeaseID(m.lease.Load())); err != nil {
 		m.counts.add(m.counts.Broken, "a renewal failed: "+err.Error())
 	}
 }
