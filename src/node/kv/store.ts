@@ -266,10 +266,10 @@ export class Store {
    * future. The applied index, the hash and the leases are the present ones. It takes a short step for each event since
    * the revision, between which the store may change. Afterwards `query` has the revision at once.
    */
-  *stepsToViewAt(revision: number): Generator<void, StoreView | undefined> {
+  *stepsToViewAt(revision: number, storesMax?: number): Generator<void, StoreView | undefined> {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;
     if (revision === this.revision) return this.view();
-    const items = yield* this.#past.at(revision, this.#keys.items(), this.#history);
+    const items = yield* this.#past.at(revision, this.#keys.items(), this.#history, storesMax);
     return this.#viewOf(items, revision);
   }
 

@@ -86,7 +86,10 @@ export function localNodeOf(
     get: (key) => replica.store.get(key),
     hasOverdue: (start, end, timeMs) => replica.store.hasOverdue(start, end, timeMs),
     view: () => replica.store.view(),
-    viewAt: (revision) => replica.pacer.run(replica.store.stepsToViewAt(revision)),
+    viewAt: (revision) =>
+      replica.pacer.run(
+        replica.store.stepsToViewAt(revision, quota.ownBytesMax / replica.store.bytes),
+      ),
     followChanges: (listener) => changes.follow(listener),
     query: (query) => replica.store.query(query),
     lease: (name) => replica.store.lease(name),

@@ -24,16 +24,22 @@ export class PastViews {
 
   /**
    * Yields after each event that it has undone, and returns the items. The caller may pause in between, or stop:
-   * the next one goes on from there. `history` must know the changes since the revision.
+   * the next one goes on from there. `history` must know the changes since the revision. Each view that is kept can
+   * come to take as much as the store, and there is room for `storesMax` of those.
    */
-  *at(revision: number, present: Items, history: RecentChanges): Generator<void, Items> {
+  *at(
+    revision: number,
+    present: Items,
+    history: RecentChanges,
+    storesMax: number = limits.viewsMax,
+  ): Generator<void, Items> {
     const view = this.#views.find((each) => each.revision === revision) ?? {
       revision,
       items: present.clone(),
       toUndo: undoLogOf(history.state(revision)),
       isComplete: false,
     };
-    this.#keep(view);
+    this.#keep(view, storesMax);
     for (let next = view.toUndo.next(); !next.done; next = view.toUndo.next()) {
       const { event } = next.value;
       view.items.write(keyOfEvent(event), event.previous);
@@ -41,7 +47,7 @@ export class PastViews {
     }
     view.isComplete = true;
     // Views of other revisions may have taken its place meanwhile.
-    this.#keep(view);
+    this.#keep(view, storesMax);
     return view.items;
   }
 
@@ -80,8 +86,9 @@ export class PastViews {
     this.#views = this.#views.filter((view) => view.revision >= revision);
   }
 
-  #keep(view: PastView): void {
+  #keep(view: PastView, storesMax: number): void {
     const others = this.#views.filter(({ revision }) => revision !== view.revision);
-    this.#views = [...others.slice(1 - limits.viewsMax), view];
+    const count = Math.min(Math.max(Math.floor(storesMax), 1), limits.viewsMax);
+    this.#views = [...others, view].slice(-count);
   }
 }
