@@ -44,13 +44,14 @@ describe('StoreWrites', () => {
       message: '2 writes of user "a" are waiting for their commit',
     });
     pending.push(writes.propose('b', set('4')));
+    pending.push(writes.propose('a', { type: 'keepLease', leaseId: 1 }));
     for (const decide of decisions) decide();
     await Promise.all(pending);
-    expect(node.commands).toHaveLength(3);
+    expect(node.commands).toHaveLength(4);
     const last = writes.propose('a', set('5'));
     decisions.at(-1)?.();
     await last;
-    expect(node.commands).toHaveLength(4);
+    expect(node.commands).toHaveLength(5);
   });
 
   it('frees the place of a write that failed', async () => {

@@ -9,6 +9,9 @@ import { faultOfRequest } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
 import { type Wait, Waits } from './waits.ts';
 
+/** So many renewals may exceed `writes-per-user-max`, so that writes that wait cost their user no lease. */
+const renewalsBeyondMax = 1024;
+
 /** Receives the fate of a write: exactly one call. */
 export interface WriteListener {
   applied(outcome: CommandOutcome): void;
@@ -88,7 +91,8 @@ export class StoreWrites {
       return overloaded(`${this.#inFlight} writes are waiting for their commit`, tryLater);
     }
     const ofUser = this.#inFlightOf.get(user) ?? 0;
-    if (ofUser >= this.#limits.writesPerUserMax) {
+    const beyond = command.type === 'keepLease' ? renewalsBeyondMax : 0;
+    if (ofUser >= this.#limits.writesPerUserMax + beyond) {
       const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
       return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
