@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { effectiveConfig, renderEffective } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
+import { memoryWarnings } from '../../../node/config/warnings.ts';
 import { checkStart } from '../../../node/start/prepare-start.ts';
 import type { Logger } from '../../../shared/logger.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
@@ -24,6 +25,7 @@ export async function checkConfig(run: LocalRun, loaded: LoadedConfig): Promise<
       stderr.write(`${escapeLine(`warning: ${text}`)}\n`);
     },
   };
+  for (const warning of memoryWarnings(loaded.config)) log.warn({ warning }, 'memory');
   const [missing] = await checkStart(loaded, log);
   if (quiet || !stderr.isTTY) return;
   const making = missing === undefined ? '' : `, and makes its files in ${dirname(missing)}`;
