@@ -44,7 +44,7 @@ describe('readSmallFile', () => {
     ).toEqual([
       'src/node/config/advertised-addresses.ts',
       'src/node/server/grpc/file-descriptors.ts',
-      'src/node/server/grpc/rpc-listener.ts',
+      'src/shared/open-files.ts',
     ]);
   });
 });

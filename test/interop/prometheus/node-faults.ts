@@ -290,7 +290,7 @@ function untilNewBackup(cluster: WatchedCluster): Promise<void> {
   return cluster.until('n1', lastBackup, (seconds) => !isPast(seconds + 1.5));
 }
 
-/** With 128 files a node takes 96 connections, and 48 of them from one address. */
+/** With 128 files a node can take 96 connections. */
 function manyConnections(): Fault {
   const sockets: TLSSocket[] = [];
   const open = async (cluster: WatchedCluster, localAddress: string): Promise<void> => {
@@ -308,7 +308,11 @@ function manyConnections(): Fault {
   };
   return {
     name: 'one node, whose clients leave their connections open',
-    cluster: { size: 1, prefix: () => ['prlimit', '--nofile=128'] },
+    cluster: {
+      size: 1,
+      flags: () => ['--connections-max=96', '--connections-per-addr-max=48'],
+      prefix: () => ['prlimit', '--nofile=128'],
+    },
     isPossible: () => hasProgram('prlimit', 'the tests of open files', '--version'),
     stages: [
       {

@@ -190,7 +190,7 @@ describe('an export of etcd', () => {
       expect(await imported(stdin, words)).toEqual({
         exit: 2,
         stderr: expect.stringMatching(
-          /^mokv: stdin is a snapshot of etcd.*\nhint: .*-w json \| mokv import -\n$/,
+          /^mokv: stdin is a snapshot of etcd.*\nhint: .*mokv from-etcd HOST:2379\n$/,
         ),
         keys: {},
       });
