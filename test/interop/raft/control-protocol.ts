@@ -38,6 +38,8 @@ export interface NodeState {
   readonly appliedIndex: number;
   readonly lastIndex: number;
   readonly snapshotIndex: number;
+  /** The peers for which a leader of mokv keeps its log. */
+  readonly answering?: readonly string[];
   readonly servers: readonly ServerState[];
 }
 

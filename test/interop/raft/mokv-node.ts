@@ -13,6 +13,7 @@ import { Pacer } from '../../../src/node/pacer/pacer.ts';
 import type { SnapshotMeta } from '../../../src/node/raft/entry.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import { defaultRaftSettings } from '../../../src/node/raft/settings.ts';
+import { isReachable } from '../../../src/node/raft/voter-health.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import { startTicking } from '../../../src/node/replica/ticker.ts';
 import { ChangeFeed, localNodeOf } from '../../../src/node/start/local-node.ts';
@@ -245,13 +246,14 @@ function dump(store: Store): Contents {
 }
 
 function stateOf({ replica }: Node): NodeState {
-  const { role, term, leader, commitIndex, lastIndex, snapshotIndex, configuration } =
+  const { role, term, leader, commitIndex, lastIndex, snapshotIndex, configuration, peers } =
     replica.status();
   const { appliedIndex } = replica.store;
   return {
     ...{ role, term, commitIndex, appliedIndex, lastIndex, snapshotIndex },
     leader: leader?.id ?? '',
     servers: configuration.servers,
+    answering: peers.filter(isReachable).map(({ id }) => id),
   };
 }
 

@@ -22,7 +22,8 @@ const expectedMarks: MarkName[] = [
 
 describe('the simulator', () => {
   it('finds nothing wrong in more seeds, and rare events in them', async () => {
-    const { problems, seedsWithoutWrites, marks } = await runApart(seedsFrom(6, 16));
+    // In the last seed a watch outlives a snapshot, which few have.
+    const { problems, seedsWithoutWrites, marks } = await runApart([...seedsFrom(6, 16), 39]);
     expect(problems).toEqual([]);
     expect(seedsWithoutWrites).toEqual([]);
     expect(marks.counts.size).toBeGreaterThanOrEqual(40);
