@@ -57,7 +57,7 @@ it('shows every key with its value and its source', async () => {
     'backup-command            -                        default',
     'reflection                false                    default',
     'memory-max                1073741824               flag --memory-max',
-    'store-bytes-max           159383552                default',
+    'store-bytes-max           158544691                default',
     'history-bytes-max         67108864                 default',
     'sessions-bytes-max        67108864                 default',
     'writes-per-user-max       4096                     default',

@@ -29,8 +29,13 @@ export interface MemoryBudget extends Memory {
 }
 
 const costs = {
-  /** An idle node, with the space for new objects. */
-  runtimeBytes: 80 * mebibyte,
+  /** A node that has worked, with the space for new objects and what its compilers keep. */
+  runtimeBytes: 144 * mebibyte,
+  /**
+   * Buffers that come and go leave gaps of nearly half their size, which the allocator does not give back. A small node
+   * has no slack for those, so the shares of such buffers are taken of this much less memory.
+   */
+  gapBytes: 192 * mebibyte,
   /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
   storesAtOnce: 2,
   /** The store gets this share of the memory even if history and sessions leave less. */
@@ -42,14 +47,14 @@ const costs = {
 } as const;
 
 export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
-  const share = (part: number, ceiling: number): number =>
-    Math.floor(Math.min(part * bytes, ceiling));
+  const share = (part: number, ceiling: number): number => Math.floor(Math.min(part, ceiling));
+  const passing = Math.max(bytes - costs.gapBytes, bytes / 2);
   const own = {
-    garbageBytes: share(1 / 8, 1.5 * gibibyte),
-    connectionBytes: share(1 / 8, gibibyte),
-    requestBytes: share(1 / 10, 1.5 * gibibyte),
-    responseBytes: share(1 / 20, gibibyte),
-    logBytes: share(1 / 10, 2 * gibibyte),
+    garbageBytes: share(passing / 8, 1.5 * gibibyte),
+    connectionBytes: share(bytes / 8, gibibyte),
+    requestBytes: share(passing / 10, 1.5 * gibibyte),
+    responseBytes: share(bytes / 20, gibibyte),
+    logBytes: share(passing / 10, 2 * gibibyte),
   };
   const left = Object.values(own).reduce((rest, taken) => rest - taken, bytes - costs.runtimeBytes);
   return { bytes, heapBytes, ...own, stateBytes: Math.max(left, 0) };
