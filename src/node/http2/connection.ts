@@ -1,4 +1,5 @@
 import { AbuseLimits } from './abuse-limits.ts';
+import { BandwidthProbes, probePayload } from './bandwidth-probes.ts';
 import { streamWindowBytes } from './flow-control.ts';
 import { type Frame, FrameReader, uint32At } from './frame-reader.ts';
 import { FrameWriter } from './frame-writer.ts';
@@ -46,6 +47,7 @@ export class ServerConnection {
   readonly #events: ConnectionEvents;
   readonly #writer: FrameWriter;
   readonly #streams: Streams;
+  readonly #probes: BandwidthProbes;
   readonly #abuse = new AbuseLimits();
   readonly #fields = new RequestFields();
   readonly #reader = new FrameReader((frame) => this.#frame(frame));
@@ -56,6 +58,7 @@ export class ServerConnection {
   constructor(events: ConnectionEvents) {
     this.#events = events;
     this.#writer = new FrameWriter(() => events.hasOutput());
+    this.#probes = new BandwidthProbes(this.#writer);
     this.#streams = new Streams(this.#writer, this.#abuse, events.opened, events.unaskedBytesMax);
   }
 
@@ -105,6 +108,7 @@ export class ServerConnection {
    * leave in the same write.
    */
   takeOutput(): readonly Buffer[] {
+    if (!this.isFinished) this.#probes.answerIfDue();
     this.#writer.rearm();
     this.#streams.sendFlow.notifySent();
     this.#streams.resetAnswered();
@@ -126,6 +130,7 @@ export class ServerConnection {
   }
 
   ping(): void {
+    this.#probes.answer();
     this.#writer.ping(0, pingPayload);
   }
 
@@ -258,7 +263,8 @@ export class ServerConnection {
     if (end - start !== pingPayload.length) throw frameSizeError('PING');
     const payload = bytes.subarray(start, end);
     if ((flags & flag.ack) === 0) {
-      this.#writer.ping(flag.ack, payload);
+      if (payload.equals(probePayload)) this.#probes.received();
+      else this.#writer.ping(flag.ack, payload);
       return;
     }
     if (this.#state === 'leaving' && payload.equals(farewellPayload)) this.#acceptNoMore();

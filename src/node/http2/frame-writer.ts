@@ -17,6 +17,8 @@ const nothing = Buffer.alloc(0);
 
 /** Collects the frames to write in as few buffers as possible. */
 export class FrameWriter {
+  /** The payloads of all DATA frames so far. */
+  dataBytes = 0;
   readonly #announce: () => void;
   #isAnnounced = false;
   #hasSentHeaders = false;
@@ -57,6 +59,7 @@ export class FrameWriter {
   }
 
   data(streamId: number, payload: Uint8Array): void {
+    this.dataBytes += payload.length;
     this.#frame(frameType.data, 0, streamId, payload);
   }
 

@@ -13,7 +13,7 @@ const limits = {
   lingerMs: 1000,
   /**
    * A PING finds a host that is gone, because TCP gives up on it, and waits out a network that is down for minutes.
-   * It is sent before the keep-alive of TCP would begin (rpc-listener.ts), to which Node gives only ten seconds.
+   * It is sent after so much silence, before the keep-alive of TCP (rpc-listener.ts), to which Node gives ten seconds.
    */
   pingMs: 25_000,
   /** A client that is merely held up answers no PING either. It has as long as at etcd. */
@@ -45,7 +45,8 @@ interface Turns {
 export class Http2Socket {
   readonly #socket: Socket;
   readonly #connection: ServerConnection;
-  readonly #timers: NodeJS.Timeout[];
+  readonly #pingTimer = setInterval(() => this.#ping(), limits.pingMs).unref();
+  #lingerTimer: NodeJS.Timeout | undefined;
   #unansweredPings = 0;
   #isEnding = false;
 
@@ -59,7 +60,6 @@ export class Http2Socket {
         setImmediate(flush, this);
       },
     });
-    this.#timers = [setInterval(() => this.#ping(), limits.pingMs).unref()];
     socket.on('data', (chunk: Buffer) => {
       if (turns.mayStep()) this.#receive(chunk);
       else this.#receiveLater(chunk, turns);
@@ -119,6 +119,7 @@ export class Http2Socket {
 
   #receive(chunk: Buffer): void {
     this.#unansweredPings = 0;
+    this.#pingTimer.refresh();
     this.#connection.receive(chunk, performance.now());
     this.#endIfFinished();
   }
@@ -137,11 +138,12 @@ export class Http2Socket {
     this.#isEnding = true;
     this.flush();
     this.#socket.end();
-    this.#timers.push(setTimeout(() => this.#socket.destroy(), limits.lingerMs).unref());
+    this.#lingerTimer = setTimeout(() => this.#socket.destroy(), limits.lingerMs).unref();
   }
 
   #closed(): void {
-    for (const timer of this.#timers) clearTimeout(timer);
+    clearInterval(this.#pingTimer);
+    clearTimeout(this.#lingerTimer);
     this.#isEnding = true;
     this.#connection.lost();
   }
