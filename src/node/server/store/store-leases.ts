@@ -9,6 +9,7 @@ import { type Ending, recordUses } from './key-audit.ts';
 import type { Caller, KeyUse } from './key-uses.ts';
 import type { LeaseRights } from './lease-rights.ts';
 import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
+import { RenewalRounds } from './renewal-rounds.ts';
 import { commandFor, type RequestId } from './sessions.ts';
 import type { StoreReads } from './store-reads.ts';
 import type { StoreWrites } from './store-writes.ts';
@@ -33,6 +34,7 @@ export const revocation: KeyUse = { operation: 'revokeLease', writes: true, read
 /** The leases of the store service. To a caller who may not see a lease, it does not exist. */
 export class StoreLeases {
   readonly #parts: Parts;
+  readonly #rounds = new RenewalRounds();
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -49,12 +51,12 @@ export class StoreLeases {
   }
 
   /** Rejects with NOT_FOUND and PERMISSION_DENIED. */
-  async keep({ user }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
+  async keep({ user, peer }: Caller, leaseId: number): Promise<Outcome<'lease'>> {
+    const { node, writes } = this.#parts;
+    const known = node.lease(leaseId);
+    if (known) await this.#rounds.join(peer, this.remainingMs(known), node.pacer.now());
     if ((await this.#own(user, leaseId)) === undefined) throw leaseNotFound();
-    return expectOutcome(
-      await this.#parts.writes.propose(user, { type: 'keepLease', leaseId }),
-      'lease',
-    );
+    return expectOutcome(await writes.propose(user, { type: 'keepLease', leaseId }), 'lease');
   }
 
   /** Rejects like `keep`. */
