@@ -12,6 +12,7 @@ const usage = `Connects a fleet of clientv3, kills the leader and restarts every
 Ends with 1 if mokv loses a lease, leaves a gap in a watch, or holds an election while clients connect.
   --clients N      each with a TLS connection, a watch and a lease (10000)
   --round-robin    each connects to every node
+  --at-once        all start in the same moment
   --nodes N        of the cluster (3)
   --systems NAMES  with commas between them: mokv, etcd
   --program FILE   another build of mokv than dist/mokv.js
@@ -26,12 +27,15 @@ const settings = orUsageError(() => {
       systems: text,
       program: text,
       'round-robin': { type: 'boolean' },
+      'at-once': { type: 'boolean' },
       help: { type: 'boolean' },
     },
   });
   return {
     ...values,
     roundRobin: values['round-robin'] === true,
+    atOnce: values['at-once'] === true,
+    restMs: 20_000, // each client renews once in that time
     clients: countOf('--clients', values.clients ?? '10000'),
     nodes: countOf('--nodes', values.nodes ?? '3'),
     systems: chosen('--systems', values.systems, ['mokv', 'etcd'] as const),

@@ -15,7 +15,13 @@ describe.runIf(hasEtcdPrograms('tests with a fleet'))('a fleet of clientv3', () 
     onTestFinished(() => rm(directory, { recursive: true }));
     const system = await startMokv({ nodes: 3, security: 'TLS', directory });
     onTestFinished(() => stopSystem(system));
-    expect(await measureFleet(system, { clients: 300, roundRobin: false }, () => {})).toEqual({
+    expect(
+      await measureFleet(
+        system,
+        { clients: 300, roundRobin: false, atOnce: true, restMs: 0 },
+        () => {},
+      ),
+    ).toEqual({
       broken: [],
       repeated: [],
     });

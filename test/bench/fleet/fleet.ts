@@ -6,7 +6,7 @@ const clientsPerProcessMax = 5000;
 
 /** What all clients do at once. test/interop/etcd/go/clientv3/fleet.go carries it out. */
 type Order =
-  | { readonly type: 'join'; readonly roundRobin: boolean }
+  | { readonly type: 'join'; readonly roundRobin: boolean; readonly atOnce: boolean }
   | { readonly type: 'list' | 'renew' }
   | { readonly type: 'awaitConnections'; readonly connections: number }
   | { readonly type: 'awaitRevision'; readonly revision: number };

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { etcdserverpb as pb } from '../../../src/api/gen/etcd.js';
 import { kvMethods } from '../../../src/node/server/etcd/kv-service.ts';
 import { maintenanceMethods } from '../../../src/node/server/etcd/maintenance-service.ts';
@@ -24,6 +25,7 @@ const limits = {
 export const figureTitles = {
   join: 'all are connected, with lease and watch, ms',
   joinCpu: '... CPU of all nodes for that, ms',
+  restCpu: 'CPU of all nodes while leases are only renewed, % of a core',
   clientMemory: 'memory for each client, bytes',
   nodeMemory: '... of a whole node, MB',
   change: 'a change has reached all, ms',
@@ -41,6 +43,10 @@ export interface FleetShape {
   readonly clients: number;
   /** Whether a client connects to every node. Otherwise it has one connection, and makes another when that is lost. */
   readonly roundRobin: boolean;
+  /** Whether all start in the same moment. Otherwise a few hundred connect at a time. */
+  readonly atOnce: boolean;
+  /** How long the fleet is left alone after it has joined. */
+  readonly restMs: number;
 }
 
 export interface FleetOutcome {
@@ -65,7 +71,7 @@ interface Run extends FleetShape {
   readonly report: (figure: Figure, value: number) => void;
 }
 
-/** Starts all clients at once, kills the leader, and then restarts every node in turn. */
+/** Starts the clients, kills the leader, and then restarts every node in turn. */
 export async function measureFleet(
   system: System,
   shape: FleetShape,
@@ -92,19 +98,28 @@ export async function measureFleet(
 }
 
 async function join(run: Run): Promise<void> {
-  const { system, nodes, fleet, roundRobin, report } = run;
+  const { system, nodes, fleet, roundRobin, atOnce, report } = run;
   await withEtcdApi(await system.leader(), changeSoon);
   await withoutElection(run, nodes, async () => {
     const cpuSeconds = cpuSecondsOf(pidsOf(system));
     report(
       'join',
-      await msOf(() => fleet.all({ type: 'join', roundRobin }).then(() => untilConnected(run))),
+      await msOf(() =>
+        fleet.all({ type: 'join', roundRobin, atOnce }).then(() => untilConnected(run)),
+      ),
     );
     report('joinCpu', 1000 * (cpuSecondsOf(pidsOf(system)) - cpuSeconds));
   });
+  report('restCpu', await percentAtRest(run));
   report('change', await msOfChange(run, nodes));
   report('clientMemory', bytesPerClient(run, nodes));
   report('nodeMemory', residentBytesOf(pidsOf(system)) / nodes.length / 1e6);
+}
+
+async function percentAtRest({ system, restMs }: Run): Promise<number> {
+  const before = cpuSecondsOf(pidsOf(system));
+  const seconds = (await msOf(() => delay(restMs))) / 1000;
+  return (100 * (cpuSecondsOf(pidsOf(system)) - before)) / seconds;
 }
 
 async function killLeader(run: Run): Promise<void> {

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/stats"
@@ -22,6 +23,8 @@ const (
 	settingsPrefix = "fleet/settings/"
 	// The default of concurrency.Session.
 	fleetLeaseSeconds = 60
+	// Of each process. If all join at once on two cores, etcd loses their leases and does not recover.
+	fleetJoiningMax = 250
 )
 
 // fleet runs many clients, and does with all of them at once what test/bench/fleet/fleet.ts orders.
@@ -47,7 +50,7 @@ func fleet() {
 		var order struct {
 			ID, Clients, Connections, Revision int64
 			Type                               string
-			RoundRobin                         bool
+			RoundRobin, AtOnce                 bool
 		}
 		check(orders.Decode(&order))
 		switch order.Type {
@@ -55,7 +58,15 @@ func fleet() {
 			for range order.Clients {
 				members = append(members, &fleetMember{counts: counts})
 			}
-			each(func(member *fleetMember) { member.join(config, order.RoundRobin) })
+			joining := make(chan bool, fleetJoiningMax)
+			if order.AtOnce {
+				joining = make(chan bool, order.Clients)
+			}
+			each(func(member *fleetMember) {
+				joining <- true
+				member.join(config, order.RoundRobin)
+				<-joining
+			})
 		case "list":
 			each(func(member *fleetMember) { member.list() })
 		case "renew":
@@ -128,7 +139,11 @@ func (m *fleetMember) announce() <-chan *clientv3.LeaseKeepAliveResponse {
 	m.lease.Store(int64(lease))
 	renewals := must(m.client.KeepAlive(ctx, lease))
 	insist(m, func() (*clientv3.PutResponse, error) {
-		return m.client.Put(ctx, fmt.Sprint("fleet/members/", lease), "here", clientv3.WithLease(lease))
+		response, err := m.client.Put(ctx, fmt.Sprint("fleet/members/", lease), "here", clientv3.WithLease(lease))
+		if err == rpctypes.ErrLeaseNotFound {
+			return nil, nil // the renewals end too, and that is counted
+		}
+		return response, err
 	})
 	return renewals
 }
