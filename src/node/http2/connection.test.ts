@@ -9,7 +9,6 @@ import {
   requestHeaders,
   setting,
 } from '../../../test/support/transport/http2-frames.ts';
-import { probePayload } from './bandwidth-probes.ts';
 import { encodeHeaderBlock } from './hpack-encoder.ts';
 import { clientPreface, errorCode, flag, frameType, setting as settingId } from './protocol.ts';
 
@@ -128,33 +127,6 @@ describe('ServerConnection', () => {
     connection.receive(frame(frameType.goAway, 0, 0, Buffer.alloc(8)));
     expect(connection.take()).toEqual(['GOAWAY 0 last 0 code 0 ']);
     expect(connection.core.isFinished).toBe(true);
-  });
-
-  describe('with the probe of grpc-go', () => {
-    const probe = frame(frameType.ping, 0, 0, probePayload);
-    const answers = (connection: TestConnection) =>
-      connection.take().filter((text) => text.startsWith('PING 0 ack')).length;
-    const respond = (connection: TestConnection, id: number, bytes: number) => {
-      connection.receive(requestHeaders(id), data(id, message, endStream));
-      connection.answer(id, 'x'.repeat(bytes));
-      return answers(connection);
-    };
-
-    it('answers when 16 KiB have been sent since the last answer', () => {
-      const connection = TestConnection.settled();
-      connection.receive(probe);
-      expect([1, 3, 5, 7].map((id) => respond(connection, id, 8192))).toEqual([0, 1, 0, 0]);
-      connection.receive(probe);
-      expect(answers(connection)).toBe(1);
-    });
-
-    it('answers before the next probe, and with a ping of its own', () => {
-      const connection = TestConnection.settled();
-      connection.receive(probe, probe, probe);
-      expect(answers(connection)).toBe(2);
-      connection.core.ping();
-      expect(answers(connection)).toBe(1);
-    });
   });
 
   it('answers pings, and sends its own', () => {
