@@ -38,8 +38,8 @@ export interface ReplicaDisk {
   /** Done when the write is durable. After an error the disk accepts no further write. */
   write(write: Write, done: Done<void>): void;
   /**
-   * Takes the next chunk when the disk has written the last one, after a pause unless `isUrgent`. Done when the file is
-   * durable under its name.
+   * Takes the next chunk when the disk has written the last one, after a pause unless `isUrgent`. The memory of the last
+   * one is used again then. Done when the file is durable under its name.
    */
   saveSnapshot(
     meta: SnapshotMeta,

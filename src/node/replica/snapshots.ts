@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
+import { alternatingBuffers, encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import type { Store } from '../kv/store.ts';
 import type { Entry, SnapshotMeta } from '../raft/entry.ts';
 import { entryOverheadBytes } from '../raft/log.ts';
@@ -137,7 +137,7 @@ export class Snapshots {
     };
     this.#ports.disk.saveSnapshot(
       meta,
-      encodeSnapshot(state),
+      encodeSnapshot(state, alternatingBuffers()),
       saved,
       () => raft.logRoom !== 'ample',
     );

@@ -161,7 +161,10 @@ export class ReplicaHarness {
           this.#writing = { write, done };
         },
         saveSnapshot: (meta, chunks, done) => {
-          this.saveSnapshot(meta, [...chunks]);
+          this.saveSnapshot(
+            meta,
+            Array.from(chunks, (chunk) => Buffer.from(chunk)),
+          );
           this.onSaving(() => done(undefined, undefined));
         },
         loadSnapshot: (meta, done) => {

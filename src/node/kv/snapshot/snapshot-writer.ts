@@ -45,14 +45,31 @@ export function faultOfFormat(format: number): string | undefined {
 }
 
 /** A snapshot has a header, every key in byte order, and then leases, sessions, staged keys and the history. */
-export function encodeSnapshot(state: StateView): Generator<Uint8Array, void, undefined> {
-  return drainedChunks({ ...state, items: state.items.clone() });
+export function encodeSnapshot(
+  state: StateView,
+  allocate?: Allocate,
+): Generator<Uint8Array, void, undefined> {
+  return drainedChunks({ ...state, items: state.items.clone() }, new Chunks(allocate));
+}
+
+type Allocate = (bytes: number) => Buffer;
+
+/**
+ * For a caller that is done with a chunk when it takes the next. New buffers would be as much garbage as the store is
+ * large, which costs a small node a dozen full collections.
+ */
+export function alternatingBuffers(): Allocate {
+  let [older, newer] = [Buffer.alloc(0), Buffer.alloc(0)];
+  return (bytes) => {
+    [older, newer] = [newer, older.length < bytes ? Buffer.allocUnsafeSlow(bytes) : older];
+    return newer.subarray(0, bytes);
+  };
 }
 
 /** Uses up the keys of the state. Otherwise all pages that writes replace meanwhile would stay in memory. */
-function* drainedChunks(state: StateView): Generator<Uint8Array, void, undefined> {
-  const chunks = new Chunks();
+function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array, void, undefined> {
   chunks.add({ header: headerOf(state) });
+  yield* chunks.full();
   yield* itemChunks(chunks, state.items.drain());
   for (const message of upkeepOf(state)) {
     chunks.add(message);
@@ -110,13 +127,19 @@ function* withoutLeases(view: StoreView): Generator<PackedItem> {
 }
 
 /**
- * Fills chunks of about 64 KiB. The caller may pause between two chunks for as long as it likes.
+ * Fills chunks of about 64 KiB. A full one must be taken before the next record is added.
  */
 class Chunks {
+  readonly #allocate: Allocate;
   #filled: Buffer[] = [];
-  #chunk = Buffer.allocUnsafeSlow(limits.chunkBytes);
+  #chunk: Buffer;
   #used = 0;
   #records = 0;
+
+  constructor(allocate: Allocate = Buffer.allocUnsafeSlow) {
+    this.#allocate = allocate;
+    this.#chunk = allocate(limits.chunkBytes);
+  }
 
   get areFull(): boolean {
     return this.#filled.length > 0;
@@ -172,7 +195,7 @@ class Chunks {
     const isRoom = this.#used + needed <= this.#chunk.length;
     if (isRoom && this.#records < limits.chunkRecords) return;
     this.#filled.push(this.#chunk.subarray(0, this.#used));
-    this.#chunk = Buffer.allocUnsafeSlow(Math.max(limits.chunkBytes, needed));
+    this.#chunk = this.#allocate(Math.max(limits.chunkBytes, needed));
     this.#used = 0;
     this.#records = 0;
   }

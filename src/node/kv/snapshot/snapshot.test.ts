@@ -13,7 +13,7 @@ import type { Command } from '../commands/command.ts';
 import { encodeBatch } from '../commands/command-codec.ts';
 import { Store } from '../store.ts';
 import { SnapshotReader } from './snapshot-reader.ts';
-import { encodeKeys, encodeSnapshot } from './snapshot-writer.ts';
+import { alternatingBuffers, encodeKeys, encodeSnapshot } from './snapshot-writer.ts';
 
 const oneKey = [{ type: 'set', key: byteStringOfText('k'), value: Buffer.from('v') }] as const;
 
@@ -54,6 +54,24 @@ describe('a snapshot', () => {
         expect(snapshotOf(restored)).toEqual(snapshotOf(store));
       }),
     );
+  });
+
+  it('has the same bytes when its chunks take turns in two buffers', () => {
+    const sets = [100_000, 10, 30_000, 70_000, 3000].flatMap((bytes, at) =>
+      ['a', 'b', 'c', 'a'].map((name, n) => ({
+        type: 'set' as const,
+        key: byteStringOfText(`${at}${name}`),
+        value: Buffer.alloc(bytes, 10 * at + n),
+      })),
+    );
+    const store = storeOf([sets]);
+    const buffers = new Set();
+    const copies = Array.from(encodeSnapshot(store.state(), alternatingBuffers()), (chunk) => {
+      buffers.add(chunk.buffer);
+      return Buffer.from(chunk);
+    });
+    expect(Buffer.concat(copies).equals(snapshotOf(store))).toBe(true);
+    expect(buffers.size).toBeLessThan(copies.length / 2);
   });
 
   it('holds a client with more requests than a record takes', () => {
