@@ -11,8 +11,15 @@ it('has room for 10,000 clients of one user and address in 6 GiB', () => {
 });
 
 it('has no more connections than memory and files allow', () => {
-  expect(fleetLimitsOf(memoryOf(0.5), 15_000, undefined).connections).toBe(1024);
+  expect(fleetLimitsOf(memoryOf(2), 15_000, undefined).connections).toBe(4096);
   expect(fleetLimitsOf(memoryOf(64), 3072, undefined).connections).toBe(3072);
+});
+
+it('refuses nobody on a small node whom 0.2.0 lets in', () => {
+  expect(fleetLimitsOf(memoryOf(0.25), 15_000, undefined)).toMatchObject({
+    connections: 2048,
+    watches: 20_000,
+  });
 });
 
 it.each([

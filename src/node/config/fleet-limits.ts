@@ -9,6 +9,9 @@ const costs = {
   listBytes: 4 * 1024 * 1024,
 } as const;
 
+/** What 0.2.0 allows on any node. Below 1 GiB it is more than the share of connections. */
+const least = { connections: 2048, watches: 20_000 } as const;
+
 /** One address leaves some connections to the others, such as that of an operator. */
 const addressShare = 15 / 16;
 
@@ -23,17 +26,16 @@ export function fleetLimitsOf(
   connectionFiles: number,
   connectionsSet: number | undefined,
 ) {
-  // With fewer files than these the listener warns, and lowers the limit itself.
-  const byFiles = Math.max(connectionFiles, 2048);
-  const connections =
-    connectionsSet ?? between(64, memory.connectionBytes / costs.connectionBytes, byFiles);
-  const watches = between(1, memory.connectionBytes / costs.watchBytes, 100_000);
+  const fitting = Math.min(memory.connectionBytes / costs.connectionBytes, connectionFiles);
+  // With too few files for the least, the listener warns and lowers the limit itself.
+  const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
+  const watches = between(least.watches, memory.connectionBytes / costs.watchBytes, 100_000);
   return {
     connections,
     // Programs for etcd open many: `etcdctl check perf` up to 1,000.
     connectionsPerAddress: between(1024, addressShare * connections, connections),
     watches,
-    watchesPerUser: between(10_000, watches / 2, watches),
+    watchesPerUser: Math.floor(watches / 2),
     // Each list has a slice in every turn of the event loop, so more would only slow other calls down.
     listsPerUser: between(4, memory.responseBytes / costs.listBytes, 32),
     // Each client may renew a lease beside a write.
