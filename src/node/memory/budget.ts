@@ -38,8 +38,8 @@ const costs = {
   gapBytes: 192 * mebibyte,
   /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
   storesAtOnce: 2,
-  /** The store gets this share of the memory even if history and sessions leave less. */
-  storeShareMin: 1 / 8,
+  /** The store gets so much even if history and sessions leave less. */
+  storeBytesMin: 32 * mebibyte,
   /** Sessions get this share of the memory unless they are set, and no more than their default. */
   sessionsShare: 1 / 16,
   /** The share of the heap that one store may take. */
@@ -64,7 +64,7 @@ export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
 export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
   const left = memory.stateBytes - limits.historyBytes - limits.sessionsBytes;
   return {
-    bytes: Math.floor(Math.max(left / costs.storesAtOnce, costs.storeShareMin * memory.bytes)),
+    bytes: Math.floor(Math.max(left / costs.storesAtOnce, costs.storeBytesMin)),
     heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
   };
 }

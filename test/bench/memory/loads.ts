@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { keysService, kvService, type Method } from '../../../src/api/services.ts';
 import type { KvClient } from '../../../src/client/index.ts';
 import { RawClient } from '../../support/raw-client.ts';
@@ -74,21 +75,25 @@ export const loads: Readonly<Record<string, readonly [title: string, run: Load]>
   ],
   readers: [
     'those 8 writers, and 300 watches and 300 lists that read nothing',
+    async (cluster, kv) => overwriteUnread(cluster, kv, await nearlyFill(kv, 100 * kibibyte), 1500),
+  ],
+  together: [
+    '1,850 clients with a watch at each node, beside such writers, readers and bursts of 1 MiB',
     async (cluster, kv) => {
-      const store = await nearlyFill(kv, 100 * kibibyte);
-      using clients = rawClients(cluster);
-      // Each list holds the store as it was at another time.
-      return await overwrite(kv, store, (n) => {
-        for (const method of n % 20 === 0 ? [keysService.watch, keysService.range] : []) {
-          const request = method.requestSerialize({ range: { prefix: 'k/' } });
-          const same = (bytes: Buffer): Buffer => bytes;
-          clients
-            .at(n / 20)
-            .channel.makeServerStreamRequest(method.path, same, same, request)
-            .on('error', () => {});
-        }
-        return n < 6000 - 20;
-      });
+      const store = await nearlyFill(kv, mebibyte);
+      const { keys, value } = store;
+      using fleet = rawClients(cluster, 1850);
+      await repeat(
+        64,
+        (n) => n < fleet.count,
+        (n) => once(openStream(fleet.at(n), keysService.watch, 'settings/'), 'data'),
+      );
+      const remarks = await Promise.all([
+        overwriteUnread(cluster, kv, store, 300),
+        burst(cluster, 150, kvService.set, (n) => ({ key: `k/${n % keys}`, value })),
+        burst(cluster, 1000, kvService.get, (n) => ({ key: `k/${n % keys}` })),
+      ]);
+      return remarks.join('; ');
     },
   ],
   member: [
@@ -151,6 +156,33 @@ async function overwrite(
   return `${Math.round((writes * value.length) / mebibyte / seconds)} MiB/s`;
 }
 
+/** Opens 300 watches and 300 lists on the way, so that each list holds the store as it was at another time. */
+async function overwriteUnread(
+  cluster: SmallCluster,
+  kv: KvClient,
+  store: Filled,
+  writes: number,
+): Promise<string> {
+  using clients = rawClients(cluster);
+  return await overwrite(kv, store, (n) => {
+    if (n >= writes) return false;
+    const reader = (300 * n) / writes;
+    for (const method of Number.isInteger(reader) ? [keysService.watch, keysService.range] : [])
+      openStream(clients.at(reader), method, 'k/');
+    return true;
+  });
+}
+
+function openStream(
+  { channel }: RawClient,
+  method: typeof keysService.watch | typeof keysService.range,
+  prefix: string,
+) {
+  const request = method.requestSerialize({ range: { prefix } });
+  const same = (bytes: Buffer): Buffer => bytes;
+  return channel.makeServerStreamRequest(method.path, same, same, request).on('error', () => {});
+}
+
 async function burst<Shape>(
   cluster: SmallCluster,
   count: number,
@@ -173,12 +205,13 @@ async function burst<Shape>(
     : `${failures.length} failed, such as: ${failures[0]}`;
 }
 
-/** Ten connections to each node. They repeat no call. */
-function rawClients({ nodes, home }: SmallCluster) {
-  const clients = Array.from({ length: 10 }, () =>
+/** Connections to each node. They repeat no call. */
+function rawClients({ nodes, home }: SmallCluster, perNode = 10) {
+  const clients = Array.from({ length: perNode }, () =>
     nodes.map(({ endpoint }) => new RawClient(endpoint, home)),
   ).flat();
   return {
+    count: clients.length,
     at: (n: number) => clients[n % clients.length] as RawClient,
     [Symbol.dispose]: () => {
       for (const client of clients) client.close();
