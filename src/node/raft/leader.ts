@@ -40,7 +40,7 @@ export function tickLeader(state: RaftState, leadership: Leadership): void {
     tickTransfer(state, leadership);
     if (state.role === leadership) tickProgress(state, leadership);
   } else {
-    stepDown(state, 'no quorum answered within the lease');
+    stepDown(state, 'no quorum answered in time');
   }
 }
 
@@ -54,10 +54,11 @@ function hasLostVote({ id, membership, commitIndex }: RaftState): boolean {
 }
 
 /**
- * Whether a majority of the voters has responded within the lease. A leader without such a majority
- * may have been replaced long ago, and steps down (Raft thesis §6.2).
+ * Whether a majority of the voters has responded within an election timeout. A leader without such a majority
+ * may have been replaced, and steps down (Raft thesis §6.2). Any sooner, a pause of the only follower that is left
+ * would cause an election that no other node could win.
  */
 function hasQuorumContact(state: RaftState, leadership: Leadership): boolean {
   const silenceMs = state.now - quorumContactAt(state, leadership);
-  return isInGrace(state) || silenceMs < state.settings.leaderLeaseTimeoutMs;
+  return isInGrace(state) || silenceMs < state.settings.electionTimeoutMs;
 }

@@ -9,7 +9,7 @@ export interface RaftSettings {
   /** A follower that hears nothing for a random time in [t, 2t) campaigns. */
   readonly electionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** A leader that hears from no quorum for this long steps down. At most the election timeout. */
+  /** A leader relies on the answer of a peer for this long. At most the election timeout. */
   readonly leaderLeaseTimeoutMs: number;
   /** A request without a response counts as lost after this time. */
   readonly rpcTimeoutMs: number;

@@ -77,9 +77,9 @@ class Sites {
   }
 }
 
-describe('voters that are 600 ms apart', () => {
+describe('voters that are 1,100 ms apart', () => {
   it('keep no leader with the default timeout', () => {
-    const sites = new Sites(600, [1000, 1000, 1000]).pass(30_000);
+    const sites = new Sites(1100, [1000, 1000, 1000]).pass(30_000);
     expect(sites.nodes.get('a')?.term).toBeGreaterThan(5);
   });
 
@@ -89,7 +89,7 @@ describe('voters that are 600 ms apart', () => {
     [1000, 1000, 6000],
     [3000, 1000, 6000],
   ])('keep one, and run by the longest of %d, %d and %d ms', (...timeoutsMs) => {
-    const sites = new Sites(600, timeoutsMs).pass(30_000);
+    const sites = new Sites(1100, timeoutsMs).pass(30_000);
     const { leadership } = sites;
     expect(leadership).toBeDefined();
     expect(sites.pass(60_000).leadership).toBe(leadership);
@@ -97,7 +97,7 @@ describe('voters that are 600 ms apart', () => {
   });
 
   it('keep the longest when the only one that has it fails, also under the next leader', () => {
-    const sites = new Sites(600, [1000, 1000, 6000]).pass(30_000);
+    const sites = new Sites(1100, [1000, 1000, 6000]).pass(30_000);
     sites.nodes.delete('c');
     for (const node of sites.nodes.values()) node.stepDown('of the test', 30_000);
     expect(sites.pass(60_000).leadership).toBeDefined();
