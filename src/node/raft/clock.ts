@@ -13,7 +13,7 @@ const limits = {
  * - For one heartbeat interval no election timer fires, the quorum check waits, and a known leader
  *   counts as alive. The queued messages are handled in that time.
  * - A leader sends heartbeats at once and answers reads only after a quorum has answered those: a
- *   read round that is older than the lease starts again (I21).
+ *   read round that is older than an election timeout starts again (I21).
  * - The gap does not count as time that the disk took.
  *
  * Time never goes back: an input with an older time counts as simultaneous with the newest one.

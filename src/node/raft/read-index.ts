@@ -62,8 +62,8 @@ export function beginReadRound(state: RaftState, leadership: Leadership): ReadRo
 
 /**
  * Answers the reads of the round once a quorum of voters has responded to requests that were sent
- * after it started. If that took longer than the lease, the responses are too old to prove
- * anything, and the round starts again (I21).
+ * after it started. If that took an election timeout, another node may lead by now, and the round
+ * starts again (I21).
  */
 export function finishReadRound(state: RaftState, leadership: Leadership): void {
   const { reads, peers } = leadership;
@@ -76,7 +76,7 @@ export function finishReadRound(state: RaftState, leadership: Leadership): void 
   if (!confirmed) return;
   invariant(round.index <= state.commitIndex, 'the commit index never goes back');
   reads.round = undefined;
-  if (state.now - round.startedAt >= state.settings.leaderLeaseTimeoutMs) {
+  if (state.now - round.startedAt >= state.settings.electionTimeoutMs) {
     reads.waiting = [...round.reads, ...reads.waiting];
   } else {
     for (const read of round.reads) confirm(state, read, round.index);

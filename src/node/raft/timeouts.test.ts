@@ -15,6 +15,7 @@ class Sites {
   readonly nodes = new Map<string, Raft>();
   /** These neither tell a timeout nor hear of one, as the releases without the setting. */
   readonly released = new Set<string>();
+  readonly reads: string[] = [];
   readonly #disks = new Map(ids.map((id) => [id, new RaftDisk()]));
   readonly #random = seededRandom(1);
   readonly #roundTripMs: number;
@@ -69,13 +70,21 @@ class Sites {
       this.#disks.get(id)?.apply(write);
       node.written(write.sequence, this.#now);
     }
-    for (const sent of node.takeOutput().messages) {
+    const { messages, reads } = node.takeOutput();
+    this.reads.push(...reads.map(({ type }) => type));
+    for (const sent of messages) {
       const isTold = !this.released.has(sent.from) && !this.released.has(sent.to);
       const message = isTold ? sent : Object.assign(sent, { electionTimeoutMs: undefined });
       this.#underWay.push({ at: this.#now + this.#roundTripMs / 2, message });
     }
   }
 }
+
+it('a leader that stays although its voters are 600 ms away confirms reads', () => {
+  const sites = new Sites(600, [1000, 1000, 1000]).pass(30_000);
+  [...sites.nodes.values()].find(({ isLeader }) => isLeader)?.readIndex(1, 30_000);
+  expect(sites.pass(3000).reads).toEqual(['confirmed']);
+});
 
 describe('voters that are 1,100 ms apart', () => {
   it('keep no leader with the default timeout', () => {
