@@ -35,6 +35,10 @@ it.each([
   [{ 'memory-max': '1GiB' }, []],
   [{ 'memory-max': '512MiB' }, []],
   [
+    { 'memory-max': '2GiB', 'history-bytes-max': '768MiB' },
+    [expect.stringContaining('too much for 2.0 GiB')],
+  ],
+  [
     { 'memory-max': '512MiB', 'sessions-bytes-max': '128MiB' },
     [
       'history and sessions may take 192.0 MiB, too much for 512.0 MiB of memory: lower history-bytes-max and sessions-bytes-max',

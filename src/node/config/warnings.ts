@@ -1,6 +1,6 @@
 import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
 import { formatBytes } from '../../shared/quantity.ts';
-import { storeBudgetOf } from '../memory/budget.ts';
+import { storeBudgetOf, storeRoomOf } from '../memory/budget.ts';
 import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
 
@@ -23,7 +23,7 @@ export function memoryWarnings({
   const keptBytes = stateLimits.historyBytes + stateLimits.sessionsBytes;
   const budget = storeBudgetOf(memory, stateLimits);
   const warnings: string[] = [];
-  if (keptBytes > memory.stateBytes) {
+  if (storeRoomOf(memory, stateLimits) < budget.bytes) {
     warnings.push(
       `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
     );

@@ -60,11 +60,15 @@ export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
   return { bytes, heapBytes, ...own, stateBytes: Math.max(left, 0) };
 }
 
-/** What keys, values and leases may take, beside history and sessions. */
+/** What history and sessions leave to the store. It may be negative. */
+export function storeRoomOf({ stateBytes }: MemoryBudget, limits: StateLimits): number {
+  return Math.floor((stateBytes - limits.historyBytes - limits.sessionsBytes) / costs.storesAtOnce);
+}
+
+/** What keys, values and leases may take. */
 export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footprint {
-  const left = memory.stateBytes - limits.historyBytes - limits.sessionsBytes;
   return {
-    bytes: Math.floor(Math.max(left / costs.storesAtOnce, costs.storeBytesMin)),
+    bytes: Math.max(storeRoomOf(memory, limits), costs.storeBytesMin),
     heapBytes: Math.floor(costs.storeHeapShare * memory.heapBytes),
   };
 }
