@@ -38,6 +38,11 @@ const costs = {
   gapBytes: 192 * mebibyte,
   /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
   storesAtOnce: 2,
+  /**
+   * History and sessions count as no less. A history of this size holds the old values that slow lists keep alive
+   * anyway, so a shorter one frees little, and a small node needs that for its connections.
+   */
+  keptBytesMin: 72 * mebibyte,
   /** The store gets so much even if history and sessions leave less. */
   storeBytesMin: 32 * mebibyte,
   /** Sessions get this share of the memory unless they are set, and no more than their default. */
@@ -62,7 +67,8 @@ export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
 
 /** What history and sessions leave to the store. It may be negative. */
 export function storeRoomOf({ stateBytes }: MemoryBudget, limits: StateLimits): number {
-  return Math.floor((stateBytes - limits.historyBytes - limits.sessionsBytes) / costs.storesAtOnce);
+  const keptBytes = Math.max(limits.historyBytes + limits.sessionsBytes, costs.keptBytesMin);
+  return Math.floor((stateBytes - keptBytes) / costs.storesAtOnce);
 }
 
 /** What keys, values and leases may take. */
