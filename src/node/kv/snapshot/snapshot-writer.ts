@@ -56,7 +56,7 @@ type Allocate = (bytes: number) => Buffer;
 
 /**
  * For a caller that is done with a chunk when it takes the next. New buffers would be as much garbage as the store is
- * large, which costs a small node a dozen full collections.
+ * large.
  */
 export function alternatingBuffers(): Allocate {
   let [older, newer] = [Buffer.alloc(0), Buffer.alloc(0)];
