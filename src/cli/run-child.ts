@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
@@ -10,6 +11,8 @@ import { variablesOfChild } from './environment.ts';
 const limits = {
   /** Time between SIGTERM and SIGKILL. */
   graceMs: 5000,
+  /** Signals reach any thread, so Ctrl-C can arrive after the end of the program that it stopped. */
+  lateSignalMs: 20,
 } as const;
 
 export interface ChildRun {
@@ -78,6 +81,9 @@ export async function takingCtrlC<Result>(
   try {
     return await work();
   } finally {
+    await delay(limits.lateSignalMs);
+    // In a process that was held up, timers come before the signals that wait.
+    await nextTurn();
     for (const other of others) process.on('SIGINT', other);
     process.off('SIGINT', listener);
   }

@@ -1,0 +1,13 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { takingCtrlC } from './run-child.ts';
+
+it('takes a Ctrl-C that arrives after the end of the program that it stopped', async () => {
+  const [ending, taking] = [vi.fn(), vi.fn()];
+  process.on('SIGINT', ending);
+  onTestFinished(() => void process.off('SIGINT', ending));
+  await takingCtrlC(async () => void setImmediate(() => process.emit('SIGINT')), taking);
+  await expect.poll(() => ending.mock.calls.length + taking.mock.calls.length).toBe(1);
+  expect(ending).not.toHaveBeenCalled();
+  expect(process.listeners('SIGINT')).toContain(ending);
+  expect(process.listeners('SIGINT')).not.toContain(taking);
+});
