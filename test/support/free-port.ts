@@ -2,25 +2,15 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Below the ports that Linux gives to outgoing connections. */
-const range = { first: 15_000, count: 17_000 } as const;
-
-/** The ports that this process has given out. Nothing may listen on them yet. */
-const given = new Set<number>();
+/** As many again follow for the claims. All are below the ports that Linux gives to outgoing connections. */
+const range = { first: 15_000, count: 8500 } as const;
 
 /**
  * Ports of 127.0.0.1 that are free for TCP and UDP, all different, and that stay free while their owner is
- * down: the system gives them to nobody who does not ask for them.
+ * down: neither the system nor another test gives them away.
  */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports: number[] = [];
-  while (ports.length < count) {
-    const port = range.first + Math.floor(Math.random() * range.count);
-    if (given.has(port)) continue;
-    given.add(port);
-    if (await isFree(port)) ports.push(port);
-  }
-  return ports;
+export function freePorts(count: number): Promise<number[]> {
+  return Promise.all(Array.from({ length: count }, () => freePortRange(1)));
 }
 
 /** The first of so many such ports in a row. */
@@ -28,9 +18,20 @@ export async function freePortRange(count: number): Promise<number> {
   for (;;) {
     const first = range.first + Math.floor(Math.random() * (range.count - count));
     const ports = Array.from({ length: count }, (_, at) => first + at);
-    if (ports.some((port) => given.has(port))) continue;
-    for (const port of ports) given.add(port);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first;
+    const taken = ports.map(async (port) => (await claim(port)) && isFree(port));
+    if ((await Promise.all(taken)).every(Boolean)) return first;
+  }
+}
+
+/** Binds the twin of a port until this process ends, so that every other claim of it fails. */
+async function claim(port: number): Promise<boolean> {
+  const socket = createSocket('udp4').unref();
+  try {
+    await once(socket.bind(port + range.count, '127.0.0.1'), 'listening');
+    return true;
+  } catch {
+    socket.close();
+    return false;
   }
 }
 
