@@ -25,3 +25,7 @@ it('does not hold up a lease that ends soon, nor a connection twice in a second'
   expect(rounds.join('b', 40_000, 1000)).toBeDefined();
   expect(rounds.join('b', 40_000, 1999)).toBeUndefined();
 });
+
+it('lets nobody wait when the fleet has left', () => {
+  expect(afterRenewalsOf(500).join('a', 40_000, 60_000)).toBeUndefined();
+});

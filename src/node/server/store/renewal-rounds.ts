@@ -20,8 +20,9 @@ export class RenewalRounds {
 
   /** Undefined if the renewal goes on at once. `nowMs` is monotonic. */
   join(peer: string, remainingMs: number, nowMs: number): Promise<void> | undefined {
-    if (nowMs - this.#sinceMs >= limits.periodMs) {
-      this.#hasFleet = this.#peers.size >= limits.connectionsMin;
+    const periods = Math.floor((nowMs - this.#sinceMs) / limits.periodMs);
+    if (periods > 0) {
+      this.#hasFleet = this.#peers.size >= periods * limits.connectionsMin;
       this.#peers.clear();
       this.#sinceMs = nowMs;
     }
