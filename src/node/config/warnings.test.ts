@@ -45,6 +45,10 @@ it.each([
     ],
   ],
   [
+    { 'memory-max': '384MiB', 'history-bytes-max': '8MiB', 'sessions-bytes-max': '8MiB' },
+    ['384.0 MiB of memory are too little for a node under full load: raise memory-max'],
+  ],
+  [
     { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
     [
       'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 151.2 MiB: leave it out, or raise memory-max',

@@ -1,5 +1,6 @@
 import { formatHostPort, isLoopback } from '../../shared/host-port.ts';
 import { formatBytes } from '../../shared/quantity.ts';
+import { stateBytesMin } from '../kv/state-limits.ts';
 import { storeBudgetOf, storeRoomOf } from '../memory/budget.ts';
 import { wayToMoreMemory } from '../memory/check-fit.ts';
 import type { NodeConfig } from './node-config.ts';
@@ -24,8 +25,11 @@ export function memoryWarnings({
   const budget = storeBudgetOf(memory, stateLimits);
   const warnings: string[] = [];
   if (storeRoomOf(memory, stateLimits) < budget.bytes) {
+    const least = { historyBytes: stateBytesMin, sessionsBytes: stateBytesMin };
     warnings.push(
-      `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
+      storeRoomOf(memory, least) < budget.bytes
+        ? `${has} are too little for a node under full load: ${wayToMoreMemory(memory)}`
+        : `history and sessions may take ${formatBytes(keptBytes)}, too much for ${has}: lower history-bytes-max and sessions-bytes-max`,
     );
   }
   if (storeBytesMax > budget.bytes) {
