@@ -7,6 +7,8 @@ import type { SmallCluster } from './small-cluster.ts';
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
+const storeIsFull = 'the store holds';
+
 /** Resolves with a remark on how it went. */
 type Load = (cluster: SmallCluster, kv: KvClient) => Promise<string>;
 
@@ -19,7 +21,7 @@ export const loads: Readonly<Record<string, readonly [title: string, run: Load]>
     async (_, kv) => {
       await kv.deleteRange({ prefix: 'k/' });
       const ids: number[] = [];
-      await untilFull(256, async (n) => {
+      await untilRefused(storeIsFull, 256, async (n) => {
         const { id } = await kv.grantLease(3_600_000);
         ids.push(id);
         await kv.set(`k/${n}`, 'v', { leaseId: id });
@@ -78,22 +80,27 @@ export const loads: Readonly<Record<string, readonly [title: string, run: Load]>
     async (cluster, kv) => overwriteUnread(cluster, kv, await nearlyFill(kv, 100 * kibibyte), 1500),
   ],
   together: [
-    '1,850 clients with a watch at each node, beside such writers, readers and bursts of 1 MiB',
+    'a fleet with all the watches that it gets, beside such writers, readers, 150 Sets and 1,000 Gets of 1 MiB',
     async (cluster, kv) => {
       const store = await nearlyFill(kv, mebibyte);
       const { keys, value } = store;
-      using fleet = rawClients(cluster, 1850);
-      await repeat(
-        64,
-        (n) => n < fleet.count,
-        (n) => once(openStream(fleet.at(n), keysService.watch, 'settings/'), 'data'),
-      );
+      const clients = Math.floor(0.75 * cluster.connectionsMax);
+      using fleet = rawClients(cluster, clients);
+      const watches: ReturnType<typeof openStream>[] = [];
+      await untilRefused('RESOURCE_EXHAUSTED', 64, async (n) => {
+        const watch = openStream(fleet.at(n), keysService.watch, 'settings/');
+        await once(watch, 'data');
+        watches.push(watch);
+      });
+      // The other clients of this load need room, too.
+      for (const watch of watches.splice(-900)) watch.cancel();
       const remarks = await Promise.all([
         overwriteUnread(cluster, kv, store, 300),
         burst(cluster, 150, kvService.set, (n) => ({ key: `k/${n % keys}`, value })),
         burst(cluster, 1000, kvService.get, (n) => ({ key: `k/${n % keys}` })),
       ]);
-      return remarks.join('; ');
+      const watchesOfNode = Math.round(watches.length / cluster.nodes.length);
+      return [`${clients} clients and ${watchesOfNode} watches a node`, ...remarks].join('; ');
     },
   ],
   member: [
@@ -106,7 +113,7 @@ export const loads: Readonly<Record<string, readonly [title: string, run: Load]>
         isJoining = false;
       });
       const [rate] = await Promise.all([overwrite(kv, store, () => isJoining), joined]);
-      return `${rate}; it votes after ${Math.round((performance.now() - started) / 1000)} s`;
+      return `${rate}; it votes after ${secondsSince(started)} s`;
     },
   ],
 };
@@ -119,7 +126,9 @@ interface Filled {
 async function fillAnew(kv: KvClient, valueBytes: number): Promise<string> {
   await kv.deleteRange({ prefix: 'k/' });
   const value = Buffer.alloc(valueBytes, 'v');
-  await untilFull(Math.min(512, Math.ceil(mebibyte / valueBytes)), (n) => kv.set(`k/${n}`, value));
+  await untilRefused(storeIsFull, Math.min(512, Math.ceil(mebibyte / valueBytes)), (n) =>
+    kv.set(`k/${n}`, value),
+  );
   const { keys, storeBytes } = await kv.cluster.leaderStatus({});
   return `${keys} keys, ${Math.round(storeBytes / mebibyte)} MiB`;
 }
@@ -132,16 +141,20 @@ async function nearlyFill(kv: KvClient, valueBytes: number): Promise<Filled> {
   return { keys, value: Buffer.alloc(valueBytes, 'w') };
 }
 
-async function untilFull(callers: number, write: (n: number) => Promise<unknown>): Promise<void> {
+async function untilRefused(
+  reason: string,
+  callers: number,
+  call: (n: number) => Promise<unknown>,
+): Promise<void> {
   let isFull = false;
   const failed = (error: Error): void => {
-    if (!error.message.includes('the store holds')) throw error;
+    if (!error.message.includes(reason)) throw error;
     isFull = true;
   };
   await repeat(
     callers,
     () => !isFull,
-    (n) => write(n).catch(failed),
+    (n) => call(n).catch(failed),
   );
 }
 
@@ -191,18 +204,23 @@ async function burst<Shape>(
 ): Promise<string> {
   using clients = rawClients(cluster);
   const failures: string[] = [];
+  const started = performance.now();
   await repeat(
     count,
     (n) => n < count,
     (n) =>
       clients
         .at(n)
-        .unary(method, requestOf(n), 120_000)
+        .unary(method, requestOf(n), 600_000)
         .catch((error: Error) => failures.push(error.message)),
   );
   return failures.length === 0
-    ? 'none failed'
+    ? `answered in ${secondsSince(started)} s`
     : `${failures.length} failed, such as: ${failures[0]}`;
+}
+
+function secondsSince(startedMs: number): number {
+  return Math.round((performance.now() - startedMs) / 1000);
 }
 
 /** Connections to each node. They repeat no call. */
@@ -211,7 +229,6 @@ function rawClients({ nodes, home }: SmallCluster, perNode = 10) {
     nodes.map(({ endpoint }) => new RawClient(endpoint, home)),
   ).flat();
   return {
-    count: clients.length,
     at: (n: number) => clients[n % clients.length] as RawClient,
     [Symbol.dispose]: () => {
       for (const client of clients) client.close();

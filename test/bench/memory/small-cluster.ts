@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type KvClient } from '../../../src/client/index.ts';
+import { fleetLimitsOf } from '../../../src/node/config/fleet-limits.ts';
+import { budgetOf } from '../../../src/node/memory/budget.ts';
 import type { NodeProcess } from '../../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
@@ -25,6 +27,11 @@ export class SmallCluster {
 
   get isEnforced(): boolean {
     return this.#groups.length > 0;
+  }
+
+  get connectionsMax(): number {
+    const budget = budgetOf({ bytes: this.#bytes, heapBytes: this.#bytes });
+    return fleetLimitsOf(budget, Number.POSITIVE_INFINITY, undefined).connections;
   }
 
   async start(): Promise<void> {
