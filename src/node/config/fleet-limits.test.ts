@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { budgetOf } from '../memory/budget.ts';
-import { fleetLimitsOf } from './fleet-limits.ts';
+import { budgetOf, fleetCosts } from '../memory/budget.ts';
+import { fleetBytesOf, fleetLimitsOf } from './fleet-limits.ts';
 
 const memoryOf = (gibibytes: number) =>
   budgetOf({ bytes: gibibytes * 2 ** 30, heapBytes: 2 ** 30 });
@@ -15,7 +15,7 @@ it('has no more connections than memory and files allow', () => {
   expect(fleetLimitsOf(memoryOf(64), 3072, undefined).connections).toBe(3072);
 });
 
-it('refuses nobody on a small node whom 0.2.0 lets in', () => {
+it('keeps the limits of 0.2.0 on a small node', () => {
   expect(fleetLimitsOf(memoryOf(0.25), 15_000, undefined)).toMatchObject({
     connections: 2048,
     watches: 20_000,
@@ -27,4 +27,19 @@ it.each([
   [32_000, 30_000],
 ])('gives one address most of a connections-max of %i', (set, ofAddress) => {
   expect(fleetLimitsOf(memoryOf(1), 15_000, set).connectionsPerAddress).toBe(ofAddress);
+});
+
+it('has room for all connections and watches of 0.2.0 together in 2 GiB', () => {
+  const { connectionBytes, streamBytes, watchBytes } = fleetCosts;
+  const bytes = 2048 * connectionBytes + 20_000 * (streamBytes + watchBytes);
+  expect(memoryOf(2).fleetBytes).toBeGreaterThan(bytes);
+});
+
+it.each([
+  [100, 100, 128],
+  [2048, 20_000, 128],
+  [2048 + 1024, 20_000, 128 + 96],
+  [2048, 20_000 + 1024, 128 + 9],
+])('gives %i connections and %i watches %i of 512 MiB', (connectionsMax, watchesMax, mebibytes) => {
+  expect(fleetBytesOf(memoryOf(0.5), { connectionsMax, watchesMax })).toBe(mebibytes * 2 ** 20);
 });

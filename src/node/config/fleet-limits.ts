@@ -1,15 +1,15 @@
-import type { MemoryBudget } from '../memory/budget.ts';
+import { fleetCosts, type MemoryBudget } from '../memory/budget.ts';
 
 const costs = {
-  /** A connection with TLS and its first streams, without garbage. */
-  connectionBytes: 64 * 1024,
-  /** Half of a watch with a stream of its own: most share one, or have one of those first streams. */
-  watchBytes: 6 * 1024,
+  /** A connection, and room for a few lasting calls. */
+  clientBytes: 1.5 * fleetCosts.connectionBytes,
+  /** A watch with a stream of its own. */
+  watchBytes: fleetCosts.watchBytes + fleetCosts.streamBytes,
   /** What a list may hold unread with values of the largest size, and a copy of that. */
   listBytes: 4 * 1024 * 1024,
 } as const;
 
-/** What 0.2.0 allows on any node. Below 1 GiB it is more than the share of connections. */
+/** What 0.2.0 allows on any node. */
 const least = { connections: 2048, watches: 20_000 } as const;
 
 /** One address leaves some connections to the others, such as that of an operator. */
@@ -26,10 +26,10 @@ export function fleetLimitsOf(
   connectionFiles: number,
   connectionsSet: number | undefined,
 ) {
-  const fitting = Math.min(memory.connectionBytes / costs.connectionBytes, connectionFiles);
+  const fitting = Math.min(memory.fleetBytes / costs.clientBytes, connectionFiles);
   // With too few files for the least, the listener warns and lowers the limit itself.
   const connections = connectionsSet ?? Math.floor(Math.max(fitting, least.connections));
-  const watches = between(least.watches, memory.connectionBytes / costs.watchBytes, 100_000);
+  const watches = between(least.watches, memory.fleetBytes / costs.watchBytes, 100_000);
   return {
     connections,
     // Programs for etcd open many: `etcdctl check perf` up to 1,000.
@@ -41,6 +41,19 @@ export function fleetLimitsOf(
     // Each client may renew a lease beside a write.
     writesPerUser: between(4096, 2 * connections, 32_768),
   };
+}
+
+/** The share of the fleet, and what it takes to honour limits that are set higher than the memory would allow. */
+export function fleetBytesOf(
+  memory: MemoryBudget,
+  limits: { readonly connectionsMax: number; readonly watchesMax: number },
+): number {
+  const { connections, watches } = fleetLimitsOf(memory, Number.POSITIVE_INFINITY, undefined);
+  return (
+    memory.fleetBytes +
+    Math.max(limits.connectionsMax - connections, 0) * costs.clientBytes +
+    Math.max(limits.watchesMax - watches, 0) * costs.watchBytes
+  );
 }
 
 /** `max` wins over `min`. */

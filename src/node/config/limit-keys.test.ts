@@ -9,7 +9,7 @@ it('has limits without any setting', async () => {
   expect(await load({ 'memory-max': '1GiB' })).toMatchObject({
     limits: {
       writesPerUserMax: 4096,
-      listsPerUserMax: 12,
+      listsPerUserMax: 9,
       watchesPerUserMax: 10_922,
       watchesMax: 21_845,
       connectionsMax: 2048,

@@ -51,7 +51,7 @@ it.each([
   [
     { 'memory-max': '1GiB', 'store-bytes-max': '1GiB' },
     [
-      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 151.2 MiB: leave it out, or raise memory-max',
+      'store-bytes-max is 1.0 GiB, and 1.0 GiB of memory are enough for 144.0 MiB: leave it out, or raise memory-max',
     ],
   ],
 ])('warns of what the memory cannot hold with %o', async (flags, warnings) => {

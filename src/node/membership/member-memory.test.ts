@@ -62,7 +62,7 @@ it.each([
 });
 
 it('leaves sessions their default until they outgrow the room of a small member', async () => {
-  const { store, settled } = await leaderOf({}, { 'memory-max': '256MiB' });
+  const { store, settled } = await leaderOf({}, { 'memory-max': '512MiB' });
   expect(settled()).toEqual([64, 128]);
   const set = {
     type: 'set',

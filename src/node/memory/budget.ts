@@ -16,8 +16,8 @@ export interface Memory {
 export interface MemoryBudget extends Memory {
   /** What waits for a garbage collection. */
   readonly garbageBytes: number;
-  /** Connections, with their idle streams and watches. */
-  readonly connectionBytes: number;
+  /** Connections, with their lasting calls and watches. Brief calls use what those leave free. */
+  readonly fleetBytes: number;
   /** Requests, from their first byte until they are answered. */
   readonly requestBytes: number;
   /** Responses, until they are read. */
@@ -35,14 +35,16 @@ const costs = {
    * Buffers that come and go leave gaps of nearly half their size, which the allocator does not give back. A small node
    * has no slack for those, so the shares of such buffers are taken of this much less memory.
    */
-  gapBytes: 192 * mebibyte,
+  gapBytes: 256 * mebibyte,
+  /** Enough for the 2,048 connections that every node allows. */
+  fleetBytesMin: 128 * mebibyte,
   /** A snapshot that is being written keeps old values alive, and one that arrives is loaded beside the store. */
   storesAtOnce: 2,
   /**
    * History and sessions count as no less. A history of this size holds the old values that slow lists keep alive
-   * anyway, so a shorter one frees little, and a small node needs that for its connections.
+   * anyway, so a shorter one frees little.
    */
-  keptBytesMin: 72 * mebibyte,
+  keptBytesMin: 48 * mebibyte,
   /** The store gets so much even if history and sessions leave less. */
   storeBytesMin: 32 * mebibyte,
   /** Sessions get this share of the memory unless they are set, and no more than their default. */
@@ -51,18 +53,33 @@ const costs = {
   storeHeapShare: 1 / 4,
 } as const;
 
+/** What clients take while they are idle, about. */
+export const fleetCosts = {
+  /** Most of it belongs to TLS. */
+  connectionBytes: 64 * 1024,
+  /** A call that streams or lasts. */
+  streamBytes: 7 * 1024,
+  /** A watch, beside the stream that it may share with others. */
+  watchBytes: 2 * 1024,
+} as const;
+
 export function budgetOf({ bytes, heapBytes }: Memory): MemoryBudget {
   const share = (part: number, ceiling: number): number => Math.floor(Math.min(part, ceiling));
-  const passing = Math.max(bytes - costs.gapBytes, bytes / 2);
+  const passing = withoutGaps(bytes);
   const own = {
     garbageBytes: share(passing / 8, 1.5 * gibibyte),
-    connectionBytes: share(bytes / 8, gibibyte),
+    fleetBytes: share(Math.max((bytes * 3) / 16, costs.fleetBytesMin), 1.5 * gibibyte),
     requestBytes: share(passing / 10, 1.5 * gibibyte),
-    responseBytes: share(bytes / 20, gibibyte),
+    responseBytes: share(passing / 20, gibibyte),
     logBytes: share(passing / 10, 2 * gibibyte),
   };
   const left = Object.values(own).reduce((rest, taken) => rest - taken, bytes - costs.runtimeBytes);
-  return { bytes, heapBytes, ...own, stateBytes: Math.max(left, 0) };
+  const stateBytes = Math.max(left, costs.storesAtOnce * costs.storeBytesMin);
+  return { bytes, heapBytes, ...own, stateBytes };
+}
+
+function withoutGaps(bytes: number): number {
+  return Math.max(bytes - costs.gapBytes, bytes / 2);
 }
 
 /** What history and sessions leave to the store. It may be negative. */
@@ -81,6 +98,6 @@ export function storeBudgetOf(memory: MemoryBudget, limits: StateLimits): Footpr
 
 /** What a node has room for if neither `history-bytes-max` nor `sessions-bytes-max` is set. */
 export function stateLimitsOf({ bytes }: Memory): StateLimits {
-  const room = Math.max(Math.floor(costs.sessionsShare * bytes), stateBytesMin);
+  const room = Math.max(Math.floor(costs.sessionsShare * withoutGaps(bytes)), stateBytesMin);
   return { ...defaultStateLimits, sessionsBytes: Math.min(defaultStateLimits.sessionsBytes, room) };
 }

@@ -5,6 +5,7 @@ import type { Logger } from '../../shared/logger.ts';
 import type { Shutdown } from '../../shared/shutdown.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { Backups } from '../backup/backups.ts';
+import { fleetBytesOf } from '../config/fleet-limits.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Forwarding } from '../forwarding/forwarding.ts';
 import type { Alarms } from '../observability/alarms.ts';
@@ -98,7 +99,8 @@ export async function startServices(
     crlExpiryMs: options.revocations && (() => options.revocations?.nextMs),
     rulesDigest: () => authorization.inForce.digest,
   });
-  const memory = new CallMemory(config.memory, node);
+  const fleetBytes = fleetBytesOf(config.memory, config.limits);
+  const memory = new CallMemory({ ...config.memory, fleetBytes }, node);
   const store = new StoreService({
     memory,
     node,
@@ -151,7 +153,7 @@ export async function startServices(
   options.reloads.push(() => authorization.reload());
 
   await serveMetrics(shutdown, options);
-  await listen(shutdown, handlers, options);
+  await listen(shutdown, handlers, memory, options);
 }
 
 function startGrpc(
@@ -229,13 +231,14 @@ async function serveMetrics(
 async function listen(
   shutdown: Shutdown,
   handlers: Pick<RpcListenerOptions, 'tls' | 'http'>,
+  { fleet }: CallMemory,
   options: StartServicesOptions,
 ): Promise<void> {
   const { config, log, metrics, acceptPeer } = options;
   const listener = await listenRpc({
     ...config.rpcAddress,
     log,
-    limits: config.limits,
+    limits: { ...config.limits, memory: fleet },
     crowd: options.node.pacer.crowd,
     ...handlers,
     // The transport has its own deadline for the handshake.

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
+import type { MemoryBudget } from '../../../src/node/memory/budget.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
@@ -59,8 +60,8 @@ export interface TestServerOptions {
   readonly node?: FakeNode;
   /** Where they are to differ from the defaults of the configuration. */
   readonly limits?: Partial<ServiceLimits>;
-  /** The memory of the node, if it is to be scarce. */
-  readonly memoryBytes?: number;
+  /** The shares of the memory that are to be scarce. */
+  readonly shares?: Partial<MemoryBudget>;
   readonly host?: string;
   /** Whether the node behind it knows a leader from the start. */
   readonly hasLeader?: boolean;
@@ -113,7 +114,7 @@ export class TestServer {
       node: fakeNode = new FakeNode(),
       limits = {},
       audit,
-      memoryBytes,
+      shares,
     }: TestServerOptions,
   ) {
     this.node = fakeNode;
@@ -123,7 +124,7 @@ export class TestServer {
     this.readiness = new Readiness(this.node, 10);
     this.statistics = new Statistics(() => this.node.status());
     this.limits = { ...serviceLimits, ...limits };
-    this.memory = callMemory(this.node, memoryBytes);
+    this.memory = callMemory(this.node, shares);
     const store = new StoreService({
       memory: this.memory,
       node: this.node,
@@ -200,6 +201,10 @@ export class TestServer {
 
   get policyFile(): string {
     return join(this.directory, 'policy.csv');
+  }
+
+  get connections(): number {
+    return this.#listener?.connections()[0]?.open ?? 0;
   }
 
   get port(): number {
@@ -305,7 +310,11 @@ export class TestServer {
       host,
       port: 0,
       log,
-      limits: { connectionsMax: 1024, connectionsPerAddressMax: 256 },
+      limits: {
+        connectionsMax: 1024,
+        connectionsPerAddressMax: 1024,
+        memory: this.memory.fleet,
+      },
       tls: this.#server.accept,
     });
   }

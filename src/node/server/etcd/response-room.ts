@@ -61,7 +61,7 @@ export class ResponseRoom implements Disposable {
     const { memory } = this.#call;
     const ended = Promise.withResolvers<never>();
     using _view = memory.node.views.hold(ended.reject);
-    await Promise.race([memory.turnOf(claim), ended.promise]);
+    await Promise.race([claim.turn, ended.promise]);
     if (this.#call.cancelled) throw new MokvError('CANCELLED', 'the caller has left');
   }
 }

@@ -13,7 +13,7 @@ import { type ClusterAction, clusterObject, type KeyAction } from '../access/pol
 import type { AuditedCaller, AuditObject, AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory, ConnectionMemory } from '../memory/call-memory.ts';
-import type { LastingKind } from './lasting-calls.ts';
+import type { LastingKind } from '../memory/fleet-memory.ts';
 import type { LeaderCalls } from './leader-calls.ts';
 import type { MessageParts } from './message-frames.ts';
 

@@ -6,8 +6,9 @@ import { encodeHeaderBlock } from '../../http2/hpack-encoder.ts';
 import { Http2Socket } from '../../http2/http2-socket.ts';
 import { listBytesMax, type RequestFields } from '../../http2/request-fields.ts';
 import type { ServerStream } from '../../http2/server-stream.ts';
+import { fleetCosts } from '../../memory/budget.ts';
 import type { Pacer } from '../../pacer/pacer.ts';
-import type { CallMemory } from '../memory/call-memory.ts';
+import { type CallMemory, sizes } from '../memory/call-memory.ts';
 import type { Gate, UnaryCall } from './call-context.ts';
 import { type CallStream, GrpcStream } from './call-stream.ts';
 import { type HttpExchange, http2Exchange } from './http-exchange.ts';
@@ -15,7 +16,7 @@ import { Http1Socket } from './http1-socket.ts';
 import { LastingCalls, StreamPool, type WatchLimits } from './lasting-calls.ts';
 import { errorOf } from './request-reader.ts';
 import { type MessageCodec, StreamingCall } from './streaming-call.ts';
-import { type Connection, TransportCall } from './transport-call.ts';
+import { type Connection, type Dialect, TransportCall } from './transport-call.ts';
 
 const limits = {
   /**
@@ -69,6 +70,13 @@ type CallHead = Pick<
 
 type Accept = (call: TransportCall, connection: Connection) => void;
 
+interface Method {
+  readonly dialect: Dialect | undefined;
+  /** The memory of a call, without its messages. */
+  readonly callBytes: number;
+  readonly accept: Accept;
+}
+
 /** The name of all methods that do not exist. Otherwise callers could add any number of labels to the metrics. */
 const unknownMethod = 'unknown';
 
@@ -81,7 +89,7 @@ export class CallServer {
   readonly #refuse: Refuse;
   readonly #serveHttp: ServeHttp;
   readonly #streamPool: StreamPool;
-  readonly #methods = new Map<string, Accept>();
+  readonly #methods = new Map<string, Method>();
   readonly #connections = new Map<Http1Socket | Http2Socket, Connection>();
   readonly #memory: CallMemory;
   #isClosed = false;
@@ -99,10 +107,10 @@ export class CallServer {
     codec: MessageCodec<Request, Response>,
     handler: Handler<Request, Response>,
   ): void {
-    const accept = this.#acceptorOf(codec, handler);
-    this.#methods.set(path, (call, connection) => {
-      call.dialect = codec.dialect;
-      accept(call, connection);
+    this.#methods.set(path, {
+      dialect: codec.dialect,
+      callBytes: handler.type === 'unary' ? sizes.unaryCallBytes : fleetCosts.streamBytes,
+      accept: this.#acceptorOf(codec, handler),
     });
   }
 
@@ -180,8 +188,8 @@ export class CallServer {
   open(stream: CallStream, fields: CallHead, connection: Connection): void {
     const call = new TransportCall(stream, fields, connection);
     const path = fields.path ?? '';
-    const accept = this.#methods.get(path);
-    if (accept === undefined) {
+    const method = this.#methods.get(path);
+    if (method === undefined) {
       const error = new MokvError('UNIMPLEMENTED', `the server has no method ${quoted(path)}`);
       this.#refuse(call, unknownMethod, error);
       return;
@@ -190,11 +198,13 @@ export class CallServer {
       if (fields.isTooLarge) throw tooLargeHeaders();
       if (connection.abandonedCalls >= limits.abandonedCallsMax) throw tooManyAbandoned();
       if (fields.timeout !== undefined) call.expireIn(timeoutMsOf(fields.timeout));
+      call.dialect = method.dialect;
+      call.count(method.callBytes);
     } catch (error) {
       this.#refuse(call, path, errorOf(error));
       return;
     }
-    accept(call, connection);
+    method.accept(call, connection);
   }
 
   #acceptorOf<Request, Response>(

@@ -173,3 +173,41 @@ describe('a user at the limit of streams', () => {
     expect(await outcomeOf(keepAlive(session))).toEqual(refusal('watches-per-user-max'));
   });
 });
+
+describe('a fleet that fills its memory', () => {
+  const refusal = expect.stringMatching(/take all memory that this node has .* memory-max/);
+
+  async function startSmall(): Promise<ClientHttp2Session> {
+    server = await TestServer.start({ policy, shares: { fleetBytes: 4 * 2 ** 20 } });
+    return connectAs('app');
+  }
+
+  it('is refused watches, then keep-alives, then connections, and can still write', async () => {
+    const session = await startSmall();
+    const watches: ClientHttp2Stream[] = [];
+    const outcomes = new Set<string>();
+    while (outcomes.size < 2 && watches.length < 500) {
+      watches.push(watch(session));
+      outcomes.add(await outcomeOf(watches.at(-1) as ClientHttp2Stream));
+    }
+    expect([...outcomes]).toEqual(['answered', refusal]);
+    const keepAlives = await counted(times(30, () => keepAlive(session)));
+    expect(Object.keys(keepAlives).sort()).toEqual(['answered', refusal]);
+    expect(await put(await connectAs('app'))).toBe('answered');
+    await connectAs('app');
+    expect(await put(await connectAs('app'))).toMatch(/connections-max.* memory/);
+    expect(await put(session)).toBe('answered');
+
+    cancel(watches);
+    await expect.poll(async () => outcomeOf(watch(await connectAs('app')))).toBe('answered');
+  });
+
+  it('is also refused watches that share a stream', async () => {
+    const stream = watch(await startSmall());
+    const create = frameOf(watchMethod.requestSerialize({ createRequest: { key } }));
+    stream.write(Buffer.concat(times(2048, () => create)));
+    let responses = '';
+    stream.on('data', (bytes) => (responses += bytes));
+    await expect.poll(() => responses, { timeout: 10_000 }).toEqual(refusal);
+  });
+});

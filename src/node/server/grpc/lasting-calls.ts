@@ -1,6 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { Http2Socket } from '../../http2/http2-socket.ts';
 import { initialStreamsMax } from '../../http2/stream-limit.ts';
+import type { LastingKind } from '../memory/fleet-memory.ts';
 import type { ServiceLimits } from '../store/store-limits.ts';
 
 const limits = {
@@ -13,9 +14,6 @@ const limits = {
   /** The pool has so many streams for each watch: a client with a stream for each meets the limit of watches first. */
   streamsPerWatch: 2,
 } as const;
-
-/** A call that lasts as long as its caller likes. Whatever waits for changes, such as a lock, counts as a watch. */
-export type LastingKind = 'watch' | 'keepAlive';
 
 export type WatchLimits = Pick<ServiceLimits, 'watchesPerUserMax' | 'watchesMax'>;
 

@@ -189,8 +189,7 @@ export class RequestReader implements StreamReader, Transfer {
 
   /** @throws RESOURCE_EXHAUSTED */
   #countBacklog(): void {
-    const callBytes = this.#claim?.turn === undefined ? 0 : sizes.openedCallBytes;
-    const bytes = this.#isAsked ? 0 : callBytes + this.#frames.heldBytes + this.#earlyBytes;
+    const bytes = this.#isAsked ? 0 : this.#frames.heldBytes + this.#earlyBytes;
     if (bytes > 0) this.#frames.shrink();
     const more = bytes - (this.#backlog?.bytes ?? 0);
     if (more > 0 && bytes > sizes.freeBytes)

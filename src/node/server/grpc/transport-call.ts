@@ -2,11 +2,13 @@ import { statusCodes } from '../../../api/status.ts';
 import { type CallStatus, statusOf } from '../../../api/status-of-error.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { RequestFields } from '../../http2/request-fields.ts';
+import { fleetCosts } from '../../memory/budget.ts';
 import type { AuthenticatedCall } from '../access/authentication.ts';
 import type { Transfer } from '../memory/account.ts';
 import { type ConnectionMemory, sizes } from '../memory/call-memory.ts';
+import type { LastingKind } from '../memory/fleet-memory.ts';
 import type { CallStream } from './call-stream.ts';
-import type { LastingCalls, LastingKind } from './lasting-calls.ts';
+import type { LastingCalls } from './lasting-calls.ts';
 import { checkAnswerSize, framedParts, type MessageParts, sizeOfParts } from './message-frames.ts';
 import { RequestReader } from './request-reader.ts';
 
@@ -54,6 +56,9 @@ export class TransportCall implements Transfer {
   /** How much was sent at the last look, and when a look first found that. */
   #seen: { readonly sentBytes: number; readonly atMs: number } | undefined;
   #isLasting = false;
+  #isAnswered = false;
+  /** What it is counted with as a brief call; 0 if it is none. */
+  #briefBytes = 0;
   #cancelled: (() => void) | undefined;
   #served: Promise<void> | undefined;
 
@@ -135,19 +140,27 @@ export class TransportCall implements Transfer {
     this.keepRequest()?.[Symbol.dispose]();
   }
 
-  /**
-   * Counts the call as a lasting one, until its stream is closed and its handler has ended. To be called at most once.
-   * @throws RESOURCE_EXHAUSTED
-   */
+  /** Counts the call until its stream is closed and its handler has ended. @throws RESOURCE_EXHAUSTED */
+  count(bytes: number): void {
+    if (this.#connection.lastingCalls === undefined) return;
+    this.memory.addCall(bytes);
+    this.#briefBytes = bytes;
+    this.#stream.onClosed(() => {
+      if (this.#isAnswered) this.#uncount();
+      else void Promise.resolve(this.#served).then(() => this.#uncount());
+    });
+  }
+
+  /** Counts the call as a lasting one from now on. @throws RESOURCE_EXHAUSTED */
   countAsLasting(user: string, kind: LastingKind): void {
-    const { lastingCalls } = this.#connection;
+    const { fleet } = this.memory.node;
     this.releaseRequest();
-    if (lastingCalls === undefined) return;
-    lastingCalls.add(user, kind);
+    if (this.#briefBytes === 0) return;
+    fleet.checkRoom(kind);
+    this.#connection.lastingCalls?.add(user, kind);
+    this.#uncount();
+    fleet.count(fleetCosts.streamBytes);
     this.#isLasting = true;
-    this.#stream.onClosed(
-      () => void Promise.resolve(this.#served).then(() => lastingCalls.remove()),
-    );
   }
 
   /** Calls the listener when `cancelled` becomes true. There is only one listener. */
@@ -232,6 +245,7 @@ export class TransportCall implements Transfer {
   sendStatus(answer: CallStatus | undefined): void {
     if (this.#stream.isOver) return;
     clearTimeout(this.#deadline);
+    this.#isAnswered = !this.#isCancelled;
     this.#stream.sendEnd(answer && (this.dialect?.translate(answer) ?? answer));
     this.#request.stop();
   }
@@ -242,6 +256,14 @@ export class TransportCall implements Transfer {
     this.#isCancelled = true;
     this.sendStatus(reason);
     this.#abandon();
+  }
+
+  #uncount(): void {
+    this.memory.removeCall(this.#briefBytes);
+    this.#briefBytes = 0;
+    if (!this.#isLasting) return;
+    this.#connection.lastingCalls?.remove();
+    this.memory.node.fleet.count(-fleetCosts.streamBytes);
   }
 
   #expire(): void {

@@ -7,6 +7,7 @@ import { TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterHeader } from '../../../api/cluster-header.ts';
 import { frameOf } from '../../../api/message-frame.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
+import { fleetCosts } from '../../memory/budget.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
 interface Request {
@@ -39,10 +40,16 @@ const compressed = frameOf(gzipSync(kvService.set.requestSerialize(item))).fill(
 let server: TestServer;
 
 beforeEach(async () => {
-  const policy = 'p, app, *, consume\np, app, *, produce\np, app, cluster, admin\n';
+  const policy =
+    'p, app, *, consume\np, app, *, produce\np, app, cluster, admin\np, other, *, consume\n';
   server = await TestServer.start({
     policy,
-    memoryBytes: 64 * 2 ** 20,
+    shares: {
+      fleetBytes: 2 ** 20,
+      requestBytes: 3_400_000,
+      responseBytes: 3_400_000,
+      stateBytes: 0,
+    },
     limits: { listsPerUserMax: 100 },
   });
   onTestFinished(() => server.stop());
@@ -98,7 +105,7 @@ it('frees the memory of calls whose caller leaves, whether they wait or not', as
     for (const read of [get, watch, grpc(kvMethods.range, allKeys)])
       open(session, read).end(read.body);
   }
-  await untilHeld('requests', 'responses', 'backlog');
+  await untilHeld('requests', 'responses');
   session.destroy();
   await untilAllFree();
 });
@@ -120,16 +127,37 @@ it('ends calls that hang when others need their memory', async () => {
   expect(reader.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 });
 
-it('refuses calls that have no room even to wait', async () => {
-  const session = await connected();
-  for (const account of ['requests', 'responses', 'backlog'] as const) fill(account);
-  for (const request of [
-    grpc(kvMethods.put, { key: Buffer.from('k'), value }),
-    grpc(kvMethods.range, allKeys),
-  ]) {
-    expect(await call(session, request)).toMatch(/nothing of this request was done.* memory-max/);
-  }
+it('refuses a request that has no room even to wait', async () => {
+  for (const account of ['requests', 'backlog'] as const) fill(account);
+  const put = grpc(kvMethods.put, { key: Buffer.from('k'), value });
+  expect(await call(await connected(), put)).toMatch(
+    /nothing of this request was done.* memory-max/,
+  );
   expect(server.node.revision).toBe(1);
+});
+
+it.each([
+  ['idle pipelines', grpc(keysService.pipeline)],
+  ['calls whose request never comes', get],
+])('refuses a user with too many %s, and serves the others', async (_, request) => {
+  const sessions = await Promise.all(Array.from({ length: 5 }, () => connected()));
+  const ends = sessions.flatMap((session) =>
+    Array.from({ length: 250 }, () => statusOf(open(session, request))),
+  );
+  expect(await Promise.race(ends)).toMatch(/the calls under way take all memory/);
+  const other = await connected('other');
+  expect(await Promise.all([call(other, get), call(other, get)])).toEqual(['OK', 'OK']);
+  for (const session of sessions) session.destroy();
+  await untilAllFree();
+});
+
+it('counts a call for as long as it is served, although its deadline has passed', async () => {
+  const others = fill('responses');
+  const hasty = { ...get, headers: { 'grpc-timeout': '200m' } };
+  expect(await call(await connected(), hasty)).toBe('Deadline exceeded');
+  expect(server.memory.connect('app').user.calls.bytes).toBeGreaterThan(0);
+  others[Symbol.dispose]();
+  await untilAllFree();
 });
 
 it('does not repeat a write of the leader whose answer finds no room', async () => {
@@ -202,14 +230,15 @@ async function untilHeld(...names: AccountName[]): Promise<void> {
 }
 
 async function untilAllFree(): Promise<void> {
-  const accounts = Object.values(server.memory.accounts);
-  await expect
-    .poll(() => accounts.map(({ heldBytes }) => heldBytes), { timeout: 10_000 })
-    .toEqual(accounts.map(() => 0));
+  const { accounts } = server.memory;
+  const ofCalls = () =>
+    Object.values(accounts).reduce((sum, { heldBytes }) => sum + heldBytes, 0) -
+    server.connections * fleetCosts.connectionBytes;
+  await expect.poll(ofCalls, { timeout: 10_000 }).toBe(0);
 }
 
-async function connected(): Promise<ClientHttp2Session> {
-  const options = { ...(await server.authority.client('app')), maxSessionMemory: 100 };
+async function connected(user = 'app'): Promise<ClientHttp2Session> {
+  const options = { ...(await server.authority.client(user)), maxSessionMemory: 100 };
   const session = connect(`https://127.0.0.1:${server.port}`, options).on('error', () => {});
   onTestFinished(() => session.destroy());
   return session;

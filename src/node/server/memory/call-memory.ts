@@ -3,6 +3,7 @@ import { overloaded } from '../../../shared/leader-errors.ts';
 import type { MemoryBudget } from '../../memory/budget.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import { Account, type Claim, type Share } from './account.ts';
+import { FleetMemory, fleetLevels } from './fleet-memory.ts';
 import { HeldViews, type ViewedStore } from './held-views.ts';
 
 export const sizes = {
@@ -10,18 +11,14 @@ export const sizes = {
   freeBytes: 1024,
   /** Only a response of etcd's API can be larger, or one to a follower. */
   largeBytesMax: 4 * 1024 * 1024,
-  /** What a call takes while its request waits, and while its response does, about. */
-  openedCallBytes: 2560,
-  servedCallBytes: 4096,
+  /** What a call with one request and one response takes beside those, about. */
+  unaryCallBytes: 4096,
 } as const;
 
-type Budget = Pick<
-  MemoryBudget,
-  'connectionBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes'
->;
+type Budget = Pick<MemoryBudget, 'fleetBytes' | 'requestBytes' | 'responseBytes' | 'stateBytes'>;
 
 /** Messages of different sizes wait in different lines, so that small ones pass. */
-function accountsOf({ connectionBytes, requestBytes, responseBytes }: Budget) {
+function accountsOf({ fleetBytes, requestBytes, responseBytes }: Budget) {
   return {
     // A request is copied about three times on its way to the log, or to the leader.
     smallRequests: new Account(requestBytes / 16),
@@ -29,8 +26,8 @@ function accountsOf({ connectionBytes, requestBytes, responseBytes }: Budget) {
     smallResponses: new Account(responseBytes / 4),
     responses: new Account((responseBytes * 3) / 4),
     hugeResponses: new Account(responseBytes),
-    /** Calls that wait for the other accounts, with their streams and what has arrived of them. Beyond it they are refused. */
-    backlog: new Account(requestBytes + connectionBytes),
+    /** What cannot wait: the fleet, brief calls, and bytes that are here before their turn. Beyond it calls are refused. */
+    backlog: new Account(requestBytes + fleetLevels.connection * fleetBytes),
   };
 }
 
@@ -39,6 +36,8 @@ type AccountName = keyof ReturnType<typeof accountsOf>;
 interface User {
   readonly name: string;
   connections: number;
+  /** Its brief calls count as another user's, so that its early bytes always leave room for some. */
+  readonly calls: Claim;
   growing?: Share;
 }
 
@@ -47,12 +46,14 @@ export class CallMemory {
   readonly budget: Budget;
   readonly accounts: Readonly<Record<AccountName, Account>>;
   readonly views: HeldViews;
+  readonly fleet: FleetMemory;
   readonly #users = new Map<string, User>();
   #connections = 0;
 
   constructor(budget: Budget, store: ViewedStore) {
     this.budget = budget;
     this.accounts = accountsOf(budget);
+    this.fleet = new FleetMemory(budget.fleetBytes, this.#openBacklog());
     // The store itself takes as much, and history and sessions about the rest.
     this.views = new HeldViews(budget.stateBytes / 3, store);
   }
@@ -61,7 +62,7 @@ export class CallMemory {
   readonly unaskedBytesMax = (): number => this.budget.requestBytes / 16 / this.#connections;
 
   connect(name: string): ConnectionMemory {
-    const user = this.#users.get(name) ?? { name, connections: 0 };
+    const user = this.#users.get(name) ?? { name, connections: 0, calls: this.#openBacklog() };
     this.#users.set(name, user);
     user.connections += 1;
     this.#connections += 1;
@@ -72,6 +73,10 @@ export class CallMemory {
     user.connections -= 1;
     this.#connections -= 1;
     if (user.connections === 0) this.#users.delete(user.name);
+  }
+
+  #openBacklog(): Claim {
+    return this.accounts.backlog.share({}).take(0);
   }
 }
 
@@ -107,6 +112,17 @@ export class ConnectionMemory {
     return this.user.growing;
   }
 
+  /** Counts a brief call until `removeCall`. Every user may have one. @throws RESOURCE_EXHAUSTED */
+  addCall(bytes: number): void {
+    const { calls } = this.user;
+    if (calls.bytes === 0) calls.resize(bytes);
+    else this.addBacklog(bytes, calls);
+  }
+
+  removeCall(bytes: number): void {
+    this.user.calls.resize(this.user.calls.bytes - bytes);
+  }
+
   /** Counts bytes that are here before their turn, in `claim` or a new one. @throws RESOURCE_EXHAUSTED */
   addBacklog(bytes: number, claim: Claim = this.#share('backlog').take(0)): Claim {
     if (!claim.share.account.fitsUser(claim.share, bytes)) {
@@ -126,16 +142,16 @@ export class ConnectionMemory {
   roomFor(bytes: number, heldBytes = 0): Promise<void> | undefined {
     if (bytes <= sizes.freeBytes) return undefined;
     const claim = this.forResponse(bytes).claim(bytes);
-    const turn = this.turnOf(claim, heldBytes);
+    const turn = this.#turnOf(claim, heldBytes);
     if (turn === undefined) releaseSoon(claim);
     return turn?.then(() => releaseSoon(claim));
   }
 
-  /** Like `Claim.turn`, and counts the call as backlog. Rejects with RESOURCE_EXHAUSTED. */
-  turnOf(claim: Claim, heldBytes = 0): Promise<void> | undefined {
+  /** Like `Claim.turn`, and counts the bytes as backlog. Rejects with RESOURCE_EXHAUSTED. */
+  #turnOf(claim: Claim, heldBytes: number): Promise<void> | undefined {
     try {
-      if (claim.turn === undefined) return undefined;
-      const backlog = this.addBacklog(sizes.servedCallBytes + heldBytes);
+      if (claim.turn === undefined || heldBytes === 0) return claim.turn;
+      const backlog = this.addBacklog(heldBytes);
       return claim.turn.then(() => backlog[Symbol.dispose]());
     } catch (error) {
       claim[Symbol.dispose]();

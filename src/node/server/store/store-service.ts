@@ -8,10 +8,12 @@ import type {
   TransactionOperation,
   Write,
 } from '../../kv/commands/command.ts';
+import { fleetCosts } from '../../memory/budget.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { AuditRecorder } from '../audit.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { CallMemory } from '../memory/call-memory.ts';
+import type { FleetMemory } from '../memory/fleet-memory.ts';
 import { checkContents } from '../refusals.ts';
 import { WatchHub } from '../watch/watch-hub.ts';
 import { auditsKeys, type Ending, recordUses } from './key-audit.ts';
@@ -39,7 +41,7 @@ export interface StoreServiceOptions {
   readonly hasCaughtUp: () => boolean;
   readonly audit: AuditRecorder;
   readonly limits: ServiceLimits;
-  readonly memory: Pick<CallMemory, 'budget'>;
+  readonly memory: Pick<CallMemory, 'budget' | 'fleet'>;
 }
 
 /** A command that changes keys. */
@@ -70,12 +72,14 @@ export class StoreService {
   readonly #writes: StoreWrites;
   readonly #authorization: Pick<Authorization, 'policy'>;
   readonly #audit: AuditRecorder;
+  readonly #fleet: FleetMemory;
 
   constructor({ node, authorization, hasCaughtUp, audit, limits, memory }: StoreServiceOptions) {
     const rights = new LeaseRights(node, authorization);
     this.node = node;
     this.#authorization = authorization;
     this.#audit = audit;
+    this.#fleet = memory.fleet;
     this.#reads = new StoreReads(node, hasCaughtUp);
     this.#writes = new StoreWrites(node, limits, rights);
     this.leases = new StoreLeases({
@@ -211,9 +215,15 @@ export class StoreService {
     try {
       right.check();
       checkContents(this.node);
+      this.#fleet.checkRoom('watch');
       const place = this.watches.take(caller.user);
+      this.#fleet.count(fleetCosts.watchBytes);
       record();
-      return { ...place, right, failed: record };
+      const release = (): void => {
+        place[Symbol.dispose]();
+        this.#fleet.count(-fleetCosts.watchBytes);
+      };
+      return { right, failed: record, [Symbol.dispose]: release };
     } catch (error) {
       record(error);
       throw error;

@@ -1,5 +1,6 @@
 import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
+import { callMemory } from '../../../../../test/support/server/call-memory.ts';
 import { ConnectionPlaces } from './connection-places.ts';
 
 /** One place, which is taken, and two spare ones of each kind. */
@@ -28,4 +29,12 @@ it('keeps few clients for their refusal, each for at least a second', () => {
   places.keepForRefusal(arrive(), 1);
   expect([places.keepForRefusal(arrive(), 999), first.destroyed]).toEqual([false, false]);
   expect([places.keepForRefusal(arrive(), 1000), first.destroyed]).toEqual([true, true]);
+});
+
+it('leaves room for other addresses when the memory holds fewer connections than the limit', () => {
+  const memory = callMemory(undefined, { fleetBytes: 128 * 1024 }).fleet;
+  const limits = { connectionsMax: 16, connectionsPerAddressMax: 8, memory };
+  const places = new ConnectionPlaces(limits, 2);
+  const met = [...'aabc'].map((address) => places.take(new Socket(), address)?.limit);
+  expect(met).toEqual([undefined, 'connections-per-addr-max', undefined, 'connections-max']);
 });

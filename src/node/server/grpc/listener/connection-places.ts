@@ -2,6 +2,8 @@ import type { Socket } from 'node:net';
 import { MokvError } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../../shared/logger.ts';
 import { openFilesMax } from '../../../../shared/open-files.ts';
+import { fleetCosts } from '../../../memory/budget.ts';
+import type { FleetMemory } from '../../memory/fleet-memory.ts';
 
 const limits = {
   /** Beyond the limits, so many connections may wait for their first byte, and as many for their refusal. */
@@ -15,6 +17,8 @@ const limits = {
 export interface ConnectionLimits {
   readonly connectionsMax: number;
   readonly connectionsPerAddressMax: number;
+  /** A connection counts there before its handshake. Otherwise the watches of the first would take the room of the last. */
+  readonly memory?: FleetMemory;
 }
 
 export interface ConnectionUse {
@@ -37,7 +41,7 @@ export class ConnectionPlaces {
   readonly #silent = new Set<Socket>();
   readonly #refused = new Map<Socket, number>();
 
-  /** Lowers both limits alike if the process may not open so many files. */
+  /** Lowers the limits if the process may not open so many files. */
   static async within(wanted: ConnectionLimits, log: Logger): Promise<ConnectionPlaces> {
     const { all, connections } = await openFilesMax();
     const sparePlaces = Math.min(limits.sparePlacesMax, all * limits.spareFilesShare);
@@ -46,11 +50,7 @@ export class ConnectionPlaces {
       { open_files: all, connections },
       'too few open files for connections-max: raise their hard limit (ulimit -Hn)',
     );
-    const share = wanted.connectionsPerAddressMax / wanted.connectionsMax;
-    return new ConnectionPlaces(
-      { connectionsMax: connections, connectionsPerAddressMax: Math.ceil(connections * share) },
-      sparePlaces,
-    );
+    return new ConnectionPlaces(loweredTo(connections, wanted), sparePlaces);
   }
 
   constructor(connectionLimits: ConnectionLimits, sparePlaces: number) {
@@ -98,7 +98,8 @@ export class ConnectionPlaces {
   }
 
   #use(openOfAddress: number): ConnectionUse[] {
-    const { connectionsMax, connectionsPerAddressMax } = this.#limits;
+    const fitting = this.#open + (this.#limits.memory?.freeConnections ?? Number.POSITIVE_INFINITY);
+    const { connectionsMax, connectionsPerAddressMax } = loweredTo(fitting, this.#limits);
     return [
       { limit: 'connections-max', open: this.#open, max: connectionsMax },
       { limit: 'connections-per-addr-max', open: openOfAddress, max: connectionsPerAddressMax },
@@ -108,16 +109,24 @@ export class ConnectionPlaces {
   #count(address: string, change: 1 | -1): void {
     const open = (this.#openOf.get(address) ?? 0) + change;
     this.#open += change;
+    this.#limits.memory?.count(change * fleetCosts.connectionBytes);
     if (open > 0) this.#openOf.set(address, open);
     else this.#openOf.delete(address);
   }
 }
 
-export function tooManyConnections({ limit, max }: ConnectionUse): MokvError {
+/** Both limits shrink alike, so that one address still leaves room for others. */
+function loweredTo(connectionsMax: number, wanted: ConnectionLimits): ConnectionLimits {
+  if (connectionsMax >= wanted.connectionsMax) return wanted;
+  const share = wanted.connectionsPerAddressMax / wanted.connectionsMax;
+  return { ...wanted, connectionsMax, connectionsPerAddressMax: Math.ceil(connectionsMax * share) };
+}
+
+export function tooManyConnections({ limit, open }: ConnectionUse): MokvError {
   const whose = limit === 'connections-max' ? '' : ' from this address';
   return new MokvError(
     'RESOURCE_EXHAUSTED',
-    `the node has ${max} connections${whose}, as many as ${limit} allows`,
-    { hint: `close some, or raise ${limit} and the node's limit of open files` },
+    `the node has ${open} connections${whose}, as many as ${limit} allows`,
+    { hint: `close some, or raise ${limit}, and the node's memory and limit of open files` },
   );
 }
