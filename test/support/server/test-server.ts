@@ -312,7 +312,7 @@ export class TestServer {
       log,
       limits: {
         connectionsMax: 1024,
-        connectionsPerAddressMax: 1024,
+        connectionsPerAddressMax: 960,
         memory: this.memory.fleet,
       },
       tls: this.#server.accept,
