@@ -1,186 +1,119 @@
-import type { CallOptions, Item, Operation, Transaction } from '../../../client/kv-api.ts';
+import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { quoted } from '../../../shared/quoted.ts';
+import { count, formatBytes } from '../../../shared/quantity.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { type ConfirmOptions, confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
-import { underPrefix } from '../../arguments/key-argument.ts';
-import { isAtRevision } from '../../arguments/write-options.ts';
+import { flag } from '../../arguments/flags.ts';
 import type { Run } from '../../command-context.ts';
+import { orFailure, reworded } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
-import { findEach } from '../read-keys.ts';
-import { readDesired } from './desired-values.ts';
+import { createProgress } from '../../output/progress.ts';
+import { samplesText } from '../key-selection.ts';
+import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf } from './plan.ts';
+import { printOutcome, printPlan } from './plan-output.ts';
+import { readItems } from './read-items.ts';
 
 const limits = {
-  /** Gets that are under way at once. */
-  getsOpenMax: 512,
+  /** The keys of one transaction on older servers, and in a cluster that still has one. */
+  olderKeysMax: 128,
 } as const;
 
-const { txnListMax, txnBytesMax } = sharedLimits;
-
-export interface PlanOptions {
-  readonly prefix?: string;
-  readonly prune?: boolean;
+export interface ApplyOptions extends ConfirmOptions {
+  readonly dryRun?: boolean;
 }
 
-export interface Plan {
-  readonly changes: readonly PlannedChange[];
-  /** The number of keys that already have the desired value. */
-  readonly unchanged: number;
+export const applyFlags = [flag('--dry-run', 'only print the plan'), ...confirmFlags];
+
+type Changes = readonly PlannedChange[];
+
+/**
+ * Shows a plan, asks the question if there is one, writes, and prints the outcome. It rejects with CONDITION_FAILED if
+ * somebody has changed one of the keys meanwhile. A command that gives a question calls `requireAnswer` before.
+ */
+export async function applyPlan(
+  run: Run<ApplyOptions>,
+  plan: Plan,
+  {
+    question,
+    showsValues,
+  }: { readonly question: string | undefined; readonly showsValues?: boolean },
+): Promise<void> {
+  await printPlan(run, plan, showsValues);
+  const parts = await planRevisions(run, plan.changes);
+  const writes = parts.length > 0 && !run.options.dryRun;
+  if (writes && question !== undefined) await confirm(run, question);
+  const rev = writes ? await writeParts(run, parts) : undefined;
+  await printOutcome(run, plan, { rev, revisions: parts.length });
 }
 
-/** Compares the cluster with a file or directory, and plans the changes that `mokv apply` makes. */
-export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Plan> {
-  checkPrune(run.options);
-  const { prefix = '', prune } = run.options;
-  const { values: desired, blank, notes } = await readDesired(run, path, prefix);
-  for (const note of notes) await printWarning(run, note);
-  return withTransferClient(run, async (client, call) => {
-    const items = prune
-      ? await readAllItems(client, prefix, call)
-      : await readItems(client, desired, call);
-    const planned = planChanges(desired, items);
-    refuseEmptying(planned, blank);
-    const pruned = prune ? planPruning(desired, items) : [];
-    return { changes: [...planned, ...pruned], unchanged: desired.size - planned.length };
-  });
-}
-
-/** A template whose variable is not set leaves nothing after the colon. */
-function refuseEmptying(changes: readonly PlannedChange[], blank: ReadonlySet<string>): void {
-  const emptied = changes.find(({ action, key }) => action === 'update' && blank.has(key));
-  if (emptied === undefined) return;
-  throw new MokvError(
-    'USAGE',
-    `${quoted(emptied.key)} has a value, and the file gives none for it`,
-    {
-      hint: 'to empty it, write "" after its colon',
-    },
-  );
-}
-
-export function checkPrune({ prefix, prune }: PlanOptions): void {
-  if (!prune || prefix) return;
-  throw new MokvError('USAGE', '--prune needs --prefix, which says what it may delete', {
-    hint: 'for example --prune --prefix cfg/',
-  });
-}
-
-/** The change of one key. */
-export type PlannedChange =
-  | { readonly action: 'create'; readonly key: string; readonly after: Uint8Array }
-  | {
-      readonly action: 'update';
-      readonly key: string;
-      readonly before: Item;
-      readonly after: Uint8Array;
-    }
-  | { readonly action: 'delete'; readonly key: string; readonly before: Item };
-
-/** Reads those of the desired keys that exist. */
-async function readItems(
-  client: KvClient,
-  desired: Values,
-  call: CallOptions,
-): Promise<Map<string, Item>> {
-  const items = new Map<string, Item>();
-  for await (const item of findEach(client, [...desired.keys()], call, limits.getsOpenMax)) {
-    if (item !== undefined) items.set(item.key, item);
-  }
-  return items;
-}
-
-/** Reads all keys under the prefix. */
-async function readAllItems(
-  client: KvClient,
-  prefix: string,
-  call: CallOptions,
-): Promise<Map<string, Item>> {
-  const items = new Map<string, Item>();
-  for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
-    if (entry.type === 'group') continue;
-    if (entry.rawKey) {
-      throw new MokvError(
-        'INVALID_ARGUMENT',
-        `the key ${quoted(entry.key)} is not UTF-8, and cannot be pruned`,
-        {
-          hint: 'delete it with a client of etcd, or leave out --prune',
-        },
-      );
-    }
-    items.set(entry.key, entry);
-  }
-  return items;
-}
-
-export type Values = ReadonlyMap<string, Uint8Array>;
-
-/** The changes that give all desired keys their values, in byte order of the keys. */
-export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
-  const changes: PlannedChange[] = [];
-  for (const [key, after] of desired) {
-    const before = current.get(key);
-    if (before === undefined) changes.push({ action: 'create', key, after });
-    else if (Buffer.compare(before.value, after) !== 0)
-      changes.push({ action: 'update', key, before, after });
-  }
-  return sorted(changes);
-}
-
-/** Deletes the keys that are not desired. Keys of leases stay: they end with their leases. */
-export function planPruning(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
-  const changes: PlannedChange[] = [];
-  for (const before of current.values()) {
-    const { key, leaseId } = before;
-    if (!desired.has(key) && leaseId === 0) changes.push({ action: 'delete', key, before });
-  }
-  return sorted(changes);
-}
-
-/** The transactions that carry out a plan. Each fails if one of its keys was changed after the plan was made. */
-export function transactionsOf(plan: readonly PlannedChange[]): Transaction[] {
-  return partsOf(plan).map((part) => ({
-    compares: part.map((change) =>
-      isAtRevision(change.key, change.action === 'create' ? 0 : change.before.modRevision),
-    ),
-    success: part.map(operationOf),
-    failure: [],
-  }));
-}
-
-function partsOf(plan: readonly PlannedChange[]): PlannedChange[][] {
-  const parts: PlannedChange[][] = [];
-  let bytes = 0;
-  for (const change of plan) {
-    const part = parts.at(-1);
-    const size = bytesOf(change);
-    bytes += size;
-    if (part !== undefined && part.length < txnListMax && bytes <= txnBytesMax) {
-      part.push(change);
-      continue;
-    }
-    parts.push([change]);
-    bytes = size;
+/** Cuts the changes into the revisions that the cluster needs for them, and says so if those are several. */
+async function planRevisions(run: Run, changes: Changes): Promise<Changes[]> {
+  const keysMax = await keysMaxOf(run, changes);
+  const parts = partsOf(changes, keysMax);
+  if (parts.length > 1) {
+    const until = keysMax < sharedLimits.txnListMax ? ' until all nodes are upgraded' : '';
+    await printWarning(
+      run,
+      `this takes ${parts.length} revisions, and readers can see the steps between them`,
+      `one revision holds ${formatBytes(sharedLimits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`,
+    );
   }
   return parts;
 }
 
-/** What a change adds to a transaction: its key is in a comparison and in an operation. */
-function bytesOf(change: PlannedChange): number {
-  const value = change.action === 'delete' ? 0 : change.after.length;
-  return 2 * Buffer.byteLength(change.key) + value;
+/** Asks with a long transaction that only compares. Unlike the status, that needs no right beyond those to the keys. */
+async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
+  if (changes.length <= limits.olderKeysMax) return sharedLimits.txnListMax;
+  const { compares } = transactionOf(changes.slice(0, limits.olderKeysMax + 1));
+  const answer = await withTransferClient(run, (client, call) =>
+    orFailure(client.txn({ compares }, call)),
+  );
+  if (!(answer instanceof MokvError)) return sharedLimits.txnListMax;
+  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(answer.code)) return limits.olderKeysMax;
+  throw answer;
 }
 
-function operationOf(change: PlannedChange): Operation {
-  const { action, key } = change;
-  if (action === 'delete') return { type: 'delete', key };
-  return { type: 'set', key, value: change.after };
+/** Returns the last revision. */
+async function writeParts(run: Run, parts: readonly Changes[]): Promise<number> {
+  const total = parts.flat().length;
+  const progress = createProgress(run, { label: 'applying', unit: 'keys', total });
+  return withTransferClient(run, async (client, call) => {
+    let done = 0;
+    let last = 0;
+    for (const part of parts) {
+      const result = await orFailure(client.txn(transactionOf(part), call));
+      const before = done === 0 ? 'nothing was done' : `${done} of ${total} changes are done`;
+      if (result instanceof MokvError) {
+        throw done === 0 ? result : reworded(result, { message: `${result.message}; ${before}` });
+      }
+      if (!result.succeeded) {
+        const which = await changedKeys(client, part, call);
+        throw new MokvError('CONDITION_FAILED', `${which} changed meanwhile; ${before}`, {
+          hint: 'run it again: it goes on from what there is now',
+        });
+      }
+      done += part.length;
+      last = result.revision;
+      progress.add(part.length);
+    }
+    return last;
+  }).finally(() => progress.end());
 }
 
-function sorted(changes: PlannedChange[]): PlannedChange[] {
-  return changes
-    .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
-    .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))
-    .map(({ change }) => change);
+/** A transaction does not tell which of its comparisons failed, so the keys are read again. */
+async function changedKeys(client: KvClient, part: Changes, call: CallOptions): Promise<string> {
+  const now = await orFailure(
+    readItems(
+      client,
+      part.map(({ key }) => key),
+      call,
+    ),
+  );
+  if (now instanceof MokvError) return 'a key was';
+  const keys = part
+    .filter((change) => (now.get(change.key)?.modRevision ?? 0) !== plannedRevision(change))
+    .map(({ key }) => key);
+  return `${samplesText(keys, keys.length) || 'a key'} ${keys.length > 1 ? 'were' : 'was'}`;
 }

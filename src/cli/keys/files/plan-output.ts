@@ -1,30 +1,75 @@
-import { limits } from '../../../shared/size-limits.ts';
-import { escapeLine } from '../../../terminal/escape-control.ts';
+import { isUtf8 } from 'node:buffer';
+import { formatBytes } from '../../../shared/quantity.ts';
+import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../command-context.ts';
-import { isJson, write } from '../../output/output.ts';
-import type { Plan, PlannedChange } from './apply-plan.ts';
-
-/** Explains the files of `apply` and `diff` in their help. */
-export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-An export: what import takes. Any other file: a YAML or JSON map of keys and values, as in
-  cfg/port: 8400
-  cfg/greeting: |
-    hello
-The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys change at one
-revision; more take several, which can stop between them: run it again then.`;
+import { colorLevel, paintFor } from '../../output/color.ts';
+import { isJson, printResult, write } from '../../output/output.ts';
+import type { SchemaParts } from '../../output/schema-parts.ts';
+import { lineDifferences, sharedStart } from './line-differences.ts';
+import type { Plan, PlannedChange } from './plan.ts';
 
 const signs = { create: '+', update: '~', delete: '-' } as const;
+const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
+  '+': 'green',
+  '~': 'yellow',
+  '-': 'red',
+};
 
-/** Prints a line such as "+ cfg/a" for each change, unless the output is quiet or JSON. */
+/**
+ * Prints a line such as "+ cfg/a" for each change, unless the output is quiet or JSON. By default only a terminal gets
+ * the values, because the log of a job is no place for secrets.
+ */
 export async function printPlan(
-  { stdout, options }: LocalRun,
+  { stdout, options, environment }: LocalRun,
   { changes }: Plan,
-  detailOf: (change: PlannedChange) => string = () => '',
+  showsValues: boolean = stdout.isTTY === true,
 ): Promise<void> {
   if (options.quiet || isJson(options.output)) return;
+  const paint = await paintFor(colorLevel(options, environment, stdout));
+  const painted = (line: string): string => {
+    const color = colors[line.trimStart().charAt(0)];
+    return `${color === undefined ? line : paint[color](line)}\n`;
+  };
   for (const change of changes) {
-    await write(stdout, `${signs[change.action]} ${escapeLine(change.key)}${detailOf(change)}\n`);
+    const text = `${signs[change.action]} ${escapeLine(change.key)}${showsValues ? valuesText(change) : ''}`;
+    await write(stdout, text.split('\n').map(painted).join(''));
   }
+}
+
+/** Prints what a plan has done, or under --dry-run what it would do. `outcomeSchema` describes the record. */
+export function printOutcome(
+  run: LocalRun<{ readonly dryRun?: boolean }>,
+  plan: Plan,
+  { rev, revisions }: { readonly rev: number | undefined; readonly revisions: number },
+): Promise<void> {
+  const { dryRun } = run.options;
+  const changes = plan.changes.map(({ action, key }) => ({ action, key }));
+  return printResult(run, {
+    text: `${summaryOf(plan, dryRun ? 'planned' : 'done')}${rev ? `, rev ${rev}` : ''}`,
+    record: {
+      changes,
+      ...countsOf(plan),
+      rev,
+      ...(revisions > 1 && { revisions }),
+      dry_run: dryRun,
+    },
+  });
+}
+
+export function outcomeSchema({ z, keySchema, revisionSchema }: SchemaParts) {
+  const action = z.enum(['create', 'update', 'delete']);
+
+  return z.object({
+    changes: z.array(z.object({ action, key: keySchema })),
+    created: z.number(),
+    updated: z.number(),
+    deleted: z.number(),
+    unchanged: z.number(),
+    rev: revisionSchema.optional(),
+    revisions: z.number().optional().describe('how many it takes, if more than one'),
+    dry_run: z.literal(true).optional().describe('nothing was changed'),
+  });
 }
 
 export function countsOf({ changes, unchanged }: Plan) {
@@ -37,4 +82,53 @@ export function summaryOf(plan: Plan, state: 'planned' | 'done'): string {
   return state === 'done'
     ? `${created} created, ${updated} updated, ${deleted} deleted, ${unchanged} unchanged`
     : `${created} to create, ${updated} to update, ${deleted} to delete, ${unchanged} unchanged`;
+}
+
+function valuesText(change: PlannedChange): string {
+  switch (change.action) {
+    case 'create':
+      return `\t${shown(change.after)}`;
+    case 'update':
+      return updateText(Buffer.from(change.before.value), Buffer.from(change.after));
+    case 'delete':
+      return `\t${shown(change.before.value)}`;
+  }
+}
+
+const limits = {
+  /** A long line with one change shows so many characters before and after the change. */
+  contextChars: 40,
+} as const;
+
+/** Both values if they are short, or else the lines that differ. */
+function updateText(before: Buffer, after: Buffer): string {
+  const both = `\t${shown(before)} -> ${shown(after)}`;
+  if (!isUtf8(before) || !isUtf8(after)) {
+    return `${both}, from offset ${sharedStart(before, after)} on`;
+  }
+  const [old, next] = [before.toString(), after.toString()];
+  if (quoted(old) === jsonText(old) && quoted(next) === jsonText(next)) return both;
+  const lines = narrowed(lineDifferences(old, next));
+  if (old.endsWith('\n') !== next.endsWith('\n')) {
+    lines.push(`(the last line end is ${next.endsWith('\n') ? 'added' : 'removed'})`);
+  }
+  return lines.map((line) => `\n\t${escapeBytes(Buffer.from(line))}`).join('');
+}
+
+/** If one line replaces one, cuts off what both begin and end with: JSON without blanks is one long line. */
+function narrowed(lines: string[]): string[] {
+  const [[minus, ...old] = '', [plus, ...next] = ''] = lines;
+  if (lines.length !== 2 || minus !== '-' || plus !== '+') return lines;
+  const head = sharedStart(old, next);
+  const tail = sharedStart(old.slice(head).reverse(), next.slice(head).reverse());
+  const start = Math.max(head - limits.contextChars, 0);
+  const cut = Math.max(tail - limits.contextChars, 0);
+  const part = (line: string[]): string =>
+    `${start > 0 ? '…' : ''}${line.slice(start, line.length - cut).join('')}${cut > 0 ? '…' : ''}`;
+  return [`-${part(old)}`, `+${part(next)}`];
+}
+
+/** The beginning of a value in quotes, or its size if it is not text. */
+function shown(value: Uint8Array): string {
+  return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
 }

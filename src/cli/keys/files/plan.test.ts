@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Item, Operation } from '../../../client/kv-api.ts';
-import { planChanges, planPruning, transactionsOf } from './apply-plan.ts';
+import { type PlannedChange, partsOf, planChanges, planPruning, transactionOf } from './plan.ts';
+
+const transactionsOf = (plan: PlannedChange[]) => partsOf(plan, 128).map(transactionOf);
 
 function item(key: string, value: string, leaseId = 0): Item {
   const revisions = { createRevision: 1, modRevision: 5, version: 2 };

@@ -1,0 +1,97 @@
+import type { Item, Operation, SetOptions, Transaction } from '../../../client/kv-api.ts';
+import { byteStringOfText } from '../../../shared/byte-string.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import { isAtRevision } from '../../arguments/write-options.ts';
+
+export interface Plan {
+  readonly changes: readonly PlannedChange[];
+  /** The number of keys that already have the desired value. */
+  readonly unchanged: number;
+}
+
+/** The change of one key. It is made only if the key is still as `before`, or still absent. */
+export type PlannedChange =
+  | ({ readonly action: 'create'; readonly key: string } & Written)
+  | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & Written)
+  | { readonly action: 'delete'; readonly key: string; readonly before: Item };
+
+interface Written {
+  readonly after: Uint8Array;
+  /** Without it the key does not expire. */
+  readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
+}
+
+export type Values = ReadonlyMap<string, Uint8Array>;
+
+/** The changes that give all desired keys their values, in byte order of the keys. */
+export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
+  const changes: PlannedChange[] = [];
+  for (const [key, after] of desired) {
+    const before = current.get(key);
+    if (before === undefined) changes.push({ action: 'create', key, after });
+    else if (Buffer.compare(before.value, after) !== 0)
+      changes.push({ action: 'update', key, before, after });
+  }
+  return sorted(changes);
+}
+
+/** Deletes the keys that are not desired. Keys of leases stay: they end with their leases. */
+export function planPruning(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
+  const changes: PlannedChange[] = [];
+  for (const before of current.values()) {
+    const { key, leaseId } = before;
+    if (!desired.has(key) && leaseId === 0) changes.push({ action: 'delete', key, before });
+  }
+  return sorted(changes);
+}
+
+/** The revision of the last change of the key when the plan was made; 0 if it was absent. */
+export function plannedRevision(change: PlannedChange): number {
+  return change.action === 'create' ? 0 : change.before.modRevision;
+}
+
+/** The transaction fails if one of its keys was changed after the plan was made. */
+export function transactionOf(part: readonly PlannedChange[]): Transaction {
+  return {
+    compares: part.map((change) => isAtRevision(change.key, plannedRevision(change))),
+    success: part.map(operationOf),
+    failure: [],
+  };
+}
+
+/** Cuts the changes into parts that each fit into one transaction. */
+export function partsOf(plan: readonly PlannedChange[], keysMax: number): PlannedChange[][] {
+  const parts: PlannedChange[][] = [];
+  let bytes = 0;
+  for (const change of plan) {
+    const part = parts.at(-1);
+    const size = bytesOf(change);
+    bytes += size;
+    if (part !== undefined && part.length < keysMax && bytes <= limits.txnBytesMax) {
+      part.push(change);
+      continue;
+    }
+    parts.push([change]);
+    bytes = size;
+  }
+  return parts;
+}
+
+/** What a change adds to a transaction: its key is in a comparison and in an operation. */
+function bytesOf(change: PlannedChange): number {
+  const value = change.action === 'delete' ? 0 : change.after.length;
+  return 2 * Buffer.byteLength(change.key) + value;
+}
+
+function operationOf(change: PlannedChange): Operation {
+  const { action, key } = change;
+  if (action === 'delete') return { type: 'delete', key };
+  return { type: 'set', key, value: change.after, ...change.expiry };
+}
+
+function sorted(changes: PlannedChange[]): PlannedChange[] {
+  return changes
+    .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
+    .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))
+    .map(({ change }) => change);
+}

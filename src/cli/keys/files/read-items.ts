@@ -1,0 +1,47 @@
+import type { CallOptions, Item } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { underPrefix } from '../../arguments/key-argument.ts';
+import { findEach } from '../read-keys.ts';
+
+const limits = {
+  /** Gets that are under way at once. */
+  getsOpenMax: 512,
+} as const;
+
+/** Reads those of the keys that exist. */
+export async function readItems(
+  client: KvClient,
+  keys: readonly string[],
+  call: CallOptions,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const item of findEach(client, keys, call, limits.getsOpenMax)) {
+    if (item !== undefined) items.set(item.key, item);
+  }
+  return items;
+}
+
+/** Reads all keys under the prefix. */
+export async function readAllItems(
+  client: KvClient,
+  prefix: string,
+  call: CallOptions,
+): Promise<Map<string, Item>> {
+  const items = new Map<string, Item>();
+  for await (const entry of client.rangeAll(underPrefix(prefix), call)) {
+    if (entry.type === 'group') continue;
+    if (entry.rawKey) {
+      throw new MokvError(
+        'INVALID_ARGUMENT',
+        `the key ${quoted(entry.key)} is not UTF-8, and cannot be pruned`,
+        {
+          hint: 'delete it with a client of etcd, or leave out --prune',
+        },
+      );
+    }
+    items.set(entry.key, entry);
+  }
+  return items;
+}

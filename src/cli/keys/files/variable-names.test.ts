@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { byVariableName, variableName } from './variable-names.ts';
+
+it.each(['db/host', 'db.host', 'db-host', 'DB_HOST'])('calls %s DB_HOST', (key) => {
+  expect(variableName(key)).toBe('DB_HOST');
+});
+
+it.each(['', '1a', 'a b', 'a=b', 'straße', 'a\n'])('refuses %j by its key', (name) => {
+  const key = `p/${name}`;
+  expect(() => byVariableName([{ key }], 'p/')).toThrow(`${JSON.stringify(key)} cannot be`);
+});
+
+it('names both keys that would be one variable', () => {
+  expect(() => byVariableName([{ key: 'p/a/b' }, { key: 'p/a_b' }], 'p/')).toThrow(
+    'the keys "p/a/b" and "p/a_b" are both the variable A_B',
+  );
+});
