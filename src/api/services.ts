@@ -41,6 +41,7 @@ export const keysService = {
     mokv.v1.DeleteRangeResponse,
   ),
   touch: method('/mokv.v1.KV/Touch', mokv.v1.TouchRequest, mokv.v1.TouchResponse),
+  increment: method('/mokv.v1.KV/Increment', mokv.v1.IncrementRequest, api.SetResponse),
   txn: method('/mokv.v1.KV/Txn', mokv.v1.TxnRequest, mokv.v1.TxnResponse),
   batch: method('/mokv.v1.KV/Batch', mokv.v1.BatchRequest, mokv.v1.BatchResponse),
   pipeline: bidiStream('/mokv.v1.KV/Pipeline', mokv.v1.PipelineRequest, mokv.v1.PipelineResponse),
@@ -60,6 +61,19 @@ export const keysService = {
     mokv.v1.RevokeLeaseResponse,
   ),
   leases: method('/mokv.v1.KV/Leases', mokv.v1.LeasesRequest, mokv.v1.LeasesResponse),
+  versions: serverStream('/mokv.v1.KV/Versions', mokv.v1.VersionsRequest, mokv.v1.VersionsResponse),
+  revisionAt: method(
+    '/mokv.v1.KV/RevisionAt',
+    mokv.v1.RevisionAtRequest,
+    mokv.v1.RevisionAtResponse,
+  ),
+  retention: method('/mokv.v1.KV/Retention', mokv.v1.RetentionRequest, mokv.v1.RetentionResponse),
+  setRetention: method(
+    '/mokv.v1.KV/SetRetention',
+    mokv.v1.SetRetentionRequest,
+    mokv.v1.ForgetResponse,
+  ),
+  purge: method('/mokv.v1.KV/Purge', mokv.v1.PurgeRequest, mokv.v1.ForgetResponse),
 };
 
 /** Who may do what, and the policy that says so. */

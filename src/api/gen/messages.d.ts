@@ -132,6 +132,63 @@ export namespace api {
         public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Condition;
     }
 
+    /** Properties of an Author. */
+    interface IAuthor {
+
+        /** Author user */
+        user?: (string|null);
+
+        /** Author timeMs */
+        timeMs?: (number|null);
+
+        /** Author note */
+        note?: (string|null);
+    }
+
+    /** Represents an Author. */
+    class Author implements IAuthor {
+
+        /**
+         * Constructs a new Author.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: api.IAuthor);
+
+        /** Author user. */
+        public user: string;
+
+        /** Author timeMs. */
+        public timeMs: number;
+
+        /** Author note. */
+        public note: string;
+
+        /**
+         * Creates a new Author instance using the specified properties.
+         * @param [properties] Properties to set
+         * @returns Author instance
+         */
+        public static create(properties?: api.IAuthor): api.Author;
+
+        /**
+         * Encodes the specified Author message. Does not implicitly {@link api.Author.verify|verify} messages.
+         * @param message Author message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        public static encode(message: api.IAuthor, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an Author message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns Author
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Author;
+    }
+
     /** Properties of an Item. */
     interface IItem {
 
@@ -164,6 +221,9 @@ export namespace api {
 
         /** Item valueBytes */
         valueBytes?: (number|null);
+
+        /** Item author */
+        author?: (api.IAuthor|null);
     }
 
     /** Represents an Item. */
@@ -205,6 +265,9 @@ export namespace api {
         /** Item valueBytes. */
         public valueBytes?: (number|null);
 
+        /** Item author. */
+        public author?: (api.IAuthor|null);
+
         /**
          * Creates a new Item instance using the specified properties.
          * @param [properties] Properties to set
@@ -245,6 +308,9 @@ export namespace api {
 
         /** GetRequest revision */
         revision?: (number|null);
+
+        /** GetRequest kept */
+        kept?: (boolean|null);
     }
 
     /** Represents a GetRequest. */
@@ -267,6 +333,9 @@ export namespace api {
 
         /** GetRequest revision. */
         public revision: number;
+
+        /** GetRequest kept. */
+        public kept: boolean;
 
         /**
          * Creates a new GetRequest instance using the specified properties.
@@ -372,6 +441,9 @@ export namespace api {
         /** GetResponse remainingMs */
         remainingMs?: (number|null);
 
+        /** GetResponse author */
+        author?: (api.IAuthor|null);
+
         /** GetResponse ageMs */
         ageMs?: (number|null);
 
@@ -411,6 +483,9 @@ export namespace api {
 
         /** GetResponse remainingMs. */
         public remainingMs?: (number|null);
+
+        /** GetResponse author. */
+        public author?: (api.IAuthor|null);
 
         /** GetResponse ageMs. */
         public ageMs?: (number|null);
@@ -470,6 +545,9 @@ export namespace api {
 
         /** SetRequest requestId */
         requestId?: (api.IRequestId|null);
+
+        /** SetRequest note */
+        note?: (string|null);
     }
 
     /** Represents a SetRequest. */
@@ -504,6 +582,9 @@ export namespace api {
 
         /** SetRequest requestId. */
         public requestId?: (api.IRequestId|null);
+
+        /** SetRequest note. */
+        public note: string;
 
         /**
          * Creates a new SetRequest instance using the specified properties.
@@ -545,6 +626,9 @@ export namespace api {
 
         /** SetResponse previous */
         previous?: (api.IItem|null);
+
+        /** SetResponse counter */
+        counter?: (string|null);
     }
 
     /** Represents a SetResponse. */
@@ -567,6 +651,9 @@ export namespace api {
 
         /** SetResponse previous. */
         public previous?: (api.IItem|null);
+
+        /** SetResponse counter. */
+        public counter: string;
 
         /**
          * Creates a new SetResponse instance using the specified properties.
@@ -608,6 +695,9 @@ export namespace api {
 
         /** DeleteRequest requestId */
         requestId?: (api.IRequestId|null);
+
+        /** DeleteRequest note */
+        note?: (string|null);
     }
 
     /** Represents a DeleteRequest. */
@@ -630,6 +720,9 @@ export namespace api {
 
         /** DeleteRequest requestId. */
         public requestId?: (api.IRequestId|null);
+
+        /** DeleteRequest note. */
+        public note: string;
 
         /**
          * Creates a new DeleteRequest instance using the specified properties.
@@ -936,6 +1029,12 @@ export namespace mokv {
 
             /** RangeRequest softDelimiter */
             softDelimiter?: (string|null);
+
+            /** RangeRequest authors */
+            authors?: (boolean|null);
+
+            /** RangeRequest kept */
+            kept?: (boolean|null);
         }
 
         /** Represents a RangeRequest. */
@@ -988,6 +1087,12 @@ export namespace mokv {
 
             /** RangeRequest softDelimiter. */
             public softDelimiter: string;
+
+            /** RangeRequest authors. */
+            public authors: boolean;
+
+            /** RangeRequest kept. */
+            public kept: boolean;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.
@@ -1170,6 +1275,9 @@ export namespace mokv {
 
             /** DeleteRangeRequest requestId */
             requestId?: (api.IRequestId|null);
+
+            /** DeleteRangeRequest note */
+            note?: (string|null);
         }
 
         /** Represents a DeleteRangeRequest. */
@@ -1189,6 +1297,9 @@ export namespace mokv {
 
             /** DeleteRangeRequest requestId. */
             public requestId?: (api.IRequestId|null);
+
+            /** DeleteRangeRequest note. */
+            public note: string;
 
             /**
              * Creates a new DeleteRangeRequest instance using the specified properties.
@@ -1281,6 +1392,9 @@ export namespace mokv {
 
             /** TouchRequest requestId */
             requestId?: (api.IRequestId|null);
+
+            /** TouchRequest note */
+            note?: (string|null);
         }
 
         /** Represents a TouchRequest. */
@@ -1303,6 +1417,9 @@ export namespace mokv {
 
             /** TouchRequest requestId. */
             public requestId?: (api.IRequestId|null);
+
+            /** TouchRequest note. */
+            public note: string;
 
             /**
              * Creates a new TouchRequest instance using the specified properties.
@@ -1385,6 +1502,69 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.TouchResponse;
+        }
+
+        /** Properties of an IncrementRequest. */
+        interface IIncrementRequest {
+
+            /** IncrementRequest key */
+            key?: (string|null);
+
+            /** IncrementRequest by */
+            by?: (string|null);
+
+            /** IncrementRequest requestId */
+            requestId?: (api.IRequestId|null);
+
+            /** IncrementRequest note */
+            note?: (string|null);
+        }
+
+        /** Represents an IncrementRequest. */
+        class IncrementRequest implements IIncrementRequest {
+
+            /**
+             * Constructs a new IncrementRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IIncrementRequest);
+
+            /** IncrementRequest key. */
+            public key: string;
+
+            /** IncrementRequest by. */
+            public by: string;
+
+            /** IncrementRequest requestId. */
+            public requestId?: (api.IRequestId|null);
+
+            /** IncrementRequest note. */
+            public note: string;
+
+            /**
+             * Creates a new IncrementRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IncrementRequest instance
+             */
+            public static create(properties?: mokv.v1.IIncrementRequest): mokv.v1.IncrementRequest;
+
+            /**
+             * Encodes the specified IncrementRequest message. Does not implicitly {@link mokv.v1.IncrementRequest.verify|verify} messages.
+             * @param message IncrementRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IIncrementRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IncrementRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns IncrementRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.IncrementRequest;
         }
 
         /** Properties of a Compare. */
@@ -1496,6 +1676,9 @@ export namespace mokv {
 
             /** Operation txn */
             txn?: (mokv.v1.ITxnRequest|null);
+
+            /** Operation increment */
+            increment?: (mokv.v1.IIncrementRequest|null);
         }
 
         /** Represents an Operation. */
@@ -1525,8 +1708,11 @@ export namespace mokv {
             /** Operation txn. */
             public txn?: (mokv.v1.ITxnRequest|null);
 
+            /** Operation increment. */
+            public increment?: (mokv.v1.IIncrementRequest|null);
+
             /** Operation kind. */
-            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn");
+            public kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");
 
             /**
              * Creates a new Operation instance using the specified properties.
@@ -1715,6 +1901,9 @@ export namespace mokv {
 
             /** TxnRequest requestId */
             requestId?: (api.IRequestId|null);
+
+            /** TxnRequest note */
+            note?: (string|null);
         }
 
         /** Represents a TxnRequest. */
@@ -1737,6 +1926,9 @@ export namespace mokv {
 
             /** TxnRequest requestId. */
             public requestId?: (api.IRequestId|null);
+
+            /** TxnRequest note. */
+            public note: string;
 
             /**
              * Creates a new TxnRequest instance using the specified properties.
@@ -2114,6 +2306,9 @@ export namespace mokv {
 
             /** ImportRequest dryRun */
             dryRun?: (boolean|null);
+
+            /** ImportRequest note */
+            note?: (string|null);
         }
 
         /** Represents an ImportRequest. */
@@ -2133,6 +2328,9 @@ export namespace mokv {
 
             /** ImportRequest dryRun. */
             public dryRun: boolean;
+
+            /** ImportRequest note. */
+            public note: string;
 
             /**
              * Creates a new ImportRequest instance using the specified properties.
@@ -3238,6 +3436,531 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Lease;
+        }
+
+        /** Properties of a VersionsRequest. */
+        interface IVersionsRequest {
+
+            /** VersionsRequest range */
+            range?: (mokv.v1.IKeyRange|null);
+        }
+
+        /** Represents a VersionsRequest. */
+        class VersionsRequest implements IVersionsRequest {
+
+            /**
+             * Constructs a new VersionsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IVersionsRequest);
+
+            /** VersionsRequest range. */
+            public range?: (mokv.v1.IKeyRange|null);
+
+            /**
+             * Creates a new VersionsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VersionsRequest instance
+             */
+            public static create(properties?: mokv.v1.IVersionsRequest): mokv.v1.VersionsRequest;
+
+            /**
+             * Encodes the specified VersionsRequest message. Does not implicitly {@link mokv.v1.VersionsRequest.verify|verify} messages.
+             * @param message VersionsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IVersionsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VersionsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns VersionsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsRequest;
+        }
+
+        /** Properties of a VersionsResponse. */
+        interface IVersionsResponse {
+
+            /** VersionsResponse events */
+            events?: (mokv.v1.IWatchEvent[]|null);
+
+            /** VersionsResponse cutKeys */
+            cutKeys?: (string[]|null);
+
+            /** VersionsResponse revision */
+            revision?: (number|null);
+        }
+
+        /** Represents a VersionsResponse. */
+        class VersionsResponse implements IVersionsResponse {
+
+            /**
+             * Constructs a new VersionsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IVersionsResponse);
+
+            /** VersionsResponse events. */
+            public events: mokv.v1.IWatchEvent[];
+
+            /** VersionsResponse cutKeys. */
+            public cutKeys: string[];
+
+            /** VersionsResponse revision. */
+            public revision: number;
+
+            /**
+             * Creates a new VersionsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VersionsResponse instance
+             */
+            public static create(properties?: mokv.v1.IVersionsResponse): mokv.v1.VersionsResponse;
+
+            /**
+             * Encodes the specified VersionsResponse message. Does not implicitly {@link mokv.v1.VersionsResponse.verify|verify} messages.
+             * @param message VersionsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IVersionsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VersionsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns VersionsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.VersionsResponse;
+        }
+
+        /** Properties of a RevisionAtRequest. */
+        interface IRevisionAtRequest {
+
+            /** RevisionAtRequest range */
+            range?: (mokv.v1.IKeyRange|null);
+
+            /** RevisionAtRequest timeMs */
+            timeMs?: (number|null);
+
+            /** RevisionAtRequest agoMs */
+            agoMs?: (number|null);
+        }
+
+        /** Represents a RevisionAtRequest. */
+        class RevisionAtRequest implements IRevisionAtRequest {
+
+            /**
+             * Constructs a new RevisionAtRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevisionAtRequest);
+
+            /** RevisionAtRequest range. */
+            public range?: (mokv.v1.IKeyRange|null);
+
+            /** RevisionAtRequest timeMs. */
+            public timeMs?: (number|null);
+
+            /** RevisionAtRequest agoMs. */
+            public agoMs?: (number|null);
+
+            /** RevisionAtRequest time. */
+            public time?: ("timeMs"|"agoMs");
+
+            /**
+             * Creates a new RevisionAtRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionAtRequest instance
+             */
+            public static create(properties?: mokv.v1.IRevisionAtRequest): mokv.v1.RevisionAtRequest;
+
+            /**
+             * Encodes the specified RevisionAtRequest message. Does not implicitly {@link mokv.v1.RevisionAtRequest.verify|verify} messages.
+             * @param message RevisionAtRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevisionAtRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionAtRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevisionAtRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtRequest;
+        }
+
+        /** Properties of a RevisionAtResponse. */
+        interface IRevisionAtResponse {
+
+            /** RevisionAtResponse revision */
+            revision?: (number|null);
+        }
+
+        /** Represents a RevisionAtResponse. */
+        class RevisionAtResponse implements IRevisionAtResponse {
+
+            /**
+             * Constructs a new RevisionAtResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRevisionAtResponse);
+
+            /** RevisionAtResponse revision. */
+            public revision: number;
+
+            /**
+             * Creates a new RevisionAtResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RevisionAtResponse instance
+             */
+            public static create(properties?: mokv.v1.IRevisionAtResponse): mokv.v1.RevisionAtResponse;
+
+            /**
+             * Encodes the specified RevisionAtResponse message. Does not implicitly {@link mokv.v1.RevisionAtResponse.verify|verify} messages.
+             * @param message RevisionAtResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRevisionAtResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevisionAtResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RevisionAtResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RevisionAtResponse;
+        }
+
+        /** Properties of a RetentionRequest. */
+        interface IRetentionRequest {
+        }
+
+        /** Represents a RetentionRequest. */
+        class RetentionRequest implements IRetentionRequest {
+
+            /**
+             * Constructs a new RetentionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRetentionRequest);
+
+            /**
+             * Creates a new RetentionRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RetentionRequest instance
+             */
+            public static create(properties?: mokv.v1.IRetentionRequest): mokv.v1.RetentionRequest;
+
+            /**
+             * Encodes the specified RetentionRequest message. Does not implicitly {@link mokv.v1.RetentionRequest.verify|verify} messages.
+             * @param message RetentionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RetentionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RetentionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRequest;
+        }
+
+        /** Properties of a RetentionResponse. */
+        interface IRetentionResponse {
+
+            /** RetentionResponse rules */
+            rules?: (mokv.v1.IRetentionRule[]|null);
+        }
+
+        /** Represents a RetentionResponse. */
+        class RetentionResponse implements IRetentionResponse {
+
+            /**
+             * Constructs a new RetentionResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRetentionResponse);
+
+            /** RetentionResponse rules. */
+            public rules: mokv.v1.IRetentionRule[];
+
+            /**
+             * Creates a new RetentionResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RetentionResponse instance
+             */
+            public static create(properties?: mokv.v1.IRetentionResponse): mokv.v1.RetentionResponse;
+
+            /**
+             * Encodes the specified RetentionResponse message. Does not implicitly {@link mokv.v1.RetentionResponse.verify|verify} messages.
+             * @param message RetentionResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRetentionResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RetentionResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RetentionResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionResponse;
+        }
+
+        /** Properties of a RetentionRule. */
+        interface IRetentionRule {
+
+            /** RetentionRule prefix */
+            prefix?: (string|null);
+
+            /** RetentionRule versions */
+            versions?: (number|null);
+
+            /** RetentionRule deletedMs */
+            deletedMs?: (number|null);
+
+            /** RetentionRule sinceRevision */
+            sinceRevision?: (number|null);
+
+            /** RetentionRule sinceMs */
+            sinceMs?: (number|null);
+
+            /** RetentionRule bytes */
+            bytes?: (number|null);
+        }
+
+        /** Represents a RetentionRule. */
+        class RetentionRule implements IRetentionRule {
+
+            /**
+             * Constructs a new RetentionRule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IRetentionRule);
+
+            /** RetentionRule prefix. */
+            public prefix: string;
+
+            /** RetentionRule versions. */
+            public versions: number;
+
+            /** RetentionRule deletedMs. */
+            public deletedMs: number;
+
+            /** RetentionRule sinceRevision. */
+            public sinceRevision: number;
+
+            /** RetentionRule sinceMs. */
+            public sinceMs: number;
+
+            /** RetentionRule bytes. */
+            public bytes: number;
+
+            /**
+             * Creates a new RetentionRule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RetentionRule instance
+             */
+            public static create(properties?: mokv.v1.IRetentionRule): mokv.v1.RetentionRule;
+
+            /**
+             * Encodes the specified RetentionRule message. Does not implicitly {@link mokv.v1.RetentionRule.verify|verify} messages.
+             * @param message RetentionRule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IRetentionRule, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RetentionRule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RetentionRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.RetentionRule;
+        }
+
+        /** Properties of a SetRetentionRequest. */
+        interface ISetRetentionRequest {
+
+            /** SetRetentionRequest prefix */
+            prefix?: (string|null);
+
+            /** SetRetentionRequest versions */
+            versions?: (number|null);
+
+            /** SetRetentionRequest deletedMs */
+            deletedMs?: (number|null);
+        }
+
+        /** Represents a SetRetentionRequest. */
+        class SetRetentionRequest implements ISetRetentionRequest {
+
+            /**
+             * Constructs a new SetRetentionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetRetentionRequest);
+
+            /** SetRetentionRequest prefix. */
+            public prefix: string;
+
+            /** SetRetentionRequest versions. */
+            public versions: number;
+
+            /** SetRetentionRequest deletedMs. */
+            public deletedMs: number;
+
+            /**
+             * Creates a new SetRetentionRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetRetentionRequest instance
+             */
+            public static create(properties?: mokv.v1.ISetRetentionRequest): mokv.v1.SetRetentionRequest;
+
+            /**
+             * Encodes the specified SetRetentionRequest message. Does not implicitly {@link mokv.v1.SetRetentionRequest.verify|verify} messages.
+             * @param message SetRetentionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.ISetRetentionRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetRetentionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetRetentionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetRetentionRequest;
+        }
+
+        /** Properties of a PurgeRequest. */
+        interface IPurgeRequest {
+
+            /** PurgeRequest range */
+            range?: (mokv.v1.IKeyRange|null);
+        }
+
+        /** Represents a PurgeRequest. */
+        class PurgeRequest implements IPurgeRequest {
+
+            /**
+             * Constructs a new PurgeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IPurgeRequest);
+
+            /** PurgeRequest range. */
+            public range?: (mokv.v1.IKeyRange|null);
+
+            /**
+             * Creates a new PurgeRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PurgeRequest instance
+             */
+            public static create(properties?: mokv.v1.IPurgeRequest): mokv.v1.PurgeRequest;
+
+            /**
+             * Encodes the specified PurgeRequest message. Does not implicitly {@link mokv.v1.PurgeRequest.verify|verify} messages.
+             * @param message PurgeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IPurgeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PurgeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns PurgeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.PurgeRequest;
+        }
+
+        /** Properties of a ForgetResponse. */
+        interface IForgetResponse {
+
+            /** ForgetResponse revision */
+            revision?: (number|null);
+
+            /** ForgetResponse freedBytes */
+            freedBytes?: (number|null);
+
+            /** ForgetResponse compactedRevision */
+            compactedRevision?: (number|null);
+        }
+
+        /** Represents a ForgetResponse. */
+        class ForgetResponse implements IForgetResponse {
+
+            /**
+             * Constructs a new ForgetResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IForgetResponse);
+
+            /** ForgetResponse revision. */
+            public revision: number;
+
+            /** ForgetResponse freedBytes. */
+            public freedBytes: number;
+
+            /** ForgetResponse compactedRevision. */
+            public compactedRevision: number;
+
+            /**
+             * Creates a new ForgetResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForgetResponse instance
+             */
+            public static create(properties?: mokv.v1.IForgetResponse): mokv.v1.ForgetResponse;
+
+            /**
+             * Encodes the specified ForgetResponse message. Does not implicitly {@link mokv.v1.ForgetResponse.verify|verify} messages.
+             * @param message ForgetResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IForgetResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForgetResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ForgetResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForgetResponse;
         }
 
         /** Properties of a StatusRequest. */

@@ -358,6 +358,155 @@ export const api = $root.api = (() => {
         return Condition;
     })();
 
+    api.Author = (function() {
+
+        /**
+         * Properties of an Author.
+         * @memberof api
+         * @interface IAuthor
+         * @property {string|null} [user] Author user
+         * @property {number|null} [timeMs] Author timeMs
+         * @property {string|null} [note] Author note
+         */
+
+        /**
+         * Constructs a new Author.
+         * @memberof api
+         * @classdesc Represents an Author.
+         * @implements IAuthor
+         * @constructor
+         * @param {api.IAuthor=} [properties] Properties to set
+         */
+        function Author(properties) {
+            if (properties)
+                for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        }
+
+        /**
+         * Author user.
+         * @member {string} user
+         * @memberof api.Author
+         * @instance
+         */
+        Author.prototype.user = "";
+
+        /**
+         * Author timeMs.
+         * @member {number} timeMs
+         * @memberof api.Author
+         * @instance
+         */
+        Author.prototype.timeMs = 0;
+
+        /**
+         * Author note.
+         * @member {string} note
+         * @memberof api.Author
+         * @instance
+         */
+        Author.prototype.note = "";
+
+        /**
+         * Creates a new Author instance using the specified properties.
+         * @function create
+         * @memberof api.Author
+         * @static
+         * @param {api.IAuthor=} [properties] Properties to set
+         * @returns {api.Author} Author instance
+         */
+        Author.create = function create(properties) {
+            return new Author(properties);
+        };
+
+        /**
+         * Encodes the specified Author message. Does not implicitly {@link api.Author.verify|verify} messages.
+         * @function encode
+         * @memberof api.Author
+         * @static
+         * @param {api.IAuthor} message Author message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        Author.encode = function encode(message, writer, q) {
+            if (!writer)
+                writer = $Writer.create();
+            if (q === undefined)
+                q = 0;
+            if (q > $util.recursionLimit)
+                throw Error("max depth exceeded");
+            if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                writer.uint32(/* id 1, wireType 2 =*/10).string(message.user);
+            if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
+            if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                writer.uint32(/* id 3, wireType 2 =*/26).string(message.note);
+            return writer;
+        };
+
+        /**
+         * Decodes an Author message from the specified reader or buffer.
+         * @function decode
+         * @memberof api.Author
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {api.Author} Author
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        Author.decode = function decode(reader, length, error, long) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (long === undefined)
+                long = 0;
+            if (long > $Reader.recursionLimit)
+                throw Error("maximum nesting depth exceeded");
+            let end, message;
+            if (length === undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = new $root.api.Author();
+            while (reader.pos < end) {
+                let tag = reader.uint32();
+                if (tag === error)
+                    break;
+                switch (tag >>> 3) {
+                case 1: {
+                        message.user = reader.string();
+                        break;
+                    }
+                case 2: {
+                        message.timeMs = reader.uint64();
+                        break;
+                    }
+                case 3: {
+                        message.note = reader.string();
+                        break;
+                    }
+                default:
+                    reader.skipType(tag & 7, long);
+                    break;
+                }
+            }
+            if (length !== undefined) {
+                if (reader.pos !== end)
+                    throw RangeError("index out of range");
+                reader.len = length;
+            }
+            return message;
+        };
+
+        return Author;
+    })();
+
     api.Item = (function() {
 
         /**
@@ -374,6 +523,7 @@ export const api = $root.api = (() => {
          * @property {Uint8Array|null} [rawKey] Item rawKey
          * @property {number|null} [remainingMs] Item remainingMs
          * @property {number|null} [valueBytes] Item valueBytes
+         * @property {api.IAuthor|null} [author] Item author
          */
 
         /**
@@ -471,6 +621,14 @@ export const api = $root.api = (() => {
          */
         Item.prototype.valueBytes = null;
 
+        /**
+         * Item author.
+         * @member {api.IAuthor|null|undefined} author
+         * @memberof api.Item
+         * @instance
+         */
+        Item.prototype.author = null;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
@@ -546,6 +704,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.remainingMs);
             if (message.valueBytes != null && Object.hasOwnProperty.call(message, "valueBytes"))
                 writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.valueBytes);
+            if (message.author != null && Object.hasOwnProperty.call(message, "author"))
+                $root.api.Author.encode(message.author, writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
             return writer;
         };
 
@@ -623,6 +783,10 @@ export const api = $root.api = (() => {
                         message.valueBytes = reader.uint64();
                         break;
                     }
+                case 11: {
+                        message.author = $root.api.Author.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
                 default:
                     reader.skipType(tag & 7, long);
                     break;
@@ -649,6 +813,7 @@ export const api = $root.api = (() => {
          * @property {api.Consistency|null} [consistency] GetRequest consistency
          * @property {number|null} [maxLagMs] GetRequest maxLagMs
          * @property {number|null} [revision] GetRequest revision
+         * @property {boolean|null} [kept] GetRequest kept
          */
 
         /**
@@ -699,6 +864,14 @@ export const api = $root.api = (() => {
         GetRequest.prototype.revision = 0;
 
         /**
+         * GetRequest kept.
+         * @member {boolean} kept
+         * @memberof api.GetRequest
+         * @instance
+         */
+        GetRequest.prototype.kept = false;
+
+        /**
          * Creates a new GetRequest instance using the specified properties.
          * @function create
          * @memberof api.GetRequest
@@ -734,6 +907,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.maxLagMs);
             if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
                 writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.revision);
+            if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                writer.uint32(/* id 19, wireType 0 =*/152).bool(message.kept);
             return writer;
         };
 
@@ -785,6 +960,10 @@ export const api = $root.api = (() => {
                     }
                 case 18: {
                         message.revision = reader.uint64();
+                        break;
+                    }
+                case 19: {
+                        message.kept = reader.bool();
                         break;
                     }
                 default:
@@ -951,6 +1130,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [expiresAtMs] GetResponse expiresAtMs
          * @property {number|null} [leaseId] GetResponse leaseId
          * @property {number|null} [remainingMs] GetResponse remainingMs
+         * @property {api.IAuthor|null} [author] GetResponse author
          * @property {number|null} [ageMs] GetResponse ageMs
          * @property {number|null} [revision] GetResponse revision
          */
@@ -1035,6 +1215,14 @@ export const api = $root.api = (() => {
         GetResponse.prototype.remainingMs = null;
 
         /**
+         * GetResponse author.
+         * @member {api.IAuthor|null|undefined} author
+         * @memberof api.GetResponse
+         * @instance
+         */
+        GetResponse.prototype.author = null;
+
+        /**
          * GetResponse ageMs.
          * @member {number|null|undefined} ageMs
          * @memberof api.GetResponse
@@ -1115,6 +1303,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 20, wireType 0 =*/160).uint64(message.leaseId);
             if (message.remainingMs != null && Object.hasOwnProperty.call(message, "remainingMs"))
                 writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.remainingMs);
+            if (message.author != null && Object.hasOwnProperty.call(message, "author"))
+                $root.api.Author.encode(message.author, writer.uint32(/* id 22, wireType 2 =*/178).fork(), q + 1).ldelim();
             if (message.ageMs != null && Object.hasOwnProperty.call(message, "ageMs"))
                 writer.uint32(/* id 48, wireType 0 =*/384).uint64(message.ageMs);
             if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
@@ -1188,6 +1378,10 @@ export const api = $root.api = (() => {
                         message.remainingMs = reader.uint64();
                         break;
                     }
+                case 22: {
+                        message.author = $root.api.Author.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
                 case 48: {
                         message.ageMs = reader.uint64();
                         break;
@@ -1226,6 +1420,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [leaseId] SetRequest leaseId
          * @property {boolean|null} [returnPrevious] SetRequest returnPrevious
          * @property {api.IRequestId|null} [requestId] SetRequest requestId
+         * @property {string|null} [note] SetRequest note
          */
 
         /**
@@ -1308,6 +1503,14 @@ export const api = $root.api = (() => {
         SetRequest.prototype.requestId = null;
 
         /**
+         * SetRequest note.
+         * @member {string} note
+         * @memberof api.SetRequest
+         * @instance
+         */
+        SetRequest.prototype.note = "";
+
+        /**
          * Creates a new SetRequest instance using the specified properties.
          * @function create
          * @memberof api.SetRequest
@@ -1351,6 +1554,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 20, wireType 0 =*/160).bool(message.returnPrevious);
             if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
                 $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+            if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
             return writer;
         };
 
@@ -1420,6 +1625,10 @@ export const api = $root.api = (() => {
                         message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
                         break;
                     }
+                case 22: {
+                        message.note = reader.string();
+                        break;
+                    }
                 default:
                     reader.skipType(tag & 7, long);
                     break;
@@ -1446,6 +1655,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [revision] SetResponse revision
          * @property {boolean|null} [created] SetResponse created
          * @property {api.IItem|null} [previous] SetResponse previous
+         * @property {string|null} [counter] SetResponse counter
          */
 
         /**
@@ -1496,6 +1706,14 @@ export const api = $root.api = (() => {
         SetResponse.prototype.previous = null;
 
         /**
+         * SetResponse counter.
+         * @member {string} counter
+         * @memberof api.SetResponse
+         * @instance
+         */
+        SetResponse.prototype.counter = "";
+
+        /**
          * Creates a new SetResponse instance using the specified properties.
          * @function create
          * @memberof api.SetResponse
@@ -1531,6 +1749,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 17, wireType 0 =*/136).bool(message.created);
             if (message.previous != null && Object.hasOwnProperty.call(message, "previous"))
                 $root.api.Item.encode(message.previous, writer.uint32(/* id 18, wireType 2 =*/146).fork(), q + 1).ldelim();
+            if (message.counter != null && Object.hasOwnProperty.call(message, "counter"))
+                writer.uint32(/* id 19, wireType 2 =*/154).string(message.counter);
             return writer;
         };
 
@@ -1584,6 +1804,10 @@ export const api = $root.api = (() => {
                         message.previous = $root.api.Item.decode(reader, reader.uint32(), undefined, long + 1);
                         break;
                     }
+                case 19: {
+                        message.counter = reader.string();
+                        break;
+                    }
                 default:
                     reader.skipType(tag & 7, long);
                     break;
@@ -1610,6 +1834,7 @@ export const api = $root.api = (() => {
          * @property {api.ICondition|null} [condition] DeleteRequest condition
          * @property {boolean|null} [returnPrevious] DeleteRequest returnPrevious
          * @property {api.IRequestId|null} [requestId] DeleteRequest requestId
+         * @property {string|null} [note] DeleteRequest note
          */
 
         /**
@@ -1660,6 +1885,14 @@ export const api = $root.api = (() => {
         DeleteRequest.prototype.requestId = null;
 
         /**
+         * DeleteRequest note.
+         * @member {string} note
+         * @memberof api.DeleteRequest
+         * @instance
+         */
+        DeleteRequest.prototype.note = "";
+
+        /**
          * Creates a new DeleteRequest instance using the specified properties.
          * @function create
          * @memberof api.DeleteRequest
@@ -1695,6 +1928,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 20, wireType 0 =*/160).bool(message.returnPrevious);
             if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
                 $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+            if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
             return writer;
         };
 
@@ -1746,6 +1981,10 @@ export const api = $root.api = (() => {
                     }
                 case 21: {
                         message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
+                        break;
+                    }
+                case 22: {
+                        message.note = reader.string();
                         break;
                     }
                 default:
@@ -2405,6 +2644,8 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [valueContains] RangeRequest valueContains
              * @property {number|null} [valueBytesMax] RangeRequest valueBytesMax
              * @property {string|null} [softDelimiter] RangeRequest softDelimiter
+             * @property {boolean|null} [authors] RangeRequest authors
+             * @property {boolean|null} [kept] RangeRequest kept
              */
 
             /**
@@ -2534,6 +2775,22 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.prototype.softDelimiter = "";
 
+            /**
+             * RangeRequest authors.
+             * @member {boolean} authors
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.authors = false;
+
+            /**
+             * RangeRequest kept.
+             * @member {boolean} kept
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.kept = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -2599,6 +2856,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.valueBytesMax);
                 if (message.softDelimiter != null && Object.hasOwnProperty.call(message, "softDelimiter"))
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.softDelimiter);
+                if (message.authors != null && Object.hasOwnProperty.call(message, "authors"))
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.authors);
+                if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                    writer.uint32(/* id 16, wireType 0 =*/128).bool(message.kept);
                 return writer;
             };
 
@@ -2690,6 +2951,14 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 14: {
                             message.softDelimiter = reader.string();
+                            break;
+                        }
+                    case 15: {
+                            message.authors = reader.bool();
+                            break;
+                        }
+                    case 16: {
+                            message.kept = reader.bool();
                             break;
                         }
                     default:
@@ -3107,6 +3376,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IKeyRange|null} [range] DeleteRangeRequest range
              * @property {boolean|null} [dryRun] DeleteRangeRequest dryRun
              * @property {api.IRequestId|null} [requestId] DeleteRangeRequest requestId
+             * @property {string|null} [note] DeleteRangeRequest note
              */
 
             /**
@@ -3149,6 +3419,14 @@ export const mokv = $root.mokv = (() => {
             DeleteRangeRequest.prototype.requestId = null;
 
             /**
+             * DeleteRangeRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.DeleteRangeRequest
+             * @instance
+             */
+            DeleteRangeRequest.prototype.note = "";
+
+            /**
              * Creates a new DeleteRangeRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.DeleteRangeRequest
@@ -3182,6 +3460,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dryRun);
                 if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
                 return writer;
             };
 
@@ -3229,6 +3509,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 21: {
                             message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 22: {
+                            message.note = reader.string();
                             break;
                         }
                     default:
@@ -3391,6 +3675,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [ttlMs] TouchRequest ttlMs
              * @property {api.ICondition|null} [condition] TouchRequest condition
              * @property {api.IRequestId|null} [requestId] TouchRequest requestId
+             * @property {string|null} [note] TouchRequest note
              */
 
             /**
@@ -3441,6 +3726,14 @@ export const mokv = $root.mokv = (() => {
             TouchRequest.prototype.requestId = null;
 
             /**
+             * TouchRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.TouchRequest
+             * @instance
+             */
+            TouchRequest.prototype.note = "";
+
+            /**
              * Creates a new TouchRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.TouchRequest
@@ -3476,6 +3769,8 @@ export const mokv = $root.mokv = (() => {
                     $root.api.Condition.encode(message.condition, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
                 if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
                 return writer;
             };
 
@@ -3527,6 +3822,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 21: {
                             message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 22: {
+                            message.note = reader.string();
                             break;
                         }
                     default:
@@ -3707,6 +4006,170 @@ export const mokv = $root.mokv = (() => {
             };
 
             return TouchResponse;
+        })();
+
+        v1.IncrementRequest = (function() {
+
+            /**
+             * Properties of an IncrementRequest.
+             * @memberof mokv.v1
+             * @interface IIncrementRequest
+             * @property {string|null} [key] IncrementRequest key
+             * @property {string|null} [by] IncrementRequest by
+             * @property {api.IRequestId|null} [requestId] IncrementRequest requestId
+             * @property {string|null} [note] IncrementRequest note
+             */
+
+            /**
+             * Constructs a new IncrementRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents an IncrementRequest.
+             * @implements IIncrementRequest
+             * @constructor
+             * @param {mokv.v1.IIncrementRequest=} [properties] Properties to set
+             */
+            function IncrementRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * IncrementRequest key.
+             * @member {string} key
+             * @memberof mokv.v1.IncrementRequest
+             * @instance
+             */
+            IncrementRequest.prototype.key = "";
+
+            /**
+             * IncrementRequest by.
+             * @member {string} by
+             * @memberof mokv.v1.IncrementRequest
+             * @instance
+             */
+            IncrementRequest.prototype.by = "";
+
+            /**
+             * IncrementRequest requestId.
+             * @member {api.IRequestId|null|undefined} requestId
+             * @memberof mokv.v1.IncrementRequest
+             * @instance
+             */
+            IncrementRequest.prototype.requestId = null;
+
+            /**
+             * IncrementRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.IncrementRequest
+             * @instance
+             */
+            IncrementRequest.prototype.note = "";
+
+            /**
+             * Creates a new IncrementRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.IncrementRequest
+             * @static
+             * @param {mokv.v1.IIncrementRequest=} [properties] Properties to set
+             * @returns {mokv.v1.IncrementRequest} IncrementRequest instance
+             */
+            IncrementRequest.create = function create(properties) {
+                return new IncrementRequest(properties);
+            };
+
+            /**
+             * Encodes the specified IncrementRequest message. Does not implicitly {@link mokv.v1.IncrementRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.IncrementRequest
+             * @static
+             * @param {mokv.v1.IIncrementRequest} message IncrementRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IncrementRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
+                if (message.by != null && Object.hasOwnProperty.call(message, "by"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.by);
+                if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
+                    $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
+                return writer;
+            };
+
+            /**
+             * Decodes an IncrementRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.IncrementRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.IncrementRequest} IncrementRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IncrementRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.IncrementRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.key = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.by = reader.string();
+                            break;
+                        }
+                    case 21: {
+                            message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 22: {
+                            message.note = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return IncrementRequest;
         })();
 
         v1.Compare = (function() {
@@ -3947,6 +4410,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IDeleteRangeRequest|null} [deleteRange] Operation deleteRange
              * @property {mokv.v1.ITouchRequest|null} [touch] Operation touch
              * @property {mokv.v1.ITxnRequest|null} [txn] Operation txn
+             * @property {mokv.v1.IIncrementRequest|null} [increment] Operation increment
              */
 
             /**
@@ -4012,17 +4476,25 @@ export const mokv = $root.mokv = (() => {
              */
             Operation.prototype.txn = null;
 
+            /**
+             * Operation increment.
+             * @member {mokv.v1.IIncrementRequest|null|undefined} increment
+             * @memberof mokv.v1.Operation
+             * @instance
+             */
+            Operation.prototype.increment = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Operation kind.
-             * @member {"get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|undefined} kind
+             * @member {"get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment"|undefined} kind
              * @memberof mokv.v1.Operation
              * @instance
              */
             Object.defineProperty(Operation.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deleteRange", "touch", "txn"]),
+                get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deleteRange", "touch", "txn", "increment"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4066,6 +4538,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.TouchRequest.encode(message.touch, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                 if (message.txn != null && Object.hasOwnProperty.call(message, "txn"))
                     $root.mokv.v1.TxnRequest.encode(message.txn, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.increment != null && Object.hasOwnProperty.call(message, "increment"))
+                    $root.mokv.v1.IncrementRequest.encode(message.increment, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -4125,6 +4599,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 6: {
                             message.txn = $root.mokv.v1.TxnRequest.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 7: {
+                            message.increment = $root.mokv.v1.IncrementRequest.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -4569,6 +5047,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IOperation>|null} [success] TxnRequest success
              * @property {Array.<mokv.v1.IOperation>|null} [failure] TxnRequest failure
              * @property {api.IRequestId|null} [requestId] TxnRequest requestId
+             * @property {string|null} [note] TxnRequest note
              */
 
             /**
@@ -4622,6 +5101,14 @@ export const mokv = $root.mokv = (() => {
             TxnRequest.prototype.requestId = null;
 
             /**
+             * TxnRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.TxnRequest
+             * @instance
+             */
+            TxnRequest.prototype.note = "";
+
+            /**
              * Creates a new TxnRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.TxnRequest
@@ -4660,6 +5147,8 @@ export const mokv = $root.mokv = (() => {
                         $root.mokv.v1.Operation.encode(message.failure[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
                 if (message.requestId != null && Object.hasOwnProperty.call(message, "requestId"))
                     $root.api.RequestId.encode(message.requestId, writer.uint32(/* id 21, wireType 2 =*/170).fork(), q + 1).ldelim();
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
                 return writer;
             };
 
@@ -4717,6 +5206,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 21: {
                             message.requestId = $root.api.RequestId.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 22: {
+                            message.note = reader.string();
                             break;
                         }
                     default:
@@ -5657,6 +6150,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IImportedItem>|null} [items] ImportRequest items
              * @property {boolean|null} [ifAbsent] ImportRequest ifAbsent
              * @property {boolean|null} [dryRun] ImportRequest dryRun
+             * @property {string|null} [note] ImportRequest note
              */
 
             /**
@@ -5700,6 +6194,14 @@ export const mokv = $root.mokv = (() => {
             ImportRequest.prototype.dryRun = false;
 
             /**
+             * ImportRequest note.
+             * @member {string} note
+             * @memberof mokv.v1.ImportRequest
+             * @instance
+             */
+            ImportRequest.prototype.note = "";
+
+            /**
              * Creates a new ImportRequest instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ImportRequest
@@ -5734,6 +6236,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.ifAbsent);
                 if (message.dryRun != null && Object.hasOwnProperty.call(message, "dryRun"))
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.dryRun);
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.note);
                 return writer;
             };
 
@@ -5783,6 +6287,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.dryRun = reader.bool();
+                            break;
+                        }
+                    case 4: {
+                            message.note = reader.string();
                             break;
                         }
                     default:
@@ -8629,6 +9137,1402 @@ export const mokv = $root.mokv = (() => {
             };
 
             return Lease;
+        })();
+
+        v1.VersionsRequest = (function() {
+
+            /**
+             * Properties of a VersionsRequest.
+             * @memberof mokv.v1
+             * @interface IVersionsRequest
+             * @property {mokv.v1.IKeyRange|null} [range] VersionsRequest range
+             */
+
+            /**
+             * Constructs a new VersionsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a VersionsRequest.
+             * @implements IVersionsRequest
+             * @constructor
+             * @param {mokv.v1.IVersionsRequest=} [properties] Properties to set
+             */
+            function VersionsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * VersionsRequest range.
+             * @member {mokv.v1.IKeyRange|null|undefined} range
+             * @memberof mokv.v1.VersionsRequest
+             * @instance
+             */
+            VersionsRequest.prototype.range = null;
+
+            /**
+             * Creates a new VersionsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.VersionsRequest
+             * @static
+             * @param {mokv.v1.IVersionsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.VersionsRequest} VersionsRequest instance
+             */
+            VersionsRequest.create = function create(properties) {
+                return new VersionsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified VersionsRequest message. Does not implicitly {@link mokv.v1.VersionsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.VersionsRequest
+             * @static
+             * @param {mokv.v1.IVersionsRequest} message VersionsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            VersionsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.range != null && Object.hasOwnProperty.call(message, "range"))
+                    $root.mokv.v1.KeyRange.encode(message.range, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a VersionsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.VersionsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.VersionsRequest} VersionsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            VersionsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.VersionsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.range = $root.mokv.v1.KeyRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return VersionsRequest;
+        })();
+
+        v1.VersionsResponse = (function() {
+
+            /**
+             * Properties of a VersionsResponse.
+             * @memberof mokv.v1
+             * @interface IVersionsResponse
+             * @property {Array.<mokv.v1.IWatchEvent>|null} [events] VersionsResponse events
+             * @property {Array.<string>|null} [cutKeys] VersionsResponse cutKeys
+             * @property {number|null} [revision] VersionsResponse revision
+             */
+
+            /**
+             * Constructs a new VersionsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a VersionsResponse.
+             * @implements IVersionsResponse
+             * @constructor
+             * @param {mokv.v1.IVersionsResponse=} [properties] Properties to set
+             */
+            function VersionsResponse(properties) {
+                this.events = [];
+                this.cutKeys = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * VersionsResponse events.
+             * @member {Array.<mokv.v1.IWatchEvent>} events
+             * @memberof mokv.v1.VersionsResponse
+             * @instance
+             */
+            VersionsResponse.prototype.events = $util.emptyArray;
+
+            /**
+             * VersionsResponse cutKeys.
+             * @member {Array.<string>} cutKeys
+             * @memberof mokv.v1.VersionsResponse
+             * @instance
+             */
+            VersionsResponse.prototype.cutKeys = $util.emptyArray;
+
+            /**
+             * VersionsResponse revision.
+             * @member {number} revision
+             * @memberof mokv.v1.VersionsResponse
+             * @instance
+             */
+            VersionsResponse.prototype.revision = 0;
+
+            /**
+             * Creates a new VersionsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.VersionsResponse
+             * @static
+             * @param {mokv.v1.IVersionsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.VersionsResponse} VersionsResponse instance
+             */
+            VersionsResponse.create = function create(properties) {
+                return new VersionsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified VersionsResponse message. Does not implicitly {@link mokv.v1.VersionsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.VersionsResponse
+             * @static
+             * @param {mokv.v1.IVersionsResponse} message VersionsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            VersionsResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.events != null && message.events.length)
+                    for (let i = 0; i < message.events.length; ++i)
+                        $root.mokv.v1.WatchEvent.encode(message.events[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.cutKeys != null && message.cutKeys.length)
+                    for (let i = 0; i < message.cutKeys.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.cutKeys[i]);
+                if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
+                return writer;
+            };
+
+            /**
+             * Decodes a VersionsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.VersionsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.VersionsResponse} VersionsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            VersionsResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.VersionsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.events && message.events.length))
+                                message.events = [];
+                            message.events.push($root.mokv.v1.WatchEvent.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.cutKeys && message.cutKeys.length))
+                                message.cutKeys = [];
+                            message.cutKeys.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            message.revision = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return VersionsResponse;
+        })();
+
+        v1.RevisionAtRequest = (function() {
+
+            /**
+             * Properties of a RevisionAtRequest.
+             * @memberof mokv.v1
+             * @interface IRevisionAtRequest
+             * @property {mokv.v1.IKeyRange|null} [range] RevisionAtRequest range
+             * @property {number|null} [timeMs] RevisionAtRequest timeMs
+             * @property {number|null} [agoMs] RevisionAtRequest agoMs
+             */
+
+            /**
+             * Constructs a new RevisionAtRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevisionAtRequest.
+             * @implements IRevisionAtRequest
+             * @constructor
+             * @param {mokv.v1.IRevisionAtRequest=} [properties] Properties to set
+             */
+            function RevisionAtRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevisionAtRequest range.
+             * @member {mokv.v1.IKeyRange|null|undefined} range
+             * @memberof mokv.v1.RevisionAtRequest
+             * @instance
+             */
+            RevisionAtRequest.prototype.range = null;
+
+            /**
+             * RevisionAtRequest timeMs.
+             * @member {number|null|undefined} timeMs
+             * @memberof mokv.v1.RevisionAtRequest
+             * @instance
+             */
+            RevisionAtRequest.prototype.timeMs = null;
+
+            /**
+             * RevisionAtRequest agoMs.
+             * @member {number|null|undefined} agoMs
+             * @memberof mokv.v1.RevisionAtRequest
+             * @instance
+             */
+            RevisionAtRequest.prototype.agoMs = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * RevisionAtRequest time.
+             * @member {"timeMs"|"agoMs"|undefined} time
+             * @memberof mokv.v1.RevisionAtRequest
+             * @instance
+             */
+            Object.defineProperty(RevisionAtRequest.prototype, "time", {
+                get: $util.oneOfGetter($oneOfFields = ["timeMs", "agoMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new RevisionAtRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevisionAtRequest
+             * @static
+             * @param {mokv.v1.IRevisionAtRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RevisionAtRequest} RevisionAtRequest instance
+             */
+            RevisionAtRequest.create = function create(properties) {
+                return new RevisionAtRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RevisionAtRequest message. Does not implicitly {@link mokv.v1.RevisionAtRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevisionAtRequest
+             * @static
+             * @param {mokv.v1.IRevisionAtRequest} message RevisionAtRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevisionAtRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.range != null && Object.hasOwnProperty.call(message, "range"))
+                    $root.mokv.v1.KeyRange.encode(message.range, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.timeMs != null && Object.hasOwnProperty.call(message, "timeMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
+                if (message.agoMs != null && Object.hasOwnProperty.call(message, "agoMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.agoMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevisionAtRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevisionAtRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevisionAtRequest} RevisionAtRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevisionAtRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevisionAtRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.range = $root.mokv.v1.KeyRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.timeMs = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.agoMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevisionAtRequest;
+        })();
+
+        v1.RevisionAtResponse = (function() {
+
+            /**
+             * Properties of a RevisionAtResponse.
+             * @memberof mokv.v1
+             * @interface IRevisionAtResponse
+             * @property {number|null} [revision] RevisionAtResponse revision
+             */
+
+            /**
+             * Constructs a new RevisionAtResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a RevisionAtResponse.
+             * @implements IRevisionAtResponse
+             * @constructor
+             * @param {mokv.v1.IRevisionAtResponse=} [properties] Properties to set
+             */
+            function RevisionAtResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RevisionAtResponse revision.
+             * @member {number} revision
+             * @memberof mokv.v1.RevisionAtResponse
+             * @instance
+             */
+            RevisionAtResponse.prototype.revision = 0;
+
+            /**
+             * Creates a new RevisionAtResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RevisionAtResponse
+             * @static
+             * @param {mokv.v1.IRevisionAtResponse=} [properties] Properties to set
+             * @returns {mokv.v1.RevisionAtResponse} RevisionAtResponse instance
+             */
+            RevisionAtResponse.create = function create(properties) {
+                return new RevisionAtResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RevisionAtResponse message. Does not implicitly {@link mokv.v1.RevisionAtResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RevisionAtResponse
+             * @static
+             * @param {mokv.v1.IRevisionAtResponse} message RevisionAtResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevisionAtResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevisionAtResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RevisionAtResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RevisionAtResponse} RevisionAtResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevisionAtResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RevisionAtResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.revision = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RevisionAtResponse;
+        })();
+
+        v1.RetentionRequest = (function() {
+
+            /**
+             * Properties of a RetentionRequest.
+             * @memberof mokv.v1
+             * @interface IRetentionRequest
+             */
+
+            /**
+             * Constructs a new RetentionRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a RetentionRequest.
+             * @implements IRetentionRequest
+             * @constructor
+             * @param {mokv.v1.IRetentionRequest=} [properties] Properties to set
+             */
+            function RetentionRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Creates a new RetentionRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RetentionRequest
+             * @static
+             * @param {mokv.v1.IRetentionRequest=} [properties] Properties to set
+             * @returns {mokv.v1.RetentionRequest} RetentionRequest instance
+             */
+            RetentionRequest.create = function create(properties) {
+                return new RetentionRequest(properties);
+            };
+
+            /**
+             * Encodes the specified RetentionRequest message. Does not implicitly {@link mokv.v1.RetentionRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RetentionRequest
+             * @static
+             * @param {mokv.v1.IRetentionRequest} message RetentionRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RetentionRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a RetentionRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RetentionRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RetentionRequest} RetentionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RetentionRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RetentionRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RetentionRequest;
+        })();
+
+        v1.RetentionResponse = (function() {
+
+            /**
+             * Properties of a RetentionResponse.
+             * @memberof mokv.v1
+             * @interface IRetentionResponse
+             * @property {Array.<mokv.v1.IRetentionRule>|null} [rules] RetentionResponse rules
+             */
+
+            /**
+             * Constructs a new RetentionResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a RetentionResponse.
+             * @implements IRetentionResponse
+             * @constructor
+             * @param {mokv.v1.IRetentionResponse=} [properties] Properties to set
+             */
+            function RetentionResponse(properties) {
+                this.rules = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RetentionResponse rules.
+             * @member {Array.<mokv.v1.IRetentionRule>} rules
+             * @memberof mokv.v1.RetentionResponse
+             * @instance
+             */
+            RetentionResponse.prototype.rules = $util.emptyArray;
+
+            /**
+             * Creates a new RetentionResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RetentionResponse
+             * @static
+             * @param {mokv.v1.IRetentionResponse=} [properties] Properties to set
+             * @returns {mokv.v1.RetentionResponse} RetentionResponse instance
+             */
+            RetentionResponse.create = function create(properties) {
+                return new RetentionResponse(properties);
+            };
+
+            /**
+             * Encodes the specified RetentionResponse message. Does not implicitly {@link mokv.v1.RetentionResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RetentionResponse
+             * @static
+             * @param {mokv.v1.IRetentionResponse} message RetentionResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RetentionResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.rules != null && message.rules.length)
+                    for (let i = 0; i < message.rules.length; ++i)
+                        $root.mokv.v1.RetentionRule.encode(message.rules[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a RetentionResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RetentionResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RetentionResponse} RetentionResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RetentionResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RetentionResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.rules && message.rules.length))
+                                message.rules = [];
+                            message.rules.push($root.mokv.v1.RetentionRule.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RetentionResponse;
+        })();
+
+        v1.RetentionRule = (function() {
+
+            /**
+             * Properties of a RetentionRule.
+             * @memberof mokv.v1
+             * @interface IRetentionRule
+             * @property {string|null} [prefix] RetentionRule prefix
+             * @property {number|null} [versions] RetentionRule versions
+             * @property {number|null} [deletedMs] RetentionRule deletedMs
+             * @property {number|null} [sinceRevision] RetentionRule sinceRevision
+             * @property {number|null} [sinceMs] RetentionRule sinceMs
+             * @property {number|null} [bytes] RetentionRule bytes
+             */
+
+            /**
+             * Constructs a new RetentionRule.
+             * @memberof mokv.v1
+             * @classdesc Represents a RetentionRule.
+             * @implements IRetentionRule
+             * @constructor
+             * @param {mokv.v1.IRetentionRule=} [properties] Properties to set
+             */
+            function RetentionRule(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RetentionRule prefix.
+             * @member {string} prefix
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.prefix = "";
+
+            /**
+             * RetentionRule versions.
+             * @member {number} versions
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.versions = 0;
+
+            /**
+             * RetentionRule deletedMs.
+             * @member {number} deletedMs
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.deletedMs = 0;
+
+            /**
+             * RetentionRule sinceRevision.
+             * @member {number} sinceRevision
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.sinceRevision = 0;
+
+            /**
+             * RetentionRule sinceMs.
+             * @member {number} sinceMs
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.sinceMs = 0;
+
+            /**
+             * RetentionRule bytes.
+             * @member {number} bytes
+             * @memberof mokv.v1.RetentionRule
+             * @instance
+             */
+            RetentionRule.prototype.bytes = 0;
+
+            /**
+             * Creates a new RetentionRule instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.RetentionRule
+             * @static
+             * @param {mokv.v1.IRetentionRule=} [properties] Properties to set
+             * @returns {mokv.v1.RetentionRule} RetentionRule instance
+             */
+            RetentionRule.create = function create(properties) {
+                return new RetentionRule(properties);
+            };
+
+            /**
+             * Encodes the specified RetentionRule message. Does not implicitly {@link mokv.v1.RetentionRule.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.RetentionRule
+             * @static
+             * @param {mokv.v1.IRetentionRule} message RetentionRule message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RetentionRule.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.prefix != null && Object.hasOwnProperty.call(message, "prefix"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
+                if (message.versions != null && Object.hasOwnProperty.call(message, "versions"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.versions);
+                if (message.deletedMs != null && Object.hasOwnProperty.call(message, "deletedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deletedMs);
+                if (message.sinceRevision != null && Object.hasOwnProperty.call(message, "sinceRevision"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceRevision);
+                if (message.sinceMs != null && Object.hasOwnProperty.call(message, "sinceMs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.sinceMs);
+                if (message.bytes != null && Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.bytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a RetentionRule message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.RetentionRule
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.RetentionRule} RetentionRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RetentionRule.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.RetentionRule();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.prefix = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.versions = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.deletedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.sinceRevision = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.sinceMs = reader.uint64();
+                            break;
+                        }
+                    case 6: {
+                            message.bytes = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RetentionRule;
+        })();
+
+        v1.SetRetentionRequest = (function() {
+
+            /**
+             * Properties of a SetRetentionRequest.
+             * @memberof mokv.v1
+             * @interface ISetRetentionRequest
+             * @property {string|null} [prefix] SetRetentionRequest prefix
+             * @property {number|null} [versions] SetRetentionRequest versions
+             * @property {number|null} [deletedMs] SetRetentionRequest deletedMs
+             */
+
+            /**
+             * Constructs a new SetRetentionRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetRetentionRequest.
+             * @implements ISetRetentionRequest
+             * @constructor
+             * @param {mokv.v1.ISetRetentionRequest=} [properties] Properties to set
+             */
+            function SetRetentionRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * SetRetentionRequest prefix.
+             * @member {string} prefix
+             * @memberof mokv.v1.SetRetentionRequest
+             * @instance
+             */
+            SetRetentionRequest.prototype.prefix = "";
+
+            /**
+             * SetRetentionRequest versions.
+             * @member {number} versions
+             * @memberof mokv.v1.SetRetentionRequest
+             * @instance
+             */
+            SetRetentionRequest.prototype.versions = 0;
+
+            /**
+             * SetRetentionRequest deletedMs.
+             * @member {number} deletedMs
+             * @memberof mokv.v1.SetRetentionRequest
+             * @instance
+             */
+            SetRetentionRequest.prototype.deletedMs = 0;
+
+            /**
+             * Creates a new SetRetentionRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetRetentionRequest
+             * @static
+             * @param {mokv.v1.ISetRetentionRequest=} [properties] Properties to set
+             * @returns {mokv.v1.SetRetentionRequest} SetRetentionRequest instance
+             */
+            SetRetentionRequest.create = function create(properties) {
+                return new SetRetentionRequest(properties);
+            };
+
+            /**
+             * Encodes the specified SetRetentionRequest message. Does not implicitly {@link mokv.v1.SetRetentionRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetRetentionRequest
+             * @static
+             * @param {mokv.v1.ISetRetentionRequest} message SetRetentionRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetRetentionRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.prefix != null && Object.hasOwnProperty.call(message, "prefix"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
+                if (message.versions != null && Object.hasOwnProperty.call(message, "versions"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.versions);
+                if (message.deletedMs != null && Object.hasOwnProperty.call(message, "deletedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deletedMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetRetentionRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetRetentionRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetRetentionRequest} SetRetentionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetRetentionRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.SetRetentionRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.prefix = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.versions = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.deletedMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return SetRetentionRequest;
+        })();
+
+        v1.PurgeRequest = (function() {
+
+            /**
+             * Properties of a PurgeRequest.
+             * @memberof mokv.v1
+             * @interface IPurgeRequest
+             * @property {mokv.v1.IKeyRange|null} [range] PurgeRequest range
+             */
+
+            /**
+             * Constructs a new PurgeRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a PurgeRequest.
+             * @implements IPurgeRequest
+             * @constructor
+             * @param {mokv.v1.IPurgeRequest=} [properties] Properties to set
+             */
+            function PurgeRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * PurgeRequest range.
+             * @member {mokv.v1.IKeyRange|null|undefined} range
+             * @memberof mokv.v1.PurgeRequest
+             * @instance
+             */
+            PurgeRequest.prototype.range = null;
+
+            /**
+             * Creates a new PurgeRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.PurgeRequest
+             * @static
+             * @param {mokv.v1.IPurgeRequest=} [properties] Properties to set
+             * @returns {mokv.v1.PurgeRequest} PurgeRequest instance
+             */
+            PurgeRequest.create = function create(properties) {
+                return new PurgeRequest(properties);
+            };
+
+            /**
+             * Encodes the specified PurgeRequest message. Does not implicitly {@link mokv.v1.PurgeRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.PurgeRequest
+             * @static
+             * @param {mokv.v1.IPurgeRequest} message PurgeRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PurgeRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.range != null && Object.hasOwnProperty.call(message, "range"))
+                    $root.mokv.v1.KeyRange.encode(message.range, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a PurgeRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.PurgeRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.PurgeRequest} PurgeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PurgeRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.PurgeRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.range = $root.mokv.v1.KeyRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return PurgeRequest;
+        })();
+
+        v1.ForgetResponse = (function() {
+
+            /**
+             * Properties of a ForgetResponse.
+             * @memberof mokv.v1
+             * @interface IForgetResponse
+             * @property {number|null} [revision] ForgetResponse revision
+             * @property {number|null} [freedBytes] ForgetResponse freedBytes
+             * @property {number|null} [compactedRevision] ForgetResponse compactedRevision
+             */
+
+            /**
+             * Constructs a new ForgetResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a ForgetResponse.
+             * @implements IForgetResponse
+             * @constructor
+             * @param {mokv.v1.IForgetResponse=} [properties] Properties to set
+             */
+            function ForgetResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ForgetResponse revision.
+             * @member {number} revision
+             * @memberof mokv.v1.ForgetResponse
+             * @instance
+             */
+            ForgetResponse.prototype.revision = 0;
+
+            /**
+             * ForgetResponse freedBytes.
+             * @member {number} freedBytes
+             * @memberof mokv.v1.ForgetResponse
+             * @instance
+             */
+            ForgetResponse.prototype.freedBytes = 0;
+
+            /**
+             * ForgetResponse compactedRevision.
+             * @member {number} compactedRevision
+             * @memberof mokv.v1.ForgetResponse
+             * @instance
+             */
+            ForgetResponse.prototype.compactedRevision = 0;
+
+            /**
+             * Creates a new ForgetResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ForgetResponse
+             * @static
+             * @param {mokv.v1.IForgetResponse=} [properties] Properties to set
+             * @returns {mokv.v1.ForgetResponse} ForgetResponse instance
+             */
+            ForgetResponse.create = function create(properties) {
+                return new ForgetResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ForgetResponse message. Does not implicitly {@link mokv.v1.ForgetResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ForgetResponse
+             * @static
+             * @param {mokv.v1.IForgetResponse} message ForgetResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForgetResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.revision != null && Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.freedBytes != null && Object.hasOwnProperty.call(message, "freedBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.freedBytes);
+                if (message.compactedRevision != null && Object.hasOwnProperty.call(message, "compactedRevision"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.compactedRevision);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForgetResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ForgetResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ForgetResponse} ForgetResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForgetResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.ForgetResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.revision = reader.uint64();
+                            break;
+                        }
+                    case 2: {
+                            message.freedBytes = reader.uint64();
+                            break;
+                        }
+                    case 3: {
+                            message.compactedRevision = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ForgetResponse;
         })();
 
         v1.StatusRequest = (function() {

@@ -192,7 +192,7 @@ function keyAt(number: number): ByteString {
 }
 
 function transactionsOf(writes: readonly Write[]): readonly Command[] {
-  return partsOf(writes, sizeLimits.txnListMax).map((success) => ({
+  return partsOf(writes, sizeLimits.shortTxnListMax).map((success) => ({
     type: 'txn',
     compares: [],
     success,

@@ -39,8 +39,8 @@ export async function changeSelected(
   const progress = createProgress(run, { label: done, unit: 'keys', total });
   try {
     await withTransferClient(run, async (client, call) => {
-      for (let start = 0; start < total; start += limits.txnListMax) {
-        const success = keys.slice(start, start + limits.txnListMax).map(operationOf);
+      for (let start = 0; start < total; start += limits.shortTxnListMax) {
+        const success = keys.slice(start, start + limits.shortTxnListMax).map(operationOf);
         const { revision, results } = await client.txn({ success }, call);
         result.changed += results.filter(isChange).length;
         result.revision = revision;

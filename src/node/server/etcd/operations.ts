@@ -71,7 +71,7 @@ export function deletionOf(request: pb.IDeleteRangeRequest): DeleteWrite | Delet
 }
 
 export function transactionOf(request: pb.ITxnRequest): Transaction {
-  const transaction = nested(request, sizes.txnListMax, 1);
+  const transaction = nested(request, sizes.shortTxnListMax, 1);
   const parts = operationsOf(transaction).reduce(
     (sum, each) => sum + 1 + (each.type === 'txn' ? each.compares.length : 0),
     0,

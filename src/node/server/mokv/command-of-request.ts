@@ -110,6 +110,8 @@ export function transactionOf(request: mokv.v1.ITxnRequest): Transaction {
     success: (success ?? []).map(operationOf),
     failure: (failure ?? []).map(operationOf),
   };
+  checkCostly(transaction.success);
+  checkCostly(transaction.failure);
   checkTransactionSize(transaction);
   return transaction;
 }
@@ -124,6 +126,17 @@ function checkCount(what: string, list: readonly unknown[] | null | undefined): 
       `${list.length} ${what} in a transaction, at most ${sharedLimits.txnListMax} are allowed`,
     );
   }
+}
+
+function checkCostly(operations: readonly TransactionOperation[]): void {
+  if (operations.length <= sharedLimits.shortTxnListMax) return;
+  const { length } = operations.filter(
+    (one) => (one.type !== 'set' && one.type !== 'delete') || one.returnPrevious,
+  );
+  if (length <= sharedLimits.shortTxnListMax) return;
+  throw invalid(
+    `${length} operations of a transaction get, touch, delete a range or return the previous item, at most ${sharedLimits.shortTxnListMax} are allowed`,
+  );
 }
 
 function compareOf(compare: mokv.v1.ICompare): Compare {
