@@ -71,7 +71,7 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'one of a read',
       (kv) => kv.deleteRange?.({ prefix: 'k' }, { limit: 1 }),
       'this call has no option "limit"',
-      'it has requestId, dryRun, timeoutMs, deadline, patienceMs, signal',
+      'it has requestId, note, dryRun, timeoutMs, deadline, patienceMs, signal',
     ],
     [
       'an option that holds an operation back',
@@ -227,7 +227,7 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
     [
       'an unknown operation',
       (kv) => kv.batch?.([{ type: 'put', key: 'k' }]),
-      "type of the operation must be 'get', 'set', 'delete', 'deleteRange' or 'touch', and is a string",
+      "type of the operation must be 'get', 'set', 'delete', 'deleteRange', 'touch' or 'increment', and is a string",
     ],
     [
       'a misspelt branch',

@@ -15,21 +15,22 @@ import {
   knownFields,
   mustBe,
 } from '../shared/check-fields.ts';
+import { counterOf } from '../shared/counter.ts';
 import { MokvError } from '../shared/errors.ts';
 import { isOtherSpelling } from '../shared/nearest-name.ts';
 import { quoted } from '../shared/quoted.ts';
 import type {
+  AnyOperation,
+  AnyTransaction,
   Bytes,
   CallOptions,
   Condition,
   ContactListeners,
   ImportOptions,
   KeyRange,
-  Operation,
   RangeOptions,
   ReadOptions,
   SetOptions,
-  Transaction,
   WatchOptions,
 } from './kv-api.ts';
 
@@ -85,6 +86,12 @@ const isLimit = orEndless((value) =>
   isWholeNumber(typeof value === 'number' && value > 1 ? Math.floor(value) : value),
 );
 
+/** A number beyond 2^53 has lost digits already. */
+export const isAmount: Check = (value) =>
+  Number.isSafeInteger(value) || (typeof value === 'bigint' && counterOf(`${value}`) !== undefined)
+    ? undefined
+    : 'a safe integer or a signed bigint of 64 bits';
+
 export const isDuration = orEndless(isMilliseconds);
 
 /** An option without a check would never reach its call, so the compiler asks for one for each. */
@@ -97,7 +104,11 @@ const ofCall: ChecksOf<CallOptions> = {
   signal: isSignal,
 };
 const ofList = { ...ofCall, consistency: isOneOf('linearizable', 'stale'), maxLagMs: isDuration };
-const ofRead: ChecksOf<ReadOptions> = { ...ofList, revision: orEndless(isWholeNumber) };
+const ofRead: ChecksOf<ReadOptions> = {
+  ...ofList,
+  revision: orEndless(isWholeNumber),
+  kept: isBoolean,
+};
 const ofRange: ChecksOf<RangeOptions> = {
   ...ofRead,
   limit: isLimit,
@@ -109,6 +120,7 @@ const ofRange: ChecksOf<RangeOptions> = {
   softDelimiter: isText,
   valueContains: isText,
   valueBytesMax: isWholeNumber,
+  authors: isBoolean,
 };
 const ofContact: ChecksOf<ContactListeners> = { onOutOfTouch: isFunction, onInTouch: isFunction };
 const ofWatch: ChecksOf<WatchOptions> = {
@@ -124,9 +136,11 @@ const ofImport: ChecksOf<ImportOptions> = {
   ifAbsent: isBoolean,
   dryRun: isBoolean,
   onProgress: isFunction,
+  note: isText,
 };
 const ofRequest = { ...ofCall, requestId: isRequestId };
-const ofKeyWrite = { condition: isCondition, requestId: isRequestId };
+const ofWrite = { requestId: isRequestId, note: isText };
+const ofKeyWrite = { condition: isCondition, ...ofWrite };
 const ofDelete = { ...ofKeyWrite, returnPrevious: isBoolean };
 const ofSet: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   ...ofDelete,
@@ -140,6 +154,9 @@ const ofPatterns = ['match', 'ignoreCase', 'valueContains'];
 
 /** A write that ignored one of these would do more than was meant. */
 const restraints = [...ofPatterns, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
+
+/** An increment that ignored a time to live would leave a counter that never ends. */
+const notOfIncrement = [...restraints, 'ttlMs', 'leaseId'];
 
 /** The names by which other libraries narrow a range. A delete that ignored one would take too many keys. */
 const narrowings = [
@@ -184,13 +201,13 @@ const methods = {
   set: optionsOf({ ...ofSet, ...ofCall }, restraints),
   delete: optionsOf({ ...ofDelete, ...ofCall }, restraints),
   touch: optionsOf({ ...ofKeyWrite, ...ofCall }, restraints),
-  deleteRange: optionsOf({ requestId: isRequestId, dryRun: isBoolean, ...ofCall }, [
-    ...restraints,
-    'limit',
-  ]),
-  txn: optionsOf(ofRequest, restraints),
-  batch: optionsOf(ofCall, restraints),
+  increment: optionsOf({ ...ofWrite, ...ofCall }, notOfIncrement),
+  deleteRange: optionsOf({ ...ofWrite, dryRun: isBoolean, ...ofCall }, [...restraints, 'limit']),
+  txn: optionsOf({ ...ofWrite, ...ofCall }, restraints),
+  batch: optionsOf({ note: isText, ...ofCall }, restraints),
   import: optionsOf({ ...ofImport, ...ofCall }, restraints),
+  revisionAt: optionsOf(ofCall),
+  retention: optionsOf(ofCall, restraints),
   outcome: optionsOf(ofCall),
   sessions: optionsOf({ ...ofCall, limit: isLimit }),
   grantLease: optionsOf(ofRequest, ['condition']),
@@ -322,9 +339,10 @@ const operations: Readonly<Record<string, Shape>> = {
   delete: shapeOf({ key: isText }, ofDelete),
   deleteRange: shapeOf({ range: isObject }, {}, [...restraints, 'limit']),
   touch: shapeOf({ key: isText, ttlMs: isDuration }),
-} satisfies Record<Operation['type'], Shape>;
+  increment: shapeOf({ key: isText }, { by: isAmount, ...ofWrite }, [...notOfIncrement, 'value']),
+} satisfies Record<AnyOperation['type'], Shape>;
 
-export function checkOperation(operation: Operation<Bytes>): void {
+export function checkOperation(operation: AnyOperation<Bytes>): void {
   const type = isPlainObject(operation) ? operation.type : undefined;
   const shape = typeof type === 'string' ? operations[type] : undefined;
   if (shape === undefined) {
@@ -340,7 +358,7 @@ export const isList: Check = (value) => (Array.isArray(value) ? undefined : 'an 
 
 const lists: Checks = { compares: isList, success: isList, failure: isList };
 
-export function checkTransaction(transaction: Partial<Transaction<Bytes>>): void {
+export function checkTransaction(transaction: Partial<AnyTransaction<Bytes>>): void {
   const { compares, success, failure } = knownFields('the transaction', transaction, lists);
   // While a list is missing, any further field may be meant for it: `if` for `compares`.
   if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);

@@ -1,6 +1,7 @@
 import { tracingChannel } from 'node:diagnostics_channel';
 import { checkedOptions, checkKey, type Method } from './check-arguments.ts';
 import type { CallOptions } from './kv-api.ts';
+import { ofOlderServer } from './older-servers.ts';
 import { errorForCaller } from './routing/call-errors.ts';
 
 /** What subscribers of the channel `mokv:call` get of each call, besides its result or error. */
@@ -29,7 +30,7 @@ export async function clientCall<Options extends CallOptions, Result>(
       ? callChannel.tracePromise(() => run(options), record)
       : run(options));
   } catch (error) {
-    throw errorForCaller(error, options.signal);
+    throw errorForCaller(ofOlderServer(error, record.method), options.signal);
   }
 }
 

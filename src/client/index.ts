@@ -20,6 +20,12 @@ export { campaign, type ElectedLeader, type Leadership, observe } from './keys/e
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';
 export type { KvView, UpdateOptions, ViewOptions } from './keys/kv-view.ts';
 export { type HeldLock, lock, type PlaceOptions } from './keys/lock.ts';
+export type {
+  ForgetResult,
+  RetentionClient,
+  RetentionLimits,
+  RetentionRule,
+} from './keys/retention-client.ts';
 export type * from './kv-api.ts';
 export type { ClientOptions, KvClient } from './kv-client.ts';
 export type { ClientState } from './routing/client-state.ts';

@@ -27,6 +27,18 @@ export interface ReadOptions extends CallOptions {
   readonly maxLagMs?: number | undefined;
   /** Reads the store as it was at this revision. The call rejects with COMPACTED if the history no longer has it. */
   readonly revision?: number | undefined;
+  /** Reads `revision` from the kept versions if the history no longer has it. They have no leased keys. */
+  readonly kept?: boolean | undefined;
+}
+
+/** Who made a change, and when. */
+export interface Author {
+  /** Empty for an expiry. */
+  readonly user: string;
+  /** Unix milliseconds, by the clock of the leader. */
+  readonly timeMs: number;
+  /** Empty if the write had none. */
+  readonly note: string;
 }
 
 export interface Item {
@@ -53,6 +65,11 @@ export interface Item {
   readonly remainingMs?: number | undefined;
   /** The lease with which the key expires, or 0. */
   readonly leaseId: number;
+  /**
+   * The author of the last change. A range has it only with `authors`. What an older release wrote has none, nor has
+   * what was copied from etcd.
+   */
+  readonly author?: Author;
 }
 
 export interface ItemRead extends Item {
@@ -75,11 +92,16 @@ export interface RequestId {
   readonly sequence: number;
 }
 
+export interface NoteOptions {
+  /** Why the change is made, in at most 256 bytes. Older servers ignore it. */
+  readonly note?: string | undefined;
+}
+
 export interface RequestOptions extends CallOptions {
   readonly requestId?: RequestId | undefined;
 }
 
-export interface WriteOptions<Value = Uint8Array> extends RequestOptions {
+export interface WriteOptions<Value = Uint8Array> extends RequestOptions, NoteOptions {
   readonly condition?: Condition<Value> | undefined;
 }
 
@@ -97,6 +119,12 @@ export interface SetResult {
   readonly revision: number;
   readonly created: boolean;
   readonly previous: Item | undefined;
+  /** After an increment: the new value. */
+  readonly counter?: bigint;
+}
+
+export interface IncrementResult extends SetResult {
+  readonly counter: bigint;
 }
 
 export interface DeleteOptions<Value = Uint8Array> extends WriteOptions<Value> {
@@ -149,6 +177,8 @@ export interface RangeOptions extends MatchOptions {
   readonly softDelimiter?: string | undefined;
   /** Cuts longer values to this size. Older servers ignore it. */
   readonly valueBytesMax?: number | undefined;
+  /** Gives each item its `author`. */
+  readonly authors?: boolean | undefined;
 }
 
 export type RangeEntry =
@@ -189,6 +219,16 @@ export type Operation<Value = Uint8Array> =
   | { readonly type: 'deleteRange'; readonly range: KeyRange }
   | { readonly type: 'touch'; readonly key: string; readonly ttlMs: number };
 
+/** Adds to a counter, by default 1. Its result is a `set` with `counter`. */
+export interface Increment extends NoteOptions, Pick<RequestOptions, 'requestId'> {
+  readonly type: 'increment';
+  readonly key: string;
+  readonly by?: number | bigint | undefined;
+}
+
+/** What `txn` and `batch` take. `Operation` does not grow, because programs switch over its types. */
+export type AnyOperation<Value = Uint8Array> = Operation<Value> | Increment;
+
 export interface Compare<Value = Uint8Array> {
   readonly key: string;
   readonly relation: 'equal' | 'notEqual' | 'less' | 'greater';
@@ -197,15 +237,18 @@ export interface Compare<Value = Uint8Array> {
     | { readonly type: 'value'; readonly value: Value };
 }
 
-export interface Transaction<Value = Uint8Array> {
+export interface Transaction<Value = Uint8Array, Step = Operation<Value>> {
   readonly compares: readonly Compare<Value>[];
   /**
-   * `success` is done when all comparisons are true, else `failure`. These operations have no conditions or request
-   * ids.
+   * `success` is done when all comparisons are true, else `failure`. These operations have no conditions, request ids
+   * or notes.
    */
-  readonly success: readonly Operation<Value>[];
-  readonly failure: readonly Operation<Value>[];
+  readonly success: readonly Step[];
+  readonly failure: readonly Step[];
 }
+
+/** A transaction that may also increment. */
+export type AnyTransaction<Value = Uint8Array> = Transaction<Value, AnyOperation<Value>>;
 
 export type OperationResult =
   | ({ readonly type: 'get' } & ItemRead)
@@ -263,7 +306,12 @@ export type WatchEvent =
       readonly previous: Item | undefined;
       /** Whether it was deleted because its time to live or its lease had ended. */
       readonly expired: boolean;
+      /** After a revoked lease, its user is the one who revoked it. */
+      readonly author?: Author;
     };
+
+/** A time in Unix milliseconds, or so long before the present time of the cluster. */
+export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
 export interface LeaseInfo {
   readonly id: number;
@@ -288,7 +336,7 @@ export interface ImportedItem<Value = Uint8Array> {
   readonly ttlMs?: number | undefined;
 }
 
-export interface ImportOptions {
+export interface ImportOptions extends NoteOptions {
   /** Skips keys that exist. */
   readonly ifAbsent?: boolean | undefined;
   /** Counts what would be written, and writes nothing. */
@@ -334,7 +382,7 @@ export interface KeyCalls {
   find(key: string, options?: ReadOptions): Promise<ItemRead | undefined>;
   set(key: string, value: Bytes, options?: SetOptions<Bytes>): Promise<SetResult>;
   delete(key: string, options?: DeleteOptions<Bytes>): Promise<DeleteResult>;
-  touch(key: string, ttlMs: number, options?: CallOptions): Promise<TouchResult>;
+  touch(key: string, ttlMs: number, options?: CallOptions & NoteOptions): Promise<TouchResult>;
   rangeAll(range: KeyRange, options?: RangeOptions): AsyncGenerator<RangeEntry, void, void>;
   watch(range: KeyRange, options?: WatchOptions): AsyncGenerator<WatchMessage, void, void>;
 }

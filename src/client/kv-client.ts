@@ -1,6 +1,5 @@
-import type { mokv } from '../api/gen/messages.js';
 import { keysService, kvService } from '../api/services.ts';
-import { isMilliseconds, isWholeNumber } from '../shared/check-fields.ts';
+import { isMilliseconds, isWholeNumber, knownFields } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/host-port.ts';
 import { serialQueue } from '../shared/serial-queue.ts';
@@ -9,93 +8,49 @@ import { ClusterClient } from './administration/cluster-client.ts';
 import { GossipClient } from './administration/gossip-client.ts';
 import { NodeCalls } from './administration/node-calls.ts';
 import {
-  checkedDeleteRange,
   checkedOptions,
   checkedRange,
   checkGiven,
   checkKey,
-  checkOperation,
-  checkTransaction,
-  isDuration,
-  isList,
   isRequestId,
   wireNumber,
 } from './check-arguments.ts';
-import { clientCall, keyCall } from './client-call.ts';
-import { withOneDeadline } from './connection/call-limits.ts';
+import { clientCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
-import { runBatch } from './keys/batch.ts';
-import { importItems } from './keys/import-items.ts';
 import { keepLeaseAlive } from './keys/keep-lease-alive.ts';
+import { KeyClient } from './keys/key-client.ts';
 import {
-  consistencyFields,
   deleteRangeResultOf,
-  deleteRequest,
-  deleteResultOf,
-  getRequest,
-  itemReadOf,
   leaseOf,
-  operationMessage,
   operationResultOf,
   rangeField,
   sessionOf,
-  setRequest,
-  setResultOf,
-  touchRequest,
-  touchResultOf,
-  txnRequest,
-  txnResultOf,
 } from './keys/kv-messages.ts';
 import { KvView } from './keys/kv-view.ts';
-import { Pipeline } from './keys/pipeline.ts';
-import type { KeyOperation } from './keys/pipelined-job.ts';
-import { countRange, readAll, readRange } from './keys/read-range.ts';
+import { RetentionClient } from './keys/retention-client.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { jsonCodec, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
 import { Writes } from './keys/writes.ts';
 import type {
-  Bytes,
   CallOptions,
-  Consistency,
-  DeleteOptions,
   DeleteRangeResult,
-  DeleteResult,
   GrantedLease,
-  ImportedItem,
-  ImportOptions,
-  ImportResult,
-  ItemRead,
   KeyRange,
-  KeyValue,
   LeaseInfo,
-  MatchOptions,
-  Operation,
-  OperationResult,
   Outcome,
-  RangeEntry,
+  PastTime,
   RangeOptions,
-  RangeResult,
-  ReadOptions,
   RequestId,
   RequestOptions,
   ServerInfo,
   SessionsResult,
-  SetOptions,
-  SetResult,
-  TouchResult,
-  Transaction,
-  TxnResult,
   WatchMessage,
   WatchOptions,
-  WriteOptions,
 } from './kv-api.ts';
-import { callKinds, readKind } from './routing/call-kinds.ts';
+import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
-
-// The way of a set: keys/pipeline.ts decides whether it travels with others, keys/writes.ts gives it a request id,
-// routing/routed-calls.ts finds the server, and connection/connection.ts makes the gRPC call.
 
 export interface ClientOptions extends RoutingOptions {
   /** The name of this client in its request ids; by default a random UUID. No two clients may share one. */
@@ -109,15 +64,14 @@ export interface ClientOptions extends RoutingOptions {
  * when one fails, until their deadline. A write carries a request id and is applied once however often it
  * is sent; where that cannot be known it ends with OUTCOME_UNKNOWN. All errors are MokvErrors.
  */
-export class KvClient implements AsyncDisposable {
+export class KvClient extends KeyClient implements AsyncDisposable {
   readonly cluster: ClusterClient;
   readonly access: AccessClient;
   readonly gossip: GossipClient;
+  readonly retention: RetentionClient;
   readonly #calls: RoutedCalls;
   readonly #writes: Writes;
-  readonly #pipeline: Pipeline;
   readonly #watches: Watches;
-  readonly #isPipelined: boolean;
   /** The updates of views take turns for each key. */
   readonly #updates = serialQueue();
 
@@ -126,11 +80,13 @@ export class KvClient implements AsyncDisposable {
     security: ClientSecurity,
     { clientId, pipeline = true, ...options }: ClientOptions = {},
   ) {
-    this.#calls = new RoutedCalls(endpoints, security, options);
-    this.#writes = new Writes(this.#calls, clientId);
-    this.#pipeline = new Pipeline(this.#calls, this.#writes);
+    const calls = new RoutedCalls(endpoints, security, options);
+    const writes = new Writes(calls, clientId);
+    super(calls, writes, pipeline);
+    this.#calls = calls;
+    this.#writes = writes;
     this.#watches = new Watches(this.#calls);
-    this.#isPipelined = pipeline;
+    this.retention = new RetentionClient(calls);
     const nodeCalls = new NodeCalls(this.#calls, endpoints);
     this.gossip = new GossipClient(nodeCalls);
     this.cluster = new ClusterClient(nodeCalls, this.gossip);
@@ -152,131 +108,6 @@ export class KvClient implements AsyncDisposable {
     return new KvView<Value>(this, prefixOf(prefix), jsonCodec, this.#updates);
   }
 
-  /** Reads a key, by default linearizably. Rejects with NOT_FOUND if it is absent. */
-  get(key: string, options: ReadOptions = {}): Promise<ItemRead> {
-    return keyCall('get', key, options, (call) => this.#get(key, call));
-  }
-
-  /** Reads a key like `get`, but resolves with undefined if it is absent. */
-  find(key: string, options: ReadOptions = {}): Promise<ItemRead | undefined> {
-    return keyCall('find', key, options, async (call) => {
-      try {
-        return await this.#get(key, call);
-      } catch (error) {
-        if (error instanceof MokvError && error.code === 'NOT_FOUND') return undefined;
-        throw error;
-      }
-    });
-  }
-
-  /** Sets a key. Resolves when the write is on the disks of a majority. */
-  set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
-    return keyCall('set', key, options, async (call) => {
-      const operation = { set: setRequest(key, value, call) };
-      return setResultOf((await this.#run({ key, operation, options: call })).set ?? {});
-    });
-  }
-
-  /** Deletes a key. It also succeeds if the key is absent. */
-  delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
-    return keyCall('delete', key, options, async (call) => {
-      const operation = { delete: deleteRequest(key, call) };
-      return deleteResultOf((await this.#run({ key, operation, options: call })).delete ?? {});
-    });
-  }
-
-  /** Gives a key a new time to live, or none with 0. Rejects with NOT_FOUND if the key is absent. */
-  touch(key: string, ttlMs: number, options: WriteOptions<Bytes> = {}): Promise<TouchResult> {
-    return keyCall('touch', key, options, async (call) => {
-      checkGiven('ttlMs', ttlMs, isDuration);
-      const operation = { touch: touchRequest(key, ttlMs, call) };
-      const touched = (await this.#run({ key, operation, options: call })).touch ?? {};
-      // An older server does not say what remains. Right after the write that is all of it, whatever the clocks show.
-      return touchResultOf({ ...touched, remainingMs: touched.remainingMs ?? ttlMs });
-    });
-  }
-
-  /** Reads one page of a range, with at most `limit` entries. */
-  range<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: RangeOptions = {},
-  ): Promise<RangeResult> {
-    return clientCall({ method: 'range', key: range?.prefix }, options, async (call) =>
-      readRange(this.#calls, checkedRange(range), call),
-    );
-  }
-
-  /** Yields the entries of a range as they were at one revision, up to `limit`. */
-  rangeAll<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: RangeOptions = {},
-  ): AsyncGenerator<RangeEntry, void, void> {
-    const bounds = checkedRange(range);
-    const call = withOneDeadline(checkedOptions('rangeAll', options));
-    return stoppable(call.signal, (signal) => readAll(this.#calls, bounds, { ...call, signal }));
-  }
-
-  /** Counts the keys of a range. */
-  count<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: MatchOptions = {},
-  ): Promise<{ readonly count: number; readonly revision: number }> {
-    return clientCall({ method: 'count', key: range?.prefix }, options, async (call) =>
-      countRange(this.#calls, checkedRange(range), call),
-    );
-  }
-
-  /** Deletes all keys of the range at one revision. With `dryRun` it only counts them. */
-  deleteRange<Range extends KeyRange = KeyRange>(
-    range: NoInfer<Range>,
-    options: RequestOptions & { readonly dryRun?: boolean | undefined } = {},
-  ): Promise<DeleteRangeResult> {
-    return clientCall({ method: 'deleteRange', key: range?.prefix }, options, async (checked) => {
-      const { dryRun = false, ...call } = checked;
-      const request = { range: rangeField(checkedDeleteRange(range, options)), dryRun };
-      const response = dryRun
-        ? await this.#calls.unary(keysService.deleteRange, request, callKinds.leaderQuery, call)
-        : await this.#writes.unary(keysService.deleteRange, request, call);
-      return deleteRangeResultOf(response);
-    });
-  }
-
-  /** Compares, then does one of two lists of operations at one revision. Either all of them take effect or none. */
-  txn(transaction: Partial<Transaction<Bytes>>, options: RequestOptions = {}): Promise<TxnResult> {
-    return clientCall({ method: 'txn' }, options, async (call) => {
-      checkTransaction(transaction);
-      const request = txnRequest(transaction);
-      return txnResultOf(await this.#writes.unary(keysService.txn, request, call));
-    });
-  }
-
-  /** Runs operations in order. It is not atomic: if one fails, the others still run. */
-  batch(
-    operations: readonly Operation<Bytes>[],
-    options: CallOptions = {},
-  ): Promise<readonly OperationResult[]> {
-    return clientCall({ method: 'batch' }, options, async (call) => {
-      checkGiven('operations', operations, isList);
-      const batched = operations.map((operation) => {
-        checkOperation(operation);
-        const requestId = 'requestId' in operation ? operation.requestId : undefined;
-        return { message: operationMessage(operation), requestId: requestId ?? undefined };
-      });
-      const results = await runBatch(this.#calls, this.#writes, batched, call);
-      return results.map(operationResultOf);
-    });
-  }
-
-  /** Sets keys as they come, by default within 30 s. When it fails, the keys that were set stay. */
-  import(
-    items: AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>,
-    options: ImportOptions & CallOptions = {},
-  ): Promise<ImportResult> {
-    return clientCall({ method: 'import' }, options, (call) =>
-      importItems(this.#calls, items, call),
-    );
-  }
-
   /**
    * Yields every change of a range, without a gap. It ends when you leave the loop, or with CANCELLED when the signal
    * aborts.
@@ -288,6 +119,25 @@ export class KvClient implements AsyncDisposable {
     const bounds = checkedRange(range);
     const call = checkedOptions('watch', options);
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
+  }
+
+  /**
+   * Finds a revision at which a range was as it was at a time. Read it with `kept`, and use it for this range alone.
+   * Rejects with COMPACTED if that time is forgotten.
+   */
+  revisionAt(range: KeyRange, time: PastTime, options: CallOptions = {}): Promise<number> {
+    return clientCall({ method: 'revisionAt', key: range?.prefix }, options, async (call) => {
+      const given = knownFields('the time', time, {
+        timeMs: isMilliseconds,
+        agoMs: isMilliseconds,
+      });
+      if (Object.keys(given).length !== 1) {
+        throw new MokvError('USAGE', 'the time must be { timeMs } or { agoMs }');
+      }
+      const request = { range: rangeField(checkedRange(range)), ...given };
+      const answer = await this.#calls.unary(keysService.revisionAt, request, callKinds.read, call);
+      return answer.revision;
+    });
   }
 
   /** Looks up the outcome of an earlier write, for instance of one that ended with OUTCOME_UNKNOWN. */
@@ -307,9 +157,12 @@ export class KvClient implements AsyncDisposable {
   sessions(options: CallOptions & Pick<RangeOptions, 'limit'> = {}): Promise<SessionsResult> {
     return clientCall({ method: 'sessions' }, options, async (call) => {
       const request = { limit: wireNumber(call.limit ?? 0) };
-      const { sessions, total } = await this.#calls
-        .unary(keysService.sessions, request, callKinds.leaderQuery, call)
-        .catch(explainNoSessions);
+      const { sessions, total } = await this.#calls.unary(
+        keysService.sessions,
+        request,
+        callKinds.leaderQuery,
+        call,
+      );
       return { sessions: sessions.map(sessionOf), total };
     });
   }
@@ -381,14 +234,6 @@ export class KvClient implements AsyncDisposable {
     });
   }
 
-  /** Yields every key in byte order, from one point in time. Leaving the loop early ends the call. */
-  list(
-    options: CallOptions & { readonly consistency?: Consistency | undefined } = {},
-  ): AsyncGenerator<KeyValue, void, void> {
-    const call = checkedOptions('list', options);
-    return stoppable(call.signal, (signal) => this.#list({ ...call, signal }));
-  }
-
   /** Ends all calls, and closes the connections. */
   close(): void {
     this.#calls.close();
@@ -398,28 +243,6 @@ export class KvClient implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
-
-  async #get(key: string, options: ReadOptions): Promise<ItemRead> {
-    const request = getRequest(key, options);
-    if (isPlainRead(options)) {
-      return itemReadOf((await this.#run({ key, operation: { get: request }, options })).get ?? {});
-    }
-    return itemReadOf(await this.#calls.unary(kvService.get, request, readKind(options), options));
-  }
-
-  #run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
-    return this.#isPipelined
-      ? this.#pipeline.run(operation)
-      : this.#pipeline.runAlone(operation.operation, operation.options);
-  }
-
-  async *#list(options: ReadOptions): AsyncGenerator<KeyValue, void, void> {
-    const request = consistencyFields(options);
-    const items = this.#calls.stream(kvService.list, request, readKind(options), options);
-    for await (const { key, value, ageMs } of items) {
-      yield { key, value, ageMs: ageMs ?? undefined };
-    }
-  }
 }
 
 /** A prefix that is given and undefined is refused: it would mean all keys. */
@@ -427,17 +250,4 @@ function prefixOf(given: readonly string[]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);
   return prefix;
-}
-
-function explainNoSessions(error: unknown): never {
-  if (!(error instanceof MokvError) || error.code !== 'UNIMPLEMENTED') throw error;
-  throw new MokvError('UNIMPLEMENTED', 'the leader runs a version that cannot list sessions', {
-    hint: "run this version of mokv on all members, 'mokv status' shows theirs",
-    cause: error,
-  });
-}
-
-/** A read that may go to the leader, and so through the pipeline. */
-function isPlainRead({ consistency, revision }: ReadOptions): boolean {
-  return consistency !== 'stale' && revision === undefined;
 }

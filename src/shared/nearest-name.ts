@@ -26,7 +26,8 @@ export function isOtherSpelling(written: string, name: string): boolean {
  * call is refused: `port` is no slip for `cert`, nor `version` for `revision`, nor `batch` for `match`.
  */
 export function isSlip(written: string, name: string): boolean {
-  if (!beginAlike(written, name)) return false;
+  // Too many words are one letter away from these: `node`, `notes`, `author`.
+  if (name === 'note' || name === 'authors' || !beginAlike(written, name)) return false;
   const [letters, meant] = [lettersOf(written), lettersOf(name)];
   const edits = distance(letters, meant);
   // One other letter makes another word of a short name: `env` of `end`.

@@ -5,6 +5,7 @@ import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { CallOptions, RequestId } from '../kv-api.ts';
+import { ofOlderServer } from '../older-servers.ts';
 import { canResume, errorOfCall, writeErrorOf, writeFailureOf } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
@@ -71,6 +72,7 @@ class BatchPart implements SentWrite {
   next: MokvError | 'without id' | undefined;
   id: RequestId | undefined;
   readonly chosenId: RequestId | undefined;
+  readonly needsId: boolean;
   hasId = false;
   unknown: MokvError | undefined;
   readonly #message: mokv.v1.IOperation;
@@ -79,6 +81,7 @@ class BatchPart implements SentWrite {
   constructor({ message, requestId }: BatchedOperation, writes: Writes) {
     this.#message = message;
     this.chosenId = requestId;
+    this.needsId = Boolean(message.increment);
     this.#writes = writes;
   }
 
@@ -107,7 +110,8 @@ class BatchPart implements SentWrite {
     }
     const next = this.#writes.afterFailure(this, failure);
     this.next = next;
-    if (next !== 'without id' && !canResume(next)) this.#end({ failure: failureMessage(next) });
+    if (next !== 'without id' && !canResume(next))
+      this.#end({ failure: failureMessage(ofOlderServer(next, 'increment')) });
   }
 
   /** No further attempt follows: `last` ended the call. */

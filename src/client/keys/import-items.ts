@@ -30,7 +30,7 @@ type Part = mokv.v1.IImportedItem[];
 export async function importItems(
   calls: RoutedCalls,
   items: Items,
-  { ifAbsent = false, dryRun = false, onProgress, ...options }: ImportOptions & CallOptions,
+  { ifAbsent = false, dryRun = false, note, onProgress, ...options }: ImportOptions & CallOptions,
 ): Promise<ImportResult> {
   if (!isIterable(items)) throw mustBe('items', 'a list, or something else to loop over', items);
   // A deadline is for all parts together, and patience for each.
@@ -52,7 +52,7 @@ export async function importItems(
       void Promise.allSettled([part, next]);
       // The call waits for its part, so that its signal and deadline hold while the source is silent.
       const request = async function* () {
-        yield { items: (await part).value, ifAbsent, dryRun };
+        yield { items: (await part).value, ifAbsent, dryRun, note: note ?? null };
       };
       const response = await calls.run(keysService.import, kind, call, (connection, attempt) =>
         connection.upload(keysService.import, request(), whileProgressing(attempt, call)),

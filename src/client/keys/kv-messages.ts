@@ -2,6 +2,9 @@ import { api, mokv } from '../../api/gen/messages.js';
 import { errorOfFailure } from '../../api/status.ts';
 import { bytesOf, wireNumber } from '../check-arguments.ts';
 import type {
+  AnyOperation,
+  AnyTransaction,
+  Author,
   Bytes,
   Compare,
   Condition,
@@ -12,7 +15,6 @@ import type {
   ItemRead,
   KeyRange,
   LeaseInfo,
-  Operation,
   OperationResult,
   RangeEntry,
   RangeOptions,
@@ -21,7 +23,6 @@ import type {
   SetOptions,
   SetResult,
   TouchResult,
-  Transaction,
   TxnResult,
   WatchOptions,
 } from '../kv-api.ts';
@@ -50,6 +51,7 @@ export function getRequest(key: string, options: ReadOptions): api.IGetRequest {
   const request: api.IGetRequest = { key };
   if (consistency === 'stale') Object.assign(request, consistencyFields(options));
   if (revision !== undefined) request.revision = wireNumber(revision);
+  if (options.kept) request.kept = true;
   return request;
 }
 
@@ -98,7 +100,7 @@ export function rangeRequest(
   options: RangeOptions & { readonly countOnly?: true },
 ): mokv.v1.IRangeRequest {
   const { limit, reverse, keysOnly, countOnly, delimiter, revision, match, ignoreCase } = options;
-  const { softDelimiter, valueContains, valueBytesMax } = options;
+  const { softDelimiter, valueContains, valueBytesMax, authors, kept } = options;
   return {
     range: rangeField(range),
     ...consistencyFields(options),
@@ -112,6 +114,8 @@ export function rangeRequest(
     ...(valueContains && { valueContains, ignoreCase: ignoreCase ?? false }),
     ...(softDelimiter && { softDelimiter }),
     ...(valueBytesMax && { valueBytesMax }),
+    ...(authors && { authors }),
+    ...(kept && { kept }),
   };
 }
 
@@ -119,7 +123,7 @@ export function txnRequest({
   compares = [],
   success = [],
   failure = [],
-}: Partial<Transaction<Bytes>>): mokv.v1.ITxnRequest {
+}: Partial<AnyTransaction<Bytes>>): mokv.v1.ITxnRequest {
   return {
     compares: compares.map(compareMessage),
     success: success.map(operationMessage),
@@ -127,7 +131,7 @@ export function txnRequest({
   };
 }
 
-export function operationMessage(operation: Operation<Bytes>): mokv.v1.IOperation {
+export function operationMessage(operation: AnyOperation<Bytes>): mokv.v1.IOperation {
   switch (operation.type) {
     case 'get':
       return { get: getRequest(operation.key, {}) };
@@ -139,6 +143,8 @@ export function operationMessage(operation: Operation<Bytes>): mokv.v1.IOperatio
       return { deleteRange: { range: rangeField(operation.range) } };
     case 'touch':
       return { touch: touchRequest(operation.key, operation.ttlMs, {}) };
+    case 'increment':
+      return { increment: { key: operation.key, by: `${operation.by ?? 1}` } };
   }
 }
 
@@ -206,7 +212,12 @@ export function itemOf(item: api.IItem): Item {
     leaseId: item.leaseId ?? 0,
     ...(item.rawKey && { rawKey: item.rawKey }),
     ...(item.valueBytes && { valueBytes: item.valueBytes }),
+    ...(item.author && { author: authorOf(item.author) }),
   };
+}
+
+export function authorOf({ user, timeMs, note }: api.IAuthor): Author {
+  return { user: user ?? '', timeMs: timeMs ?? 0, note: note ?? '' };
 }
 
 /** Older servers do not say what remains. The clock of this machine is the best guess then. */
@@ -223,8 +234,13 @@ export function itemReadOf(response: api.IGetResponse): ItemRead {
   };
 }
 
-export function setResultOf({ revision, created, previous }: api.ISetResponse): SetResult {
-  return { revision: revision ?? 0, created: created ?? false, previous: previousOf(previous) };
+export function setResultOf({ revision, created, previous, counter }: api.ISetResponse): SetResult {
+  return {
+    revision: revision ?? 0,
+    created: created ?? false,
+    previous: previousOf(previous),
+    ...(counter && { counter: BigInt(counter) }),
+  };
 }
 
 export function deleteResultOf({ revision, deleted, previous }: api.IDeleteResponse): DeleteResult {
@@ -318,10 +334,24 @@ export function withRequestId(
   operation: mokv.v1.IOperation,
   requestId: api.IRequestId | undefined,
 ): mokv.v1.IOperation {
-  if (requestId === undefined) return operation;
-  if (operation.set) return { set: { ...operation.set, requestId } };
-  if (operation.delete) return { delete: { ...operation.delete, requestId } };
-  if (operation.deleteRange) return { deleteRange: { ...operation.deleteRange, requestId } };
-  if (operation.touch) return { touch: { ...operation.touch, requestId } };
+  return requestId === undefined ? operation : withFields(operation, { requestId });
+}
+
+export function withNote(
+  operation: mokv.v1.IOperation,
+  note: string | undefined,
+): mokv.v1.IOperation {
+  return note ? withFields(operation, { note }) : operation;
+}
+
+function withFields(
+  operation: mokv.v1.IOperation,
+  fields: Pick<api.ISetRequest, 'requestId' | 'note'>,
+): mokv.v1.IOperation {
+  if (operation.set) return { set: { ...operation.set, ...fields } };
+  if (operation.delete) return { delete: { ...operation.delete, ...fields } };
+  if (operation.deleteRange) return { deleteRange: { ...operation.deleteRange, ...fields } };
+  if (operation.touch) return { touch: { ...operation.touch, ...fields } };
+  if (operation.increment) return { increment: { ...operation.increment, ...fields } };
   return operation;
 }

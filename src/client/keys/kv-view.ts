@@ -11,6 +11,7 @@ import type {
   Condition,
   Item,
   KeyCalls,
+  NoteOptions,
   RangeOptions,
   ReadOptions,
   SetOptions,
@@ -26,10 +27,10 @@ const limits = {
   pauseMaxMs: 64,
 } as const;
 
-export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId'>;
+export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | 'note'>;
 export type ViewOptions = Omit<
   RangeOptions,
-  'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax'
+  'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax' | 'authors'
 > & {
   /** The range begins at this name. */
   readonly start?: string | undefined;
@@ -83,7 +84,7 @@ export class KvView<Value> {
    * Deletes a key.
    * @returns false if it was absent.
    */
-  async delete(key: string, options: CallOptions = {}): Promise<boolean> {
+  async delete(key: string, options: CallOptions & NoteOptions = {}): Promise<boolean> {
     return (await this.#client.delete(this.#nameOf(key), options)).deleted;
   }
 
@@ -91,7 +92,11 @@ export class KvView<Value> {
    * Gives a key a new time to live, or none with 0.
    * @returns false if it is absent.
    */
-  async touch(key: string, ttlMs: number, options: CallOptions = {}): Promise<boolean> {
+  async touch(
+    key: string,
+    ttlMs: number,
+    options: CallOptions & NoteOptions = {},
+  ): Promise<boolean> {
     try {
       await this.#client.touch(this.#nameOf(key), ttlMs, options);
       return true;

@@ -33,9 +33,10 @@ const limits = {
 } as const;
 
 /**
- * Does single operations: get, set, delete and touch. Those that are issued at the same time travel together, on one
- * stream to the leader, in order for each key. When the leader changes they go to the next one, under the same request
- * ids. An operation that is alone goes in a call of its own, and so do all where servers have no pipelines.
+ * Does single operations: get, set, delete, touch and increment. Those that are issued at the same time travel
+ * together, on one stream to the leader, in order for each key. When the leader changes they go to the next one, under
+ * the same request ids. An operation that is alone goes in a call of its own, and so do all where servers have no
+ * pipelines.
  */
 export class Pipeline {
   readonly #calls: RoutedCalls;
@@ -73,7 +74,7 @@ export class Pipeline {
 
   /** Does one operation in a call of its own. `write` is given when it may have been sent before. */
   async runAlone(
-    { get, set, delete: deletion, touch }: mokv.v1.IOperation,
+    { get, set, delete: deletion, touch, increment }: mokv.v1.IOperation,
     options: RequestOptions,
     write?: SentWrite,
   ): Promise<mokv.v1.IOperationResult> {
@@ -82,6 +83,10 @@ export class Pipeline {
     if (set) return { set: await writes.unary(kvService.set, set, options, write) };
     if (deletion) {
       return { delete: await writes.unary(kvService.delete, deletion, options, write) };
+    }
+    if (increment) {
+      const call = { ...options, needsId: true };
+      return { set: await writes.unary(keysService.increment, increment, call, write) };
     }
     return { touch: await writes.unary(keysService.touch, touch ?? {}, options, write) };
   }

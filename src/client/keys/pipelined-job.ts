@@ -21,6 +21,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
   readonly options: RequestOptions;
   readonly chosenId: RequestId | undefined;
   id: RequestId | undefined;
+  readonly needsId: boolean;
   hasId = false;
   unknown: MokvError | undefined;
   readonly result: Promise<mokv.v1.IOperationResult>;
@@ -50,6 +51,7 @@ export class PipelinedJob implements SentWrite, QueuedJob {
     this.bytes = key.length + (operation.set?.value?.byteLength ?? 0);
     this.options = options;
     this.chosenId = options.requestId;
+    this.needsId = Boolean(operation.increment);
     this.#deadline = deadlineOf(options);
     this.#timeoutMs = options.patienceMs ?? timeoutMs;
   }

@@ -5,7 +5,7 @@ import type { Item, KeyRange, WatchEvent, WatchMessage, WatchOptions } from '../
 import { canResume } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { itemOf, watchRequest } from './kv-messages.ts';
+import { authorOf, itemOf, watchRequest } from './kv-messages.ts';
 import { readAll } from './read-range.ts';
 import { WatchSearch, WatchTurns } from './watch-search.ts';
 
@@ -208,7 +208,7 @@ async function* restOfInitial(
   if (initial === undefined) return;
   const { revision, lastKey, lastRawKey } = initial;
   const start = lastKey === '' ? {} : { start: `${lastKey}\0` };
-  const read = { revision, keysOnly, signal, patienceMs: limits.initialPatienceMs };
+  const read = { revision, keysOnly, authors: true, signal, patienceMs: limits.initialPatienceMs };
   const rest = readAll(calls, { ...range, ...start }, read);
   let items: Item[] = [];
   for await (const entry of rest) {
@@ -235,6 +235,7 @@ function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchE
       revision: modRevision ?? 0,
       previous: before,
       expired: expired ?? false,
+      ...(item?.author && { author: authorOf(item.author) }),
     };
   }
   return { type: 'set', item: itemOf(item ?? {}), previous: before };

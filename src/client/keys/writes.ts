@@ -3,7 +3,7 @@ import { keysService, type Method } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
-import type { CallOptions, RequestId, WriteOptions } from '../kv-api.ts';
+import type { RequestId, RequestOptions } from '../kv-api.ts';
 import { errorOfCall, isVerdict, readErrorOf, writeErrorOf } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
@@ -25,6 +25,8 @@ export interface SentWrite {
   id: RequestId | undefined;
   /** The id that the caller gave, if any. */
   readonly chosenId: RequestId | undefined;
+  /** Whether it has an increment, which no cluster would take without an id either. */
+  readonly needsId: boolean;
   /** Whether the last attempt carried the id, so that the write may be sent again. */
   hasId: boolean;
   /** Why the outcome of an earlier attempt is unknown. */
@@ -55,8 +57,12 @@ export class Writes {
   async unary<RequestShape extends WithRequestId, Request, Shape, Response>(
     method: Method<RequestShape, Request, Shape, Response>,
     request: RequestShape,
-    { requestId: chosenId, ...call }: Pick<WriteOptions, 'requestId'> & CallOptions,
-    write: SentWrite = { id: undefined, chosenId, hasId: false, unknown: undefined },
+    {
+      requestId: chosenId,
+      needsId = false,
+      ...call
+    }: RequestOptions & { readonly needsId?: boolean },
+    write: SentWrite = { id: undefined, chosenId, needsId, hasId: false, unknown: undefined },
   ): Promise<Response> {
     try {
       const response = await this.#calls.run(method, callKinds.write, call, (connection, part) =>
@@ -94,7 +100,7 @@ export class Writes {
   nextId(write: SentWrite): api.IRequestId | undefined {
     write.id ??= write.chosenId ?? this.#ids.open();
     const acceptsIds = this.#withoutIdUntil === 0 || Date.now() >= this.#withoutIdUntil;
-    write.hasId = write.chosenId !== undefined || acceptsIds;
+    write.hasId = write.chosenId !== undefined || write.needsId || acceptsIds;
     return write.hasId ? this.#ids.messageOf(write.id) : undefined;
   }
 
@@ -113,7 +119,7 @@ export class Writes {
       write.unknown = failure;
       return atAnotherServer(failure);
     }
-    if (failure.code !== 'UNIMPLEMENTED' || write.chosenId !== undefined) return failure;
+    if (failure.code !== 'UNIMPLEMENTED' || write.chosenId || write.needsId) return failure;
     return this.#mayDropId(write) ? 'without id' : atAnotherServer(failure);
   }
 

@@ -86,7 +86,7 @@ describe('a source whose time is over by the clock of the node that answers a ge
 
   function clientOfLeader(remainingMs: number) {
     const writes: unknown[] = [];
-    const txn = async ({ success = [] }: Partial<Transaction<unknown>>): Promise<TxnResult> => {
+    const txn = async ({ success = [] }: Partial<Transaction<unknown, unknown>>): Promise<TxnResult> => {
       writes.push(...success.filter(({ type }) => type !== 'get'));
       return { succeeded: true, revision: 1, results: [{ type: 'get', ...source, remainingMs }] };
     };
