@@ -64,6 +64,8 @@ export interface ConnectionOptions extends AddressOptions {
   readonly timeout: number;
   readonly timeoutSource?: OptionValueSource;
   readonly verbose?: boolean;
+  /** Only in commands that have `noteFlag`. */
+  readonly note?: string;
 }
 
 /** Makes a run with these options. A spread of the context would open stdin, which takes time. */

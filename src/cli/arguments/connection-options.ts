@@ -58,7 +58,8 @@ export function withClient<Result>(
   run: Run,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
-  const call = { deadline: Date.now() + run.options.timeout, signal: run.signal };
+  const { timeout, note } = run.options;
+  const call = { deadline: Date.now() + timeout, signal: run.signal, note };
   return withOpenClient(run, (client) => use(client, call));
 }
 
@@ -67,7 +68,7 @@ export function withTransferClient<Result>(
   run: Run,
   use: (client: KvClient, call: CallOptions) => Promise<Result>,
 ): Promise<Result> {
-  const call = { patienceMs: run.options.timeout, signal: run.signal };
+  const call = { patienceMs: run.options.timeout, signal: run.signal, note: run.options.note };
   return withOpenClient(run, (client) => use(client, call));
 }
 

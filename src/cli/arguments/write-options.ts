@@ -1,5 +1,6 @@
 import { InvalidArgumentError } from 'commander';
 import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
+import { limits } from '../../shared/size-limits.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
 export interface RequestIdOptions {
@@ -12,6 +13,12 @@ export const requestIdFlag = flag(
   'CLIENT/NUMBER or a name of your own: however often it is sent, it is done once',
   parseRequestId,
 );
+
+/** `withClient` puts the note into the options of every call. */
+export const noteFlag = flag('-m, --note <text>', "why; 'mokv history' shows it", (text) => {
+  if (Buffer.byteLength(text) <= limits.noteBytesMax) return text;
+  throw new InvalidArgumentError(`It must have at most ${limits.noteBytesMax} bytes.`);
+});
 
 export const ifRevFlag = flag(
   '--if-rev <n>',

@@ -8,6 +8,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
+import { noteFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
@@ -34,6 +35,7 @@ One that fails does not stop the others; the exit code is that of the first that
 A malformed line stops the reading: what stands before it is done.`,
   arguments: [argument('[file]', 'operations, one on each line; - or none: stdin')],
   // One document for each line of the input.
+  flags: [noteFlag],
   schema: ({ z, operationResultShape }) =>
     z.object({ line: z.number().describe('of the input, from 1'), ...operationResultShape }),
   action: runBatch,
@@ -47,12 +49,12 @@ const limits = {
 /** Runs many operations at a time, and prints their results in the order of the input. */
 async function runBatch(run: Run, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
-  await withClient(run, async (client) => {
+  await withClient(run, async (client, all) => {
     const open: Promise<void>[] = [];
     try {
       for await (const line of readLines(run, file, isInQuotes)) {
         const operation = operationIn(line);
-        const call = { deadline: Date.now() + run.options.timeout, signal: run.signal };
+        const call = { ...all, deadline: Date.now() + run.options.timeout };
         open.push(
           printer.print(
             line.number,

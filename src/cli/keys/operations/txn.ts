@@ -4,7 +4,12 @@ import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { readDocument } from '../../arguments/read-input.ts';
-import { doneText, type RequestIdOptions, requestIdFlag } from '../../arguments/write-options.ts';
+import {
+  doneText,
+  noteFlag,
+  type RequestIdOptions,
+  requestIdFlag,
+} from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { isJson, printJson, printNote, printWarning, write } from '../../output/output.ts';
@@ -30,7 +35,7 @@ export const command: Declaration = {
     - {op: get, key: cfg/a}
 A value of bytes stands under value_b64.`,
   arguments: [argument('[file]', 'YAML or JSON; - or none: stdin')],
-  flags: [requestIdFlag],
+  flags: [requestIdFlag, noteFlag],
   schema: ({ z, operationResultShape, revisionSchema }) =>
     z.object({
       succeeded: z.boolean().describe('all comparisons held'),

@@ -11,7 +11,7 @@ import {
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../../arguments/key-argument.ts';
-import { ifRevFlag, requestIdFlag } from '../../arguments/write-options.ts';
+import { ifRevFlag, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { printNote } from '../../output/output.ts';
 import {
@@ -60,6 +60,7 @@ export const command: Declaration = {
     flag('--dry-run', 'only say how many keys it would delete'),
     requestIdFlag,
     ...confirmFlags,
+    noteFlag,
   ],
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({

@@ -11,7 +11,7 @@ import { formatOf } from '../../../terminal/value-lines.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
-import { doneText } from '../../arguments/write-options.ts';
+import { doneText, noteFlag } from '../../arguments/write-options.ts';
 import type { CommandContext, Declaration, Run } from '../../command-context.ts';
 import { reworded } from '../../errors.ts';
 import { messageLines, printNote, printResult, printWarning, write } from '../../output/output.ts';
@@ -22,6 +22,7 @@ export const command: Declaration = {
   examples: ['mokv edit cfg/a', 'EDITOR=nano mokv edit cfg/a'],
   exitCodes: [0, 1, 2, 4, 5, 6, 7],
   arguments: [argument('<key>', 'key to edit; it may be new')],
+  flags: [noteFlag],
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       key: keySchema,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
-import type { ItemRead, Transaction, TxnResult } from '../../../client/kv-api.ts';
+import type { AnyTransaction, ItemRead, TxnResult } from '../../../client/kv-api.ts';
 import { moveKey } from './move-key.ts';
 
 const cluster = commandsForEachTest();
@@ -86,7 +86,7 @@ describe('a source whose time is over by the clock of the node that answers a ge
 
   function clientOfLeader(remainingMs: number) {
     const writes: unknown[] = [];
-    const txn = async ({ success = [] }: Partial<Transaction<unknown, unknown>>): Promise<TxnResult> => {
+    const txn = async ({ success = [] }: Partial<AnyTransaction<unknown>>): Promise<TxnResult> => {
       writes.push(...success.filter(({ type }) => type !== 'get'));
       return { succeeded: true, revision: 1, results: [{ type: 'get', ...source, remainingMs }] };
     };

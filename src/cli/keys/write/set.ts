@@ -10,6 +10,7 @@ import { readValue } from '../../arguments/read-input.ts';
 import {
   doneText,
   ifRevFlag,
+  noteFlag,
   type RequestIdOptions,
   requestIdFlag,
   revisionCondition,
@@ -57,6 +58,7 @@ export const command: Declaration = {
     flag('--if-value <value>', 'only when the key has this value').conflicts('ifRev'),
     flag('--prev', 'print the value that was there before, byte for byte'),
     requestIdFlag,
+    noteFlag,
   ],
   schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
     z.object({

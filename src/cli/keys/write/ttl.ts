@@ -9,6 +9,7 @@ import { argument, flag, parseTtl } from '../../arguments/flags.ts';
 import {
   doneText,
   ifRevFlag,
+  noteFlag,
   type RequestIdOptions,
   requestIdFlag,
   revisionCondition,
@@ -55,6 +56,7 @@ export const command: Declaration = {
     ifRevFlag,
     requestIdFlag,
     ...confirmFlags,
+    noteFlag,
   ],
   // One document for each key, or one for the change of several.
   schema: ({ z, keySchema, revisionSchema, unixMs }) =>
