@@ -64,7 +64,8 @@ export async function* snapshotBytes(
     } else if (data) {
       ofData.update(data);
       splitter.push(data);
-      taken(origin, records);
+      // Kept versions follow the header and the keys.
+      taken(origin, Math.min(records, origin.keys + 1));
       yield hashed(data);
     } else if (digest) {
       if (!ofData.digest().equals(digest)) throw incomplete('it was damaged on the way');
@@ -237,6 +238,7 @@ class RecordCounter {
       this.#announcedKeys = record.header.keys ?? 0;
       return;
     }
+    if (record.kept) return;
     this.#keys += 1;
     this.#keyBytes += record.key.length;
     this.#valueBytes += record.value.length;

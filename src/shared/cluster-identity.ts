@@ -21,6 +21,7 @@ export interface ClusterIdentity {
  *  4  What etcd's API needs (kv/commands/command-versions.ts). The history is replicated, and leases run by elapsed time.
  *  5  Each node stores its entries in segments (storage/segments.ts), which the programs before cannot read.
  *  6  A restore keeps versions, the order of creation and leases. The log sets the sizes of history and sessions.
+ *  7  Changes have authors. Prefixes can keep versions. Counters.
  */
 export const clusterVersions = {
   first: 1,
@@ -29,7 +30,8 @@ export const clusterVersions = {
   etcd: 4,
   segments: 5,
   longRun: 6,
-  current: 6,
+  authors: 7,
+  current: 7,
 } as const;
 
 const idLength = 16;

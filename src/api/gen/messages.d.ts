@@ -6344,6 +6344,9 @@ export namespace mokv {
 
         /** Properties of a SaveSnapshotRequest. */
         interface ISaveSnapshotRequest {
+
+            /** SaveSnapshotRequest kept */
+            kept?: (boolean|null);
         }
 
         /** Represents a SaveSnapshotRequest. */
@@ -6354,6 +6357,9 @@ export namespace mokv {
              * @param [properties] Properties to set
              */
             constructor(properties?: mokv.v1.ISaveSnapshotRequest);
+
+            /** SaveSnapshotRequest kept. */
+            public kept: boolean;
 
             /**
              * Creates a new SaveSnapshotRequest instance using the specified properties.
@@ -8727,8 +8733,20 @@ export namespace mokv {
             /** Command setLimits */
             setLimits?: (mokv.v1.IStateLimits|null);
 
+            /** Command setRetention */
+            setRetention?: (mokv.v1.IKeptRule|null);
+
+            /** Command purge */
+            purge?: (mokv.v1.ITxnRange|null);
+
             /** Command request */
             request?: (mokv.v1.IRequestKey|null);
+
+            /** Command user */
+            user?: (Uint8Array|null);
+
+            /** Command note */
+            note?: (Uint8Array|null);
         }
 
         /** Represents a Command. */
@@ -8782,11 +8800,23 @@ export namespace mokv {
             /** Command setLimits. */
             public setLimits?: (mokv.v1.IStateLimits|null);
 
+            /** Command setRetention. */
+            public setRetention?: (mokv.v1.IKeptRule|null);
+
+            /** Command purge. */
+            public purge?: (mokv.v1.ITxnRange|null);
+
             /** Command request. */
             public request?: (mokv.v1.IRequestKey|null);
 
+            /** Command user. */
+            public user: Uint8Array;
+
+            /** Command note. */
+            public note: Uint8Array;
+
             /** Command kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits");
+            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -9026,6 +9056,9 @@ export namespace mokv {
 
             /** SetCommand mustExist */
             mustExist?: (boolean|null);
+
+            /** SetCommand increment */
+            increment?: (string|null);
         }
 
         /** Represents a SetCommand. */
@@ -9066,6 +9099,9 @@ export namespace mokv {
 
             /** SetCommand mustExist. */
             public mustExist: boolean;
+
+            /** SetCommand increment. */
+            public increment: string;
 
             /**
              * Creates a new SetCommand instance using the specified properties.
@@ -9761,6 +9797,9 @@ export namespace mokv {
 
             /** StageRestoreCommand leases */
             leases?: (mokv.v1.IStagedLease[]|null);
+
+            /** StageRestoreCommand kept */
+            kept?: (Uint8Array[]|null);
         }
 
         /** Represents a StageRestoreCommand. */
@@ -9780,6 +9819,9 @@ export namespace mokv {
 
             /** StageRestoreCommand leases. */
             public leases: mokv.v1.IStagedLease[];
+
+            /** StageRestoreCommand kept. */
+            public kept: Uint8Array[];
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.
@@ -9819,6 +9861,9 @@ export namespace mokv {
             /** StagedKey expiresAtMs */
             expiresAtMs?: (number|null);
 
+            /** StagedKey stamp */
+            stamp?: (Uint8Array|null);
+
             /** StagedKey createRevision */
             createRevision?: (number|null);
 
@@ -9849,6 +9894,9 @@ export namespace mokv {
 
             /** StagedKey expiresAtMs. */
             public expiresAtMs: number;
+
+            /** StagedKey stamp. */
+            public stamp: Uint8Array;
 
             /** StagedKey createRevision. */
             public createRevision: number;
@@ -9968,6 +10016,9 @@ export namespace mokv {
 
             /** FinishRestoreCommand lastLeaseId */
             lastLeaseId?: (number|null);
+
+            /** FinishRestoreCommand kept */
+            kept?: (number|null);
         }
 
         /** Represents a FinishRestoreCommand. */
@@ -9993,6 +10044,9 @@ export namespace mokv {
 
             /** FinishRestoreCommand lastLeaseId. */
             public lastLeaseId: number;
+
+            /** FinishRestoreCommand kept. */
+            public kept: number;
 
             /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
@@ -10029,6 +10083,9 @@ export namespace mokv {
             /** SnapshotRecord value */
             value?: (Uint8Array|null);
 
+            /** SnapshotRecord stamp */
+            stamp?: (Uint8Array|null);
+
             /** SnapshotRecord createRevision */
             createRevision?: (number|null);
 
@@ -10053,6 +10110,9 @@ export namespace mokv {
             /** SnapshotRecord expired */
             expired?: (boolean|null);
 
+            /** SnapshotRecord eventStamp */
+            eventStamp?: (Uint8Array|null);
+
             /** SnapshotRecord header */
             header?: (mokv.v1.ISnapshotHeader|null);
 
@@ -10067,6 +10127,12 @@ export namespace mokv {
 
             /** SnapshotRecord stagedLease */
             stagedLease?: (mokv.v1.IStagedLease|null);
+
+            /** SnapshotRecord kept */
+            kept?: (Uint8Array|null);
+
+            /** SnapshotRecord stagedKept */
+            stagedKept?: (Uint8Array|null);
         }
 
         /** Represents a SnapshotRecord. */
@@ -10083,6 +10149,9 @@ export namespace mokv {
 
             /** SnapshotRecord value. */
             public value: Uint8Array;
+
+            /** SnapshotRecord stamp. */
+            public stamp: Uint8Array;
 
             /** SnapshotRecord createRevision. */
             public createRevision: number;
@@ -10108,6 +10177,9 @@ export namespace mokv {
             /** SnapshotRecord expired. */
             public expired: boolean;
 
+            /** SnapshotRecord eventStamp. */
+            public eventStamp: Uint8Array;
+
             /** SnapshotRecord header. */
             public header?: (mokv.v1.ISnapshotHeader|null);
 
@@ -10122,6 +10194,12 @@ export namespace mokv {
 
             /** SnapshotRecord stagedLease. */
             public stagedLease?: (mokv.v1.IStagedLease|null);
+
+            /** SnapshotRecord kept. */
+            public kept?: (Uint8Array|null);
+
+            /** SnapshotRecord stagedKept. */
+            public stagedKept?: (Uint8Array|null);
 
             /**
              * Creates a new SnapshotRecord instance using the specified properties.
@@ -10147,6 +10225,234 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SnapshotRecord;
+        }
+
+        /** Properties of a Kept. */
+        interface IKept {
+
+            /** Kept rule */
+            rule?: (mokv.v1.IKeptRule|null);
+
+            /** Kept version */
+            version?: (mokv.v1.IKeptVersion|null);
+        }
+
+        /** Represents a Kept. */
+        class Kept implements IKept {
+
+            /**
+             * Constructs a new Kept.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IKept);
+
+            /** Kept rule. */
+            public rule?: (mokv.v1.IKeptRule|null);
+
+            /** Kept version. */
+            public version?: (mokv.v1.IKeptVersion|null);
+
+            /** Kept kind. */
+            public kind?: ("rule"|"version");
+
+            /**
+             * Creates a new Kept instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Kept instance
+             */
+            public static create(properties?: mokv.v1.IKept): mokv.v1.Kept;
+
+            /**
+             * Encodes the specified Kept message. Does not implicitly {@link mokv.v1.Kept.verify|verify} messages.
+             * @param message Kept message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IKept, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Kept message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Kept
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Kept;
+        }
+
+        /** Properties of a KeptRule. */
+        interface IKeptRule {
+
+            /** KeptRule prefix */
+            prefix?: (Uint8Array|null);
+
+            /** KeptRule versions */
+            versions?: (number|null);
+
+            /** KeptRule deletedMs */
+            deletedMs?: (number|null);
+
+            /** KeptRule sinceRevision */
+            sinceRevision?: (number|null);
+
+            /** KeptRule sinceMs */
+            sinceMs?: (number|null);
+        }
+
+        /** Represents a KeptRule. */
+        class KeptRule implements IKeptRule {
+
+            /**
+             * Constructs a new KeptRule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IKeptRule);
+
+            /** KeptRule prefix. */
+            public prefix: Uint8Array;
+
+            /** KeptRule versions. */
+            public versions: number;
+
+            /** KeptRule deletedMs. */
+            public deletedMs: number;
+
+            /** KeptRule sinceRevision. */
+            public sinceRevision: number;
+
+            /** KeptRule sinceMs. */
+            public sinceMs: number;
+
+            /**
+             * Creates a new KeptRule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptRule instance
+             */
+            public static create(properties?: mokv.v1.IKeptRule): mokv.v1.KeptRule;
+
+            /**
+             * Encodes the specified KeptRule message. Does not implicitly {@link mokv.v1.KeptRule.verify|verify} messages.
+             * @param message KeptRule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IKeptRule, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptRule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeptRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptRule;
+        }
+
+        /** Properties of a KeptVersion. */
+        interface IKeptVersion {
+
+            /** KeptVersion key */
+            key?: (Uint8Array|null);
+
+            /** KeptVersion value */
+            value?: (Uint8Array|null);
+
+            /** KeptVersion stamp */
+            stamp?: (Uint8Array|null);
+
+            /** KeptVersion createRevision */
+            createRevision?: (number|null);
+
+            /** KeptVersion modRevision */
+            modRevision?: (number|null);
+
+            /** KeptVersion version */
+            version?: (number|null);
+
+            /** KeptVersion expiresAtMs */
+            expiresAtMs?: (number|null);
+
+            /** KeptVersion end */
+            end?: (number|null);
+
+            /** KeptVersion endRevision */
+            endRevision?: (number|null);
+
+            /** KeptVersion endStamp */
+            endStamp?: (Uint8Array|null);
+
+            /** KeptVersion dropAtMs */
+            dropAtMs?: (number|null);
+        }
+
+        /** Represents a KeptVersion. */
+        class KeptVersion implements IKeptVersion {
+
+            /**
+             * Constructs a new KeptVersion.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IKeptVersion);
+
+            /** KeptVersion key. */
+            public key: Uint8Array;
+
+            /** KeptVersion value. */
+            public value: Uint8Array;
+
+            /** KeptVersion stamp. */
+            public stamp: Uint8Array;
+
+            /** KeptVersion createRevision. */
+            public createRevision: number;
+
+            /** KeptVersion modRevision. */
+            public modRevision: number;
+
+            /** KeptVersion version. */
+            public version: number;
+
+            /** KeptVersion expiresAtMs. */
+            public expiresAtMs: number;
+
+            /** KeptVersion end. */
+            public end: number;
+
+            /** KeptVersion endRevision. */
+            public endRevision: number;
+
+            /** KeptVersion endStamp. */
+            public endStamp: Uint8Array;
+
+            /** KeptVersion dropAtMs. */
+            public dropAtMs: number;
+
+            /**
+             * Creates a new KeptVersion instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptVersion instance
+             */
+            public static create(properties?: mokv.v1.IKeptVersion): mokv.v1.KeptVersion;
+
+            /**
+             * Encodes the specified KeptVersion message. Does not implicitly {@link mokv.v1.KeptVersion.verify|verify} messages.
+             * @param message KeptVersion message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: mokv.v1.IKeptVersion, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptVersion message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeptVersion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.KeptVersion;
         }
 
         /** Properties of a SnapshotHeader. */
@@ -10202,6 +10508,9 @@ export namespace mokv {
 
             /** SnapshotHeader limits */
             limits?: (mokv.v1.IStateLimits|null);
+
+            /** SnapshotHeader kept */
+            kept?: (number|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -10263,6 +10572,9 @@ export namespace mokv {
 
             /** SnapshotHeader limits. */
             public limits?: (mokv.v1.IStateLimits|null);
+
+            /** SnapshotHeader kept. */
+            public kept: number;
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.
@@ -10524,8 +10836,17 @@ export namespace mokv {
             /** RememberedOutcome notFound */
             notFound?: (string|null);
 
+            /** RememberedOutcome noCounter */
+            noCounter?: (Uint8Array|null);
+
             /** RememberedOutcome previous */
             previous?: (mokv.v1.IRememberedItem|null);
+
+            /** RememberedOutcome counter */
+            counter?: (string|null);
+
+            /** RememberedOutcome overflows */
+            overflows?: (boolean|null);
         }
 
         /** Represents a RememberedOutcome. */
@@ -10579,11 +10900,20 @@ export namespace mokv {
             /** RememberedOutcome notFound. */
             public notFound?: (string|null);
 
+            /** RememberedOutcome noCounter. */
+            public noCounter?: (Uint8Array|null);
+
             /** RememberedOutcome previous. */
             public previous?: (mokv.v1.IRememberedItem|null);
 
+            /** RememberedOutcome counter. */
+            public counter: string;
+
+            /** RememberedOutcome overflows. */
+            public overflows: boolean;
+
             /** RememberedOutcome kind. */
-            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound");
+            public kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
 
             /**
              * Creates a new RememberedOutcome instance using the specified properties.
@@ -10682,6 +11012,9 @@ export namespace mokv {
 
             /** RememberedItem leaseId */
             leaseId?: (number|null);
+
+            /** RememberedItem stamp */
+            stamp?: (Uint8Array|null);
         }
 
         /** Represents a RememberedItem. */
@@ -10710,6 +11043,9 @@ export namespace mokv {
 
             /** RememberedItem leaseId. */
             public leaseId: number;
+
+            /** RememberedItem stamp. */
+            public stamp: Uint8Array;
 
             /**
              * Creates a new RememberedItem instance using the specified properties.

@@ -16881,6 +16881,7 @@ export const mokv = $root.mokv = (() => {
              * Properties of a SaveSnapshotRequest.
              * @memberof mokv.v1
              * @interface ISaveSnapshotRequest
+             * @property {boolean|null} [kept] SaveSnapshotRequest kept
              */
 
             /**
@@ -16897,6 +16898,14 @@ export const mokv = $root.mokv = (() => {
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             }
+
+            /**
+             * SaveSnapshotRequest kept.
+             * @member {boolean} kept
+             * @memberof mokv.v1.SaveSnapshotRequest
+             * @instance
+             */
+            SaveSnapshotRequest.prototype.kept = false;
 
             /**
              * Creates a new SaveSnapshotRequest instance using the specified properties.
@@ -16926,6 +16935,8 @@ export const mokv = $root.mokv = (() => {
                     q = 0;
                 if (q > $util.recursionLimit)
                     throw Error("max depth exceeded");
+                if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.kept);
                 return writer;
             };
 
@@ -16963,6 +16974,10 @@ export const mokv = $root.mokv = (() => {
                     if (tag === error)
                         break;
                     switch (tag >>> 3) {
+                    case 1: {
+                            message.kept = reader.bool();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -23152,7 +23167,11 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [compact] Command compact
              * @property {boolean|null} [firstRevision] Command firstRevision
              * @property {mokv.v1.IStateLimits|null} [setLimits] Command setLimits
+             * @property {mokv.v1.IKeptRule|null} [setRetention] Command setRetention
+             * @property {mokv.v1.ITxnRange|null} [purge] Command purge
              * @property {mokv.v1.IRequestKey|null} [request] Command request
+             * @property {Uint8Array|null} [user] Command user
+             * @property {Uint8Array|null} [note] Command note
              */
 
             /**
@@ -23283,6 +23302,22 @@ export const mokv = $root.mokv = (() => {
             Command.prototype.setLimits = null;
 
             /**
+             * Command setRetention.
+             * @member {mokv.v1.IKeptRule|null|undefined} setRetention
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.setRetention = null;
+
+            /**
+             * Command purge.
+             * @member {mokv.v1.ITxnRange|null|undefined} purge
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.purge = null;
+
+            /**
              * Command request.
              * @member {mokv.v1.IRequestKey|null|undefined} request
              * @memberof mokv.v1.Command
@@ -23290,17 +23325,33 @@ export const mokv = $root.mokv = (() => {
              */
             Command.prototype.request = null;
 
+            /**
+             * Command user.
+             * @member {Uint8Array} user
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.user = $util.newBuffer([]);
+
+            /**
+             * Command note.
+             * @member {Uint8Array} note
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.note = $util.newBuffer([]);
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Command kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|undefined} kind
              * @memberof mokv.v1.Command
              * @instance
              */
             Object.defineProperty(Command.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits", "setRetention", "purge"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -23360,8 +23411,16 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.firstRevision);
                 if (message.setLimits != null && Object.hasOwnProperty.call(message, "setLimits"))
                     $root.mokv.v1.StateLimits.encode(message.setLimits, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
+                if (message.setRetention != null && Object.hasOwnProperty.call(message, "setRetention"))
+                    $root.mokv.v1.KeptRule.encode(message.setRetention, writer.uint32(/* id 15, wireType 2 =*/122).fork(), q + 1).ldelim();
                 if (message.request != null && Object.hasOwnProperty.call(message, "request"))
                     $root.mokv.v1.RequestKey.encode(message.request, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
+                if (message.user != null && Object.hasOwnProperty.call(message, "user"))
+                    writer.uint32(/* id 17, wireType 2 =*/138).bytes(message.user);
+                if (message.note != null && Object.hasOwnProperty.call(message, "note"))
+                    writer.uint32(/* id 18, wireType 2 =*/146).bytes(message.note);
+                if (message.purge != null && Object.hasOwnProperty.call(message, "purge"))
+                    $root.mokv.v1.TxnRange.encode(message.purge, writer.uint32(/* id 19, wireType 2 =*/154).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -23455,8 +23514,24 @@ export const mokv = $root.mokv = (() => {
                             message.setLimits = $root.mokv.v1.StateLimits.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 15: {
+                            message.setRetention = $root.mokv.v1.KeptRule.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 19: {
+                            message.purge = $root.mokv.v1.TxnRange.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     case 16: {
                             message.request = $root.mokv.v1.RequestKey.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 17: {
+                            message.user = reader.bytes();
+                            break;
+                        }
+                    case 18: {
+                            message.note = reader.bytes();
                             break;
                         }
                     default:
@@ -23967,6 +24042,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [leaseAlias] SetCommand leaseAlias
              * @property {boolean|null} [keepValue] SetCommand keepValue
              * @property {boolean|null} [mustExist] SetCommand mustExist
+             * @property {string|null} [increment] SetCommand increment
              */
 
             /**
@@ -24065,6 +24141,14 @@ export const mokv = $root.mokv = (() => {
             SetCommand.prototype.mustExist = false;
 
             /**
+             * SetCommand increment.
+             * @member {string} increment
+             * @memberof mokv.v1.SetCommand
+             * @instance
+             */
+            SetCommand.prototype.increment = "";
+
+            /**
              * Creates a new SetCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SetCommand
@@ -24112,6 +24196,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.keepValue);
                 if (message.mustExist != null && Object.hasOwnProperty.call(message, "mustExist"))
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.mustExist);
+                if (message.increment != null && Object.hasOwnProperty.call(message, "increment"))
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.increment);
                 return writer;
             };
 
@@ -24187,6 +24273,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 10: {
                             message.mustExist = reader.bool();
+                            break;
+                        }
+                    case 11: {
+                            message.increment = reader.string();
                             break;
                         }
                     default:
@@ -25977,6 +26067,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [restoreId] StageRestoreCommand restoreId
              * @property {Array.<mokv.v1.IStagedKey>|null} [keys] StageRestoreCommand keys
              * @property {Array.<mokv.v1.IStagedLease>|null} [leases] StageRestoreCommand leases
+             * @property {Array.<Uint8Array>|null} [kept] StageRestoreCommand kept
              */
 
             /**
@@ -25990,6 +26081,7 @@ export const mokv = $root.mokv = (() => {
             function StageRestoreCommand(properties) {
                 this.keys = [];
                 this.leases = [];
+                this.kept = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -26019,6 +26111,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             StageRestoreCommand.prototype.leases = $util.emptyArray;
+
+            /**
+             * StageRestoreCommand kept.
+             * @member {Array.<Uint8Array>} kept
+             * @memberof mokv.v1.StageRestoreCommand
+             * @instance
+             */
+            StageRestoreCommand.prototype.kept = $util.emptyArray;
 
             /**
              * Creates a new StageRestoreCommand instance using the specified properties.
@@ -26056,6 +26156,9 @@ export const mokv = $root.mokv = (() => {
                 if (message.leases != null && message.leases.length)
                     for (let i = 0; i < message.leases.length; ++i)
                         $root.mokv.v1.StagedLease.encode(message.leases[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.kept != null && message.kept.length)
+                    for (let i = 0; i < message.kept.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.kept[i]);
                 return writer;
             };
 
@@ -26109,6 +26212,12 @@ export const mokv = $root.mokv = (() => {
                             message.leases.push($root.mokv.v1.StagedLease.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 4: {
+                            if (!(message.kept && message.kept.length))
+                                message.kept = [];
+                            message.kept.push(reader.bytes());
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -26134,6 +26243,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Uint8Array|null} [key] StagedKey key
              * @property {Uint8Array|null} [value] StagedKey value
              * @property {number|null} [expiresAtMs] StagedKey expiresAtMs
+             * @property {Uint8Array|null} [stamp] StagedKey stamp
              * @property {number|null} [createRevision] StagedKey createRevision
              * @property {number|null} [version] StagedKey version
              * @property {number|null} [leaseId] StagedKey leaseId
@@ -26178,6 +26288,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             StagedKey.prototype.expiresAtMs = 0;
+
+            /**
+             * StagedKey stamp.
+             * @member {Uint8Array} stamp
+             * @memberof mokv.v1.StagedKey
+             * @instance
+             */
+            StagedKey.prototype.stamp = $util.newBuffer([]);
 
             /**
              * StagedKey createRevision.
@@ -26245,6 +26363,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.expiresAtMs);
+                if (message.stamp != null && Object.hasOwnProperty.call(message, "stamp"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.stamp);
                 if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.createRevision);
                 if (message.version != null && Object.hasOwnProperty.call(message, "version"))
@@ -26300,6 +26420,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 3: {
                             message.expiresAtMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.stamp = reader.bytes();
                             break;
                         }
                     case 16: {
@@ -26509,6 +26633,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [revision] FinishRestoreCommand revision
              * @property {number|null} [leases] FinishRestoreCommand leases
              * @property {number|null} [lastLeaseId] FinishRestoreCommand lastLeaseId
+             * @property {number|null} [kept] FinishRestoreCommand kept
              */
 
             /**
@@ -26567,6 +26692,14 @@ export const mokv = $root.mokv = (() => {
             FinishRestoreCommand.prototype.lastLeaseId = 0;
 
             /**
+             * FinishRestoreCommand kept.
+             * @member {number} kept
+             * @memberof mokv.v1.FinishRestoreCommand
+             * @instance
+             */
+            FinishRestoreCommand.prototype.kept = 0;
+
+            /**
              * Creates a new FinishRestoreCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.FinishRestoreCommand
@@ -26604,6 +26737,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.leases);
                 if (message.lastLeaseId != null && Object.hasOwnProperty.call(message, "lastLeaseId"))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lastLeaseId);
+                if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.kept);
                 return writer;
             };
 
@@ -26661,6 +26796,10 @@ export const mokv = $root.mokv = (() => {
                             message.lastLeaseId = reader.uint64();
                             break;
                         }
+                    case 6: {
+                            message.kept = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -26685,6 +26824,7 @@ export const mokv = $root.mokv = (() => {
              * @interface ISnapshotRecord
              * @property {Uint8Array|null} [key] SnapshotRecord key
              * @property {Uint8Array|null} [value] SnapshotRecord value
+             * @property {Uint8Array|null} [stamp] SnapshotRecord stamp
              * @property {number|null} [createRevision] SnapshotRecord createRevision
              * @property {number|null} [modRevision] SnapshotRecord modRevision
              * @property {number|null} [version] SnapshotRecord version
@@ -26693,11 +26833,14 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [leaseAlias] SnapshotRecord leaseAlias
              * @property {number|null} [eventRevision] SnapshotRecord eventRevision
              * @property {boolean|null} [expired] SnapshotRecord expired
+             * @property {Uint8Array|null} [eventStamp] SnapshotRecord eventStamp
              * @property {mokv.v1.ISnapshotHeader|null} [header] SnapshotRecord header
              * @property {mokv.v1.ISnapshotLease|null} [lease] SnapshotRecord lease
              * @property {mokv.v1.ISnapshotClient|null} [client] SnapshotRecord client
              * @property {mokv.v1.IStagedKey|null} [staged] SnapshotRecord staged
              * @property {mokv.v1.IStagedLease|null} [stagedLease] SnapshotRecord stagedLease
+             * @property {Uint8Array|null} [kept] SnapshotRecord kept
+             * @property {Uint8Array|null} [stagedKept] SnapshotRecord stagedKept
              */
 
             /**
@@ -26730,6 +26873,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             SnapshotRecord.prototype.value = $util.newBuffer([]);
+
+            /**
+             * SnapshotRecord stamp.
+             * @member {Uint8Array} stamp
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.stamp = $util.newBuffer([]);
 
             /**
              * SnapshotRecord createRevision.
@@ -26796,6 +26947,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotRecord.prototype.expired = false;
 
             /**
+             * SnapshotRecord eventStamp.
+             * @member {Uint8Array} eventStamp
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.eventStamp = $util.newBuffer([]);
+
+            /**
              * SnapshotRecord header.
              * @member {mokv.v1.ISnapshotHeader|null|undefined} header
              * @memberof mokv.v1.SnapshotRecord
@@ -26836,6 +26995,37 @@ export const mokv = $root.mokv = (() => {
             SnapshotRecord.prototype.stagedLease = null;
 
             /**
+             * SnapshotRecord kept.
+             * @member {Uint8Array|null|undefined} kept
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.kept = null;
+
+            /**
+             * SnapshotRecord stagedKept.
+             * @member {Uint8Array|null|undefined} stagedKept
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.stagedKept = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(SnapshotRecord.prototype, "_kept", {
+                get: $util.oneOfGetter($oneOfFields = ["kept"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(SnapshotRecord.prototype, "_stagedKept", {
+                get: $util.oneOfGetter($oneOfFields = ["stagedKept"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new SnapshotRecord instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotRecord
@@ -26867,6 +27057,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
                 if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
+                if (message.stamp != null && Object.hasOwnProperty.call(message, "stamp"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.stamp);
                 if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.createRevision);
                 if (message.modRevision != null && Object.hasOwnProperty.call(message, "modRevision"))
@@ -26883,6 +27075,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 22, wireType 0 =*/176).uint64(message.eventRevision);
                 if (message.expired != null && Object.hasOwnProperty.call(message, "expired"))
                     writer.uint32(/* id 23, wireType 0 =*/184).bool(message.expired);
+                if (message.eventStamp != null && Object.hasOwnProperty.call(message, "eventStamp"))
+                    writer.uint32(/* id 24, wireType 2 =*/194).bytes(message.eventStamp);
                 if (message.header != null && Object.hasOwnProperty.call(message, "header"))
                     $root.mokv.v1.SnapshotHeader.encode(message.header, writer.uint32(/* id 32, wireType 2 =*/258).fork(), q + 1).ldelim();
                 if (message.lease != null && Object.hasOwnProperty.call(message, "lease"))
@@ -26893,6 +27087,10 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.StagedKey.encode(message.staged, writer.uint32(/* id 35, wireType 2 =*/282).fork(), q + 1).ldelim();
                 if (message.stagedLease != null && Object.hasOwnProperty.call(message, "stagedLease"))
                     $root.mokv.v1.StagedLease.encode(message.stagedLease, writer.uint32(/* id 36, wireType 2 =*/290).fork(), q + 1).ldelim();
+                if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                    writer.uint32(/* id 37, wireType 2 =*/298).bytes(message.kept);
+                if (message.stagedKept != null && Object.hasOwnProperty.call(message, "stagedKept"))
+                    writer.uint32(/* id 38, wireType 2 =*/306).bytes(message.stagedKept);
                 return writer;
             };
 
@@ -26938,6 +27136,10 @@ export const mokv = $root.mokv = (() => {
                             message.value = reader.bytes();
                             break;
                         }
+                    case 4: {
+                            message.stamp = reader.bytes();
+                            break;
+                        }
                     case 16: {
                             message.createRevision = reader.uint64();
                             break;
@@ -26970,6 +27172,10 @@ export const mokv = $root.mokv = (() => {
                             message.expired = reader.bool();
                             break;
                         }
+                    case 24: {
+                            message.eventStamp = reader.bytes();
+                            break;
+                        }
                     case 32: {
                             message.header = $root.mokv.v1.SnapshotHeader.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
@@ -26990,6 +27196,14 @@ export const mokv = $root.mokv = (() => {
                             message.stagedLease = $root.mokv.v1.StagedLease.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
+                    case 37: {
+                            message.kept = reader.bytes();
+                            break;
+                        }
+                    case 38: {
+                            message.stagedKept = reader.bytes();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -27004,6 +27218,602 @@ export const mokv = $root.mokv = (() => {
             };
 
             return SnapshotRecord;
+        })();
+
+        v1.Kept = (function() {
+
+            /**
+             * Properties of a Kept.
+             * @memberof mokv.v1
+             * @interface IKept
+             * @property {mokv.v1.IKeptRule|null} [rule] Kept rule
+             * @property {mokv.v1.IKeptVersion|null} [version] Kept version
+             */
+
+            /**
+             * Constructs a new Kept.
+             * @memberof mokv.v1
+             * @classdesc Represents a Kept.
+             * @implements IKept
+             * @constructor
+             * @param {mokv.v1.IKept=} [properties] Properties to set
+             */
+            function Kept(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Kept rule.
+             * @member {mokv.v1.IKeptRule|null|undefined} rule
+             * @memberof mokv.v1.Kept
+             * @instance
+             */
+            Kept.prototype.rule = null;
+
+            /**
+             * Kept version.
+             * @member {mokv.v1.IKeptVersion|null|undefined} version
+             * @memberof mokv.v1.Kept
+             * @instance
+             */
+            Kept.prototype.version = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * Kept kind.
+             * @member {"rule"|"version"|undefined} kind
+             * @memberof mokv.v1.Kept
+             * @instance
+             */
+            Object.defineProperty(Kept.prototype, "kind", {
+                get: $util.oneOfGetter($oneOfFields = ["rule", "version"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new Kept instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Kept
+             * @static
+             * @param {mokv.v1.IKept=} [properties] Properties to set
+             * @returns {mokv.v1.Kept} Kept instance
+             */
+            Kept.create = function create(properties) {
+                return new Kept(properties);
+            };
+
+            /**
+             * Encodes the specified Kept message. Does not implicitly {@link mokv.v1.Kept.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Kept
+             * @static
+             * @param {mokv.v1.IKept} message Kept message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Kept.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.rule != null && Object.hasOwnProperty.call(message, "rule"))
+                    $root.mokv.v1.KeptRule.encode(message.rule, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    $root.mokv.v1.KeptVersion.encode(message.version, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a Kept message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Kept
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Kept} Kept
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Kept.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.Kept();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.rule = $root.mokv.v1.KeptRule.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.version = $root.mokv.v1.KeptVersion.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Kept;
+        })();
+
+        v1.KeptRule = (function() {
+
+            /**
+             * Properties of a KeptRule.
+             * @memberof mokv.v1
+             * @interface IKeptRule
+             * @property {Uint8Array|null} [prefix] KeptRule prefix
+             * @property {number|null} [versions] KeptRule versions
+             * @property {number|null} [deletedMs] KeptRule deletedMs
+             * @property {number|null} [sinceRevision] KeptRule sinceRevision
+             * @property {number|null} [sinceMs] KeptRule sinceMs
+             */
+
+            /**
+             * Constructs a new KeptRule.
+             * @memberof mokv.v1
+             * @classdesc Represents a KeptRule.
+             * @implements IKeptRule
+             * @constructor
+             * @param {mokv.v1.IKeptRule=} [properties] Properties to set
+             */
+            function KeptRule(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * KeptRule prefix.
+             * @member {Uint8Array} prefix
+             * @memberof mokv.v1.KeptRule
+             * @instance
+             */
+            KeptRule.prototype.prefix = $util.newBuffer([]);
+
+            /**
+             * KeptRule versions.
+             * @member {number} versions
+             * @memberof mokv.v1.KeptRule
+             * @instance
+             */
+            KeptRule.prototype.versions = 0;
+
+            /**
+             * KeptRule deletedMs.
+             * @member {number} deletedMs
+             * @memberof mokv.v1.KeptRule
+             * @instance
+             */
+            KeptRule.prototype.deletedMs = 0;
+
+            /**
+             * KeptRule sinceRevision.
+             * @member {number} sinceRevision
+             * @memberof mokv.v1.KeptRule
+             * @instance
+             */
+            KeptRule.prototype.sinceRevision = 0;
+
+            /**
+             * KeptRule sinceMs.
+             * @member {number} sinceMs
+             * @memberof mokv.v1.KeptRule
+             * @instance
+             */
+            KeptRule.prototype.sinceMs = 0;
+
+            /**
+             * Creates a new KeptRule instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.KeptRule
+             * @static
+             * @param {mokv.v1.IKeptRule=} [properties] Properties to set
+             * @returns {mokv.v1.KeptRule} KeptRule instance
+             */
+            KeptRule.create = function create(properties) {
+                return new KeptRule(properties);
+            };
+
+            /**
+             * Encodes the specified KeptRule message. Does not implicitly {@link mokv.v1.KeptRule.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.KeptRule
+             * @static
+             * @param {mokv.v1.IKeptRule} message KeptRule message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeptRule.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.prefix != null && Object.hasOwnProperty.call(message, "prefix"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.prefix);
+                if (message.versions != null && Object.hasOwnProperty.call(message, "versions"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.versions);
+                if (message.deletedMs != null && Object.hasOwnProperty.call(message, "deletedMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.deletedMs);
+                if (message.sinceRevision != null && Object.hasOwnProperty.call(message, "sinceRevision"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceRevision);
+                if (message.sinceMs != null && Object.hasOwnProperty.call(message, "sinceMs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.sinceMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeptRule message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.KeptRule
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.KeptRule} KeptRule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeptRule.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.KeptRule();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.prefix = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.versions = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.deletedMs = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.sinceRevision = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.sinceMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return KeptRule;
+        })();
+
+        v1.KeptVersion = (function() {
+
+            /**
+             * Properties of a KeptVersion.
+             * @memberof mokv.v1
+             * @interface IKeptVersion
+             * @property {Uint8Array|null} [key] KeptVersion key
+             * @property {Uint8Array|null} [value] KeptVersion value
+             * @property {Uint8Array|null} [stamp] KeptVersion stamp
+             * @property {number|null} [createRevision] KeptVersion createRevision
+             * @property {number|null} [modRevision] KeptVersion modRevision
+             * @property {number|null} [version] KeptVersion version
+             * @property {number|null} [expiresAtMs] KeptVersion expiresAtMs
+             * @property {number|null} [end] KeptVersion end
+             * @property {number|null} [endRevision] KeptVersion endRevision
+             * @property {Uint8Array|null} [endStamp] KeptVersion endStamp
+             * @property {number|null} [dropAtMs] KeptVersion dropAtMs
+             */
+
+            /**
+             * Constructs a new KeptVersion.
+             * @memberof mokv.v1
+             * @classdesc Represents a KeptVersion.
+             * @implements IKeptVersion
+             * @constructor
+             * @param {mokv.v1.IKeptVersion=} [properties] Properties to set
+             */
+            function KeptVersion(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * KeptVersion key.
+             * @member {Uint8Array} key
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.key = $util.newBuffer([]);
+
+            /**
+             * KeptVersion value.
+             * @member {Uint8Array} value
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.value = $util.newBuffer([]);
+
+            /**
+             * KeptVersion stamp.
+             * @member {Uint8Array} stamp
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.stamp = $util.newBuffer([]);
+
+            /**
+             * KeptVersion createRevision.
+             * @member {number} createRevision
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.createRevision = 0;
+
+            /**
+             * KeptVersion modRevision.
+             * @member {number} modRevision
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.modRevision = 0;
+
+            /**
+             * KeptVersion version.
+             * @member {number} version
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.version = 0;
+
+            /**
+             * KeptVersion expiresAtMs.
+             * @member {number} expiresAtMs
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.expiresAtMs = 0;
+
+            /**
+             * KeptVersion end.
+             * @member {number} end
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.end = 0;
+
+            /**
+             * KeptVersion endRevision.
+             * @member {number} endRevision
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.endRevision = 0;
+
+            /**
+             * KeptVersion endStamp.
+             * @member {Uint8Array} endStamp
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.endStamp = $util.newBuffer([]);
+
+            /**
+             * KeptVersion dropAtMs.
+             * @member {number} dropAtMs
+             * @memberof mokv.v1.KeptVersion
+             * @instance
+             */
+            KeptVersion.prototype.dropAtMs = 0;
+
+            /**
+             * Creates a new KeptVersion instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.KeptVersion
+             * @static
+             * @param {mokv.v1.IKeptVersion=} [properties] Properties to set
+             * @returns {mokv.v1.KeptVersion} KeptVersion instance
+             */
+            KeptVersion.create = function create(properties) {
+                return new KeptVersion(properties);
+            };
+
+            /**
+             * Encodes the specified KeptVersion message. Does not implicitly {@link mokv.v1.KeptVersion.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.KeptVersion
+             * @static
+             * @param {mokv.v1.IKeptVersion} message KeptVersion message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeptVersion.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
+                if (message.stamp != null && Object.hasOwnProperty.call(message, "stamp"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.stamp);
+                if (message.createRevision != null && Object.hasOwnProperty.call(message, "createRevision"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.createRevision);
+                if (message.modRevision != null && Object.hasOwnProperty.call(message, "modRevision"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.modRevision);
+                if (message.version != null && Object.hasOwnProperty.call(message, "version"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.version);
+                if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.expiresAtMs);
+                if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.end);
+                if (message.endRevision != null && Object.hasOwnProperty.call(message, "endRevision"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.endRevision);
+                if (message.endStamp != null && Object.hasOwnProperty.call(message, "endStamp"))
+                    writer.uint32(/* id 10, wireType 2 =*/82).bytes(message.endStamp);
+                if (message.dropAtMs != null && Object.hasOwnProperty.call(message, "dropAtMs"))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.dropAtMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeptVersion message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.KeptVersion
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.KeptVersion} KeptVersion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeptVersion.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.mokv.v1.KeptVersion();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.key = reader.bytes();
+                            break;
+                        }
+                    case 2: {
+                            message.value = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.stamp = reader.bytes();
+                            break;
+                        }
+                    case 4: {
+                            message.createRevision = reader.uint64();
+                            break;
+                        }
+                    case 5: {
+                            message.modRevision = reader.uint64();
+                            break;
+                        }
+                    case 6: {
+                            message.version = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.expiresAtMs = reader.uint64();
+                            break;
+                        }
+                    case 8: {
+                            message.end = reader.uint32();
+                            break;
+                        }
+                    case 9: {
+                            message.endRevision = reader.uint64();
+                            break;
+                        }
+                    case 10: {
+                            message.endStamp = reader.bytes();
+                            break;
+                        }
+                    case 11: {
+                            message.dropAtMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return KeptVersion;
         })();
 
         v1.SnapshotHeader = (function() {
@@ -27029,6 +27839,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [events] SnapshotHeader events
              * @property {number|null} [compaction] SnapshotHeader compaction
              * @property {mokv.v1.IStateLimits|null} [limits] SnapshotHeader limits
+             * @property {number|null} [kept] SnapshotHeader kept
              */
 
             /**
@@ -27183,6 +27994,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.limits = null;
 
             /**
+             * SnapshotHeader kept.
+             * @member {number} kept
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.kept = 0;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -27244,6 +28063,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 16, wireType 0 =*/128).uint64(message.compaction);
                 if (message.limits != null && Object.hasOwnProperty.call(message, "limits"))
                     $root.mokv.v1.StateLimits.encode(message.limits, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
+                if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
+                    writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.kept);
                 return writer;
             };
 
@@ -27347,6 +28168,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 20: {
                             message.limits = $root.mokv.v1.StateLimits.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 21: {
+                            message.kept = reader.uint64();
                             break;
                         }
                     default:
@@ -27881,7 +28706,10 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [rejected] RememberedOutcome rejected
              * @property {boolean|null} [conditionFailed] RememberedOutcome conditionFailed
              * @property {string|null} [notFound] RememberedOutcome notFound
+             * @property {Uint8Array|null} [noCounter] RememberedOutcome noCounter
              * @property {mokv.v1.IRememberedItem|null} [previous] RememberedOutcome previous
+             * @property {string|null} [counter] RememberedOutcome counter
+             * @property {boolean|null} [overflows] RememberedOutcome overflows
              */
 
             /**
@@ -28012,6 +28840,14 @@ export const mokv = $root.mokv = (() => {
             RememberedOutcome.prototype.notFound = null;
 
             /**
+             * RememberedOutcome noCounter.
+             * @member {Uint8Array|null|undefined} noCounter
+             * @memberof mokv.v1.RememberedOutcome
+             * @instance
+             */
+            RememberedOutcome.prototype.noCounter = null;
+
+            /**
              * RememberedOutcome previous.
              * @member {mokv.v1.IRememberedItem|null|undefined} previous
              * @memberof mokv.v1.RememberedOutcome
@@ -28019,17 +28855,33 @@ export const mokv = $root.mokv = (() => {
              */
             RememberedOutcome.prototype.previous = null;
 
+            /**
+             * RememberedOutcome counter.
+             * @member {string} counter
+             * @memberof mokv.v1.RememberedOutcome
+             * @instance
+             */
+            RememberedOutcome.prototype.counter = "";
+
+            /**
+             * RememberedOutcome overflows.
+             * @member {boolean} overflows
+             * @memberof mokv.v1.RememberedOutcome
+             * @instance
+             */
+            RememberedOutcome.prototype.overflows = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * RememberedOutcome kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|undefined} kind
              * @memberof mokv.v1.RememberedOutcome
              * @instance
              */
             Object.defineProperty(RememberedOutcome.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "lease", "revoked", "expired", "staged", "restored", "rejected", "conditionFailed", "notFound"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "lease", "revoked", "expired", "staged", "restored", "rejected", "conditionFailed", "notFound", "noCounter"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -28089,8 +28941,14 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.conditionFailed);
                 if (message.notFound != null && Object.hasOwnProperty.call(message, "notFound"))
                     writer.uint32(/* id 14, wireType 2 =*/114).string(message.notFound);
+                if (message.noCounter != null && Object.hasOwnProperty.call(message, "noCounter"))
+                    writer.uint32(/* id 15, wireType 2 =*/122).bytes(message.noCounter);
                 if (message.previous != null && Object.hasOwnProperty.call(message, "previous"))
                     $root.mokv.v1.RememberedItem.encode(message.previous, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
+                if (message.counter != null && Object.hasOwnProperty.call(message, "counter"))
+                    writer.uint32(/* id 17, wireType 2 =*/138).string(message.counter);
+                if (message.overflows != null && Object.hasOwnProperty.call(message, "overflows"))
+                    writer.uint32(/* id 18, wireType 0 =*/144).bool(message.overflows);
                 return writer;
             };
 
@@ -28184,8 +29042,20 @@ export const mokv = $root.mokv = (() => {
                             message.notFound = reader.string();
                             break;
                         }
+                    case 15: {
+                            message.noCounter = reader.bytes();
+                            break;
+                        }
                     case 16: {
                             message.previous = $root.mokv.v1.RememberedItem.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 17: {
+                            message.counter = reader.string();
+                            break;
+                        }
+                    case 18: {
+                            message.overflows = reader.bool();
                             break;
                         }
                     default:
@@ -28350,6 +29220,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [version] RememberedItem version
              * @property {number|null} [expiresAtMs] RememberedItem expiresAtMs
              * @property {number|null} [leaseId] RememberedItem leaseId
+             * @property {Uint8Array|null} [stamp] RememberedItem stamp
              */
 
             /**
@@ -28416,6 +29287,14 @@ export const mokv = $root.mokv = (() => {
             RememberedItem.prototype.leaseId = 0;
 
             /**
+             * RememberedItem stamp.
+             * @member {Uint8Array} stamp
+             * @memberof mokv.v1.RememberedItem
+             * @instance
+             */
+            RememberedItem.prototype.stamp = $util.newBuffer([]);
+
+            /**
              * Creates a new RememberedItem instance using the specified properties.
              * @function create
              * @memberof mokv.v1.RememberedItem
@@ -28455,6 +29334,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.expiresAtMs);
                 if (message.leaseId != null && Object.hasOwnProperty.call(message, "leaseId"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.leaseId);
+                if (message.stamp != null && Object.hasOwnProperty.call(message, "stamp"))
+                    writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.stamp);
                 return writer;
             };
 
@@ -28514,6 +29395,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 6: {
                             message.leaseId = reader.uint64();
+                            break;
+                        }
+                    case 7: {
+                            message.stamp = reader.bytes();
                             break;
                         }
                     default:

@@ -219,7 +219,7 @@ export class ClusterClient {
 
   /** Yields the store at one revision: first a summary, then the data, and last the SHA-256 of all data. */
   saveSnapshot(options: NodeCallOptions = {}): AsyncGenerator<mokv.v1.SnapshotPart, void, void> {
-    return this.#calls.stream(clusterService.saveSnapshot, {}, options);
+    return this.#calls.stream(clusterService.saveSnapshot, { kept: true }, options);
   }
 
   /** Replaces everything in the store. Nothing changes when the data do not have the digest of the snapshot. */

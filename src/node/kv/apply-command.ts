@@ -6,7 +6,16 @@ import { type Past, transact } from './transaction.ts';
 /** A command that works on keys and leases. */
 type KeyspaceCommand = Exclude<
   LoggedCommand,
-  { type: 'rejected' | 'stageRestore' | 'finishRestore' | 'compact' | 'setLimits' }
+  {
+    type:
+      | 'rejected'
+      | 'stageRestore'
+      | 'finishRestore'
+      | 'compact'
+      | 'setLimits'
+      | 'setRetention'
+      | 'purge';
+  }
 >;
 
 /** Does what the command asks for; the caller commits it. */

@@ -10,6 +10,7 @@ import type {
 } from './commands/command.ts';
 import { byteOrder, type OrderedMap, orderedMap, type TimeOrder } from './ordered-map.ts';
 import { SessionsByUser, type UserSessions } from './sessions-by-user.ts';
+import { readStamp, stampField } from './stamp.ts';
 import { defaultStateLimits } from './state-limits.ts';
 import type { Item } from './tree/items.ts';
 
@@ -336,7 +337,8 @@ function withOwnValues<Result extends CommandOutcome | TransactionResult>(result
 function withOwnValue(item: Item): Item {
   const { value, leaseAlias } = item;
   if (value.length >= limits.sharedValueBytesMin) return item;
-  const own = { ...item, value: copyOfPart(bytesOf(value), 0, value.length) };
+  const stamp = readStamp(stampField(item.stamp));
+  const own = { ...item, stamp, value: copyOfPart(bytesOf(value), 0, value.length) };
   return leaseAlias === undefined
     ? own
     : { ...own, leaseAlias: Buffer.from(leaseAlias).toString() };
@@ -351,11 +353,13 @@ export function resultBytes(result: CommandOutcome | TransactionResult): number 
   switch (result.type) {
     case 'set':
     case 'delete':
-      return result.previous?.value.length ?? 0;
+      return itemBytes(result.previous);
     case 'get':
-      return overheadBytes + (result.item?.value.length ?? 0);
+      return overheadBytes + itemBytes(result.item);
     case 'conditionFailed':
-      return result.current?.value.length ?? 0;
+      return itemBytes(result.current);
+    case 'noCounter':
+      return result.key.length;
     case 'txn':
       return result.results.reduce((sum, each) => sum + overheadBytes + resultBytes(each), 0);
     case 'rejected':
@@ -363,4 +367,8 @@ export function resultBytes(result: CommandOutcome | TransactionResult): number 
     default:
       return 0;
   }
+}
+
+function itemBytes(item: Item | undefined): number {
+  return item === undefined ? 0 : item.value.length + (item.stamp?.length ?? 0);
 }

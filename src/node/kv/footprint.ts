@@ -15,7 +15,7 @@ export interface Footprint {
 /** In bytes. `test/bench/footprint.ts` compares them with what stores of many shapes take. */
 const costs = {
   /** Tags, lengths, revisions and version of an item; its time of expiry; the id and the alias of its lease. */
-  numbers: 22,
+  numbers: 24,
   expiry: 8,
   leaseName: 28,
   /** An item's share of a narrow leaf, and of the key that separates it from the next one. */
@@ -35,16 +35,18 @@ const costs = {
   keyHeapMin: 16,
   leaseHeapMin: 150,
   usualKey: 32,
+  usualStamp: 14,
 } as const;
 
 /** Whole numbers, which the tree adds up and subtracts. */
 export function itemFootprint({
   keyBytes,
   valueBytes,
+  stampBytes,
   expiresAtMs,
   leaseId,
 }: ItemShape): Footprint {
-  const content = keyBytes + valueBytes;
+  const content = keyBytes + valueBytes + stampBytes;
   let packed = content + costs.numbers + (expiresAtMs === 0 ? 0 : costs.expiry);
   let heapBytes = costs.leafHeap + Math.ceil(costs.separatorShare * keyBytes);
   if (leaseId !== 0) {
@@ -57,6 +59,10 @@ export function itemFootprint({
       ? (1 + costs.gapShare) * packed + costs.bufferNative
       : pageWasteMax * packed;
   return { bytes: heapBytes + costs.leafNative + Math.ceil(native), heapBytes };
+}
+
+export function together(one: Footprint, other: Footprint): Footprint {
+  return { bytes: one.bytes + other.bytes, heapBytes: one.heapBytes + other.heapBytes };
 }
 
 export function withLeases(items: Footprint, leases: number, withKeys = leases): Footprint {
@@ -77,6 +83,7 @@ export function footprintOf({ keys, bytes }: Contents): Footprint {
   const each = itemFootprint({
     keyBytes,
     valueBytes: content - keyBytes,
+    stampBytes: costs.usualStamp,
     expiresAtMs: 0,
     leaseId: 0,
   });

@@ -29,6 +29,11 @@ export function rangeOfKey(key: ByteString): KeyRange {
   return { start: key, end: `${key}\0` as ByteString };
 }
 
+/** Whether the range has room for one key, which is its start. */
+export function isOneKey({ start, end }: KeyRange): boolean {
+  return end === `${start}\0`;
+}
+
 export function contains({ start, end }: KeyRange, key: ByteString): boolean {
   return key >= start && (end === undefined || key < end);
 }

@@ -2,11 +2,13 @@ import { type ByteString, copyOf } from '../../shared/byte-string.ts';
 import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type { LoggedOf, Refused, Write, WriteOutcome } from './commands/command.ts';
 import { conditionHolds } from './commands/condition.ts';
+import { incremented, type NoCounter } from './commands/increment.ts';
 import { type Footprint, withLeases } from './footprint.ts';
 import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
+import type { Stamp } from './stamp.ts';
 import type { StateView, StoreState } from './store-state.ts';
 import type { Item, Items, Stored } from './tree/items.ts';
 
@@ -21,6 +23,8 @@ type ConditionFailed = Extract<Refused, { type: 'conditionFailed' }>;
  */
 export class Keyspace {
   readonly leases: Leases;
+  /** The author of what is written next. */
+  stamp: Stamp | undefined;
   readonly #items: Items;
   #revision: number;
   #timeMs: number;
@@ -129,7 +133,7 @@ export class Keyspace {
     if (events === undefined) return undefined;
     this.#revision += 1;
     this.#events = undefined;
-    return { revision: this.#revision, events: new Events(events) };
+    return { revision: this.#revision, events: new Events(events, this.stamp) };
   }
 
   /** Leaves one event for each key that differs from the last commit, in the order of the last changes. */
@@ -139,7 +143,7 @@ export class Keyspace {
   }
 
   /** Writes if the condition holds. */
-  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed {
+  write(write: Write<StoredBytes>): WriteOutcome | NotFound | ConditionFailed | NoCounter {
     switch (write.type) {
       case 'set':
         return this.#set(write);
@@ -175,7 +179,7 @@ export class Keyspace {
     return this.#items.removeKeys([...keys]);
   }
 
-  #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed {
+  #set(write: LoggedOf<'set'>): WriteOutcome | NotFound | ConditionFailed | NoCounter {
     const { key, condition } = write;
     const stored = this.#items.lookUp(key);
     const previous = stored?.item;
@@ -184,12 +188,24 @@ export class Keyspace {
     }
     const missing = this.missingFor(write);
     if (missing !== undefined) return missing;
+    if (write.increment !== undefined) return this.#increment(write, stored, write.increment);
     this.#put(key, stored, this.#contentOf(write, previous));
     const created = previous === undefined;
     const { revision } = this;
     return write.returnPrevious === true && previous !== undefined
       ? { type: 'set', revision, created, previous }
       : { type: 'set', revision, created };
+  }
+
+  #increment(
+    write: LoggedOf<'set'>,
+    stored: Stored | undefined,
+    by: bigint,
+  ): WriteOutcome | NoCounter {
+    const value = incremented(write.key, stored?.item.value, by);
+    if (typeof value !== 'string') return value;
+    this.#put(write.key, stored, { ...this.#contentOf(write, stored?.item), value });
+    return { type: 'set', revision: this.revision, created: stored === undefined, counter: value };
   }
 
   #contentOf(write: LoggedOf<'set'>, previous: Item | undefined): Content {
@@ -252,6 +268,7 @@ export class Keyspace {
     const revision = this.#revision + 1;
     let item: Item = {
       value,
+      stamp: this.stamp,
       createRevision: previous === undefined ? revision : previous.createRevision,
       modRevision: revision,
       version: previous === undefined ? 1 : previous.version + versionStep(previous, revision),

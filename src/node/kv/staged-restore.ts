@@ -2,6 +2,7 @@ import { type ByteString, byteStringOfText } from '../../shared/byte-string.ts';
 import type { Command, LoggedOf, StagedLease } from './commands/command.ts';
 import { type LeaseTerms, leaseBytes, noLeases, noOwner } from './leases.ts';
 import { numberOrder, type OrderedMap, orderedMap } from './ordered-map.ts';
+import { Retention } from './retention/retention.ts';
 import { Items } from './tree/items.ts';
 import { pack } from './tree/packed-item.ts';
 
@@ -10,7 +11,7 @@ const noRestore = byteStringOfText('');
 /** Drops what a restore has staged that will not finish. */
 export const dropStaged: Command = { type: 'stageRestore', restoreId: noRestore, keys: [] };
 
-/** The keys and leases that a restore has sent so far. */
+/** The keys, leases and kept versions that a restore has sent so far. */
 export class StagedRestore {
   /** Empty when nothing is staged. */
   readonly restoreId: ByteString;
@@ -18,42 +19,52 @@ export class StagedRestore {
   readonly items: Items;
   /** The key is the id of the lease. */
   readonly leases: OrderedMap<number, StagedLease>;
+  readonly retention: Retention;
 
   constructor(
     restoreId = noRestore,
     items = new Items(),
     leases: OrderedMap<number, StagedLease> = orderedMap(numberOrder),
+    retention = new Retention(),
   ) {
     this.restoreId = restoreId;
     this.items = items;
     this.leases = leases;
+    this.retention = retention;
   }
 
-  /** Keys and leases together. */
+  /** The number of its records in a snapshot. */
   get size(): number {
-    return this.items.size + this.leases.size;
+    return this.items.size + this.leases.size + this.retention.size;
   }
 
-  /** The size of all keys, values and leases. */
+  /** The size of all keys, values, leases and kept versions. */
   get bytes(): number {
-    return this.items.bytes + this.leases.size * leaseBytes;
+    return this.items.bytes + this.leases.size * leaseBytes + this.retention.kept.bytes;
   }
 
-  add({ keys, leases = [] }: Pick<LoggedOf<'stageRestore'>, 'keys' | 'leases'>): void {
+  add({
+    keys,
+    leases = [],
+    kept = [],
+  }: Omit<LoggedOf<'stageRestore'>, 'type' | 'restoreId'>): void {
     for (const staged of keys) {
       const { key, value, expiresAtMs, createRevision = 0, version = 1 } = staged;
-      const { leaseId = 0, leaseAlias } = staged;
-      const item = { value, createRevision, modRevision: 0, version, expiresAtMs, leaseId };
+      const { leaseId = 0, leaseAlias, stamp } = staged;
+      const item = { value, stamp, createRevision, modRevision: 0, version, expiresAtMs, leaseId };
       this.items.write(key, pack(key, leaseAlias ? { ...item, leaseAlias } : item));
     }
     for (const lease of leases) this.leases.set(lease.id, lease);
+    for (const record of kept) this.retention.load(record);
   }
 
   /** Why a restore cannot finish; undefined when all of it is staged. */
-  flawOf({ restoreId, keys, leases = 0 }: LoggedOf<'finishRestore'>): string | undefined {
+  flawOf({ restoreId, keys, leases = 0, kept = 0 }: LoggedOf<'finishRestore'>): string | undefined {
     if (restoreId === noRestore || restoreId !== this.restoreId) return 'no such restore is staged';
     if (this.items.size !== keys) return `${this.items.size} keys are staged, not ${keys}`;
     if (this.leases.size !== leases) return `${this.leases.size} leases are staged, not ${leases}`;
+    if (this.retention.size !== kept)
+      return `${this.retention.size} records of retention are staged, not ${kept}`;
     return undefined;
   }
 
@@ -68,6 +79,11 @@ export class StagedRestore {
 
   /** O(1). */
   clone(): StagedRestore {
-    return new StagedRestore(this.restoreId, this.items.clone(), this.leases.clone());
+    return new StagedRestore(
+      this.restoreId,
+      this.items.clone(),
+      this.leases.clone(),
+      this.retention.clone(),
+    );
   }
 }

@@ -2,6 +2,7 @@ import type { ClusterIdentity } from '../../shared/cluster-identity.ts';
 import { ClientSessions, type SessionsView } from './client-sessions.ts';
 import { type HistoryState, noHistory } from './history/history.ts';
 import { type LeaseTerms, noLeases } from './leases.ts';
+import { Retention } from './retention/retention.ts';
 import { emptyHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
 import { defaultStateLimits, type StateLimits } from './state-limits.ts';
@@ -21,6 +22,7 @@ export interface StoreState {
   readonly leaseClockMs: number;
   readonly limits: StateLimits;
   readonly history: HistoryState;
+  readonly retention: Retention;
   /** The last id that the store chose for a lease. */
   readonly lastLeaseId: number;
   readonly leases: LeaseTerms;
@@ -33,11 +35,27 @@ export interface StateView extends Omit<StoreState, 'sessions'> {
   readonly sessions: SessionsView;
 }
 
+interface KeyReads extends Omit<ItemsView, 'size'> {
+  readonly keys: number;
+  readonly items: Pick<Items, 'clone'>;
+}
+
+export function readsOf(items: Items): KeyReads {
+  return {
+    keys: items.size,
+    items,
+    get: (key) => items.get(key),
+    count: (start, end) => items.count(start, end),
+    entries: (start, end) => items.entries(start, end),
+    entriesReversed: (end) => items.entriesReversed(end),
+  };
+}
+
 /** The store at one moment. Its readers see no later write, and delay none. */
-export interface StoreView extends Omit<ItemsView, 'size'> {
+export interface StoreView extends KeyReads {
   readonly appliedIndex: number;
   readonly revision: number;
-  readonly keys: number;
+  readonly retention: Retention;
   /** The hash of every command applied so far (running-hash.ts), equal on all nodes at the same index. */
   readonly appliedHash: bigint;
   /** When a lease ends unless it is kept alive, Unix milliseconds; undefined when there is none with this id. */
@@ -57,6 +75,7 @@ export function emptyState(): StoreState {
     leaseClockMs: 0,
     limits: defaultStateLimits,
     history: noHistory(0),
+    retention: new Retention(),
     lastLeaseId: 0,
     leases: noLeases(),
     sessions: new ClientSessions(),

@@ -18,15 +18,24 @@ import type {
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
 import { unknownIn } from './commands/command-versions.ts';
-import type { Footprint } from './footprint.ts';
+import { type Footprint, together } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
 import { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
+import type { Since } from './retention/kept-record.ts';
+import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
+import { Stamper } from './stamp.ts';
 import type { StateLimits } from './state-limits.ts';
-import { emptyState, type StateView, type StoreState, type StoreView } from './store-state.ts';
+import {
+  emptyState,
+  readsOf,
+  type StateView,
+  type StoreState,
+  type StoreView,
+} from './store-state.ts';
 import { type Past, transact } from './transaction.ts';
 import type { Item, Items } from './tree/items.ts';
 
@@ -48,6 +57,8 @@ export interface AppliedEntry {
 export class Store {
   #keys: Keyspace;
   #history: RecentChanges;
+  #retention: Retention;
+  readonly #stamper = new Stamper();
   readonly #sessions: ClientSessions;
   #staged: StagedRestore;
   readonly #past = new PastViews();
@@ -64,6 +75,7 @@ export class Store {
     this.#keys = new Keyspace(state);
     this.#limits = state.limits;
     this.#history = new RecentChanges(state.history, state.limits.historyBytes);
+    this.#retention = state.retention;
     this.#sessions = state.sessions;
     this.#sessions.bytesMax = state.limits.sessionsBytes;
     this.#staged = state.staged;
@@ -80,14 +92,14 @@ export class Store {
     return this.#keys.size;
   }
 
-  /** The size of all keys, values and leases, without what it costs to hold the keys. */
+  /** The size of all keys, values, leases and kept versions, without what it costs to hold the keys. */
   get bytes(): number {
-    return this.#keys.bytes + this.#keys.leases.bytes;
+    return this.#keys.bytes + this.#keys.leases.bytes + this.#retention.kept.bytes;
   }
 
-  /** The memory that keys, values and leases take. */
+  /** The memory that they take. */
   get footprint(): Footprint {
-    return this.#keys.footprint;
+    return together(this.#keys.footprint, this.#retention.kept.footprint);
   }
 
   /** The size of the keys and values of an unfinished restore. */
@@ -132,6 +144,11 @@ export class Store {
     return this.#history;
   }
 
+  /** Like the history, a restore replaces it. */
+  get retention(): Retention {
+    return this.#retention;
+  }
+
   /** Until the cluster has an identity it follows the first version. */
   get clusterVersion(): number {
     return this.#cluster?.version ?? clusterVersions.first;
@@ -146,7 +163,11 @@ export class Store {
   get nextExpiryMs(): number | undefined {
     const { firstExpiryMs, leases } = this.#keys;
     const never = Number.POSITIVE_INFINITY;
-    const nextMs = Math.min(firstExpiryMs, this.#hasEtcdRules ? never : leases.firstExpiryMs);
+    const nextMs = Math.min(
+      firstExpiryMs,
+      this.#retention.kept.firstDropMs,
+      this.#hasEtcdRules ? never : leases.firstExpiryMs,
+    );
     return nextMs === never ? undefined : nextMs;
   }
 
@@ -229,17 +250,14 @@ export class Store {
     return {
       appliedIndex: this.#appliedIndex,
       revision,
-      keys: items.size,
+      retention: this.#retention.clone(),
       appliedHash: BigInt(this.#appliedHash),
       cluster: this.#cluster,
       leaseEndMs: (id) => {
         const lease = leases.get(id);
         return lease && timeMs + lease.expiresAtMs - leaseClockMs;
       },
-      get: (key) => items.get(key),
-      count: (start, end) => items.count(start, end),
-      entries: (start, end) => items.entries(start, end),
-      entriesReversed: (end) => items.entriesReversed(end),
+      ...readsOf(items),
     };
   }
 
@@ -252,6 +270,7 @@ export class Store {
       cluster: this.#cluster,
       limits: this.#limits,
       history: this.#hasEtcdRules ? this.#history.state() : noHistory(this.revision),
+      retention: this.#retention.clone(),
       sessions: this.#sessions.view(),
       staged: this.#staged.clone(),
     };
@@ -263,8 +282,8 @@ export class Store {
 
   /**
    * Returns the store as it was at a revision; undefined when that is below `history.compactedRevision` or in the
-   * future. The applied index, the hash and the leases are the present ones. It takes a short step for each event since
-   * the revision, between which the store may change. Afterwards `query` has the revision at once.
+   * future. The applied index, the hash, the leases and the retention are the present ones. It takes a short step for
+   * each event since the revision, between which the store may change. Afterwards `query` has the revision at once.
    */
   *stepsToViewAt(revision: number, storesMax?: number): Generator<void, StoreView | undefined> {
     if (revision < this.#history.compactedRevision || revision > this.revision) return undefined;
@@ -319,12 +338,35 @@ export class Store {
         return this.#setLimits(command.limits);
       case 'compact':
         return this.#compact(command.revision);
+      case 'setRetention':
+      case 'purge':
+        return this.#changeRetention(command);
       default: {
+        if (this.clusterVersion >= clusterVersions.authors)
+          this.#keys.stamp = this.#stamper.stampOf(this.timeMs, command);
+        if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
         return outcome;
       }
     }
+  }
+
+  #changeRetention(command: LoggedOf<'setRetention' | 'purge'>): CommandOutcome {
+    const { bytes, revision } = this;
+    let compactedRevision = 0;
+    if (command.type === 'purge') {
+      this.#retention.purge(command, this.#now);
+      compactedRevision = this.#history.purge(command);
+    } else {
+      const reason = this.#retention.set(command, this.#now);
+      if (reason !== undefined) return { type: 'rejected', reason };
+    }
+    return { type: 'forgotten', revision, freedBytes: bytes - this.bytes, compactedRevision };
+  }
+
+  get #now(): Since {
+    return { sinceRevision: this.revision, sinceMs: this.timeMs };
   }
 
   #setLimits(limits: StateLimits): CommandOutcome {
@@ -363,6 +405,7 @@ export class Store {
       lastLeaseId: Math.max(before.leases.lastId, command.lastLeaseId ?? 0),
       revision,
     });
+    this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];
@@ -373,6 +416,7 @@ export class Store {
   #record(change: RevisionChange | undefined): void {
     if (change === undefined) return;
     this.#history.add(change);
+    this.#retention.add(change, this.timeMs);
     this.#changes.push(change);
   }
 }

@@ -1,4 +1,4 @@
-import { byteStringOf } from '../../shared/byte-string.ts';
+import { type ByteString, byteStringOf } from '../../shared/byte-string.ts';
 import { invariant } from '../../shared/invariant.ts';
 import type { StoredBytes } from '../../shared/stored-bytes.ts';
 import type {
@@ -10,7 +10,9 @@ import type {
   TransactionResult,
 } from './commands/command.ts';
 import { type Compare, compareHolds } from './commands/condition.ts';
+import { incremented, isIncrement, type NoCounter } from './commands/increment.ts';
 import type { History } from './history/history.ts';
+import { contains, isOneKey } from './key-range.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { ItemEntry, ItemsView } from './tree/items.ts';
 
@@ -53,6 +55,8 @@ export function transact(
 ): TransactionOutcome | Refused {
   const plan = new Planner(keys, past).plan(transaction);
   if ('refused' in plan) return plan.refused;
+  const noCounter = failingIncrement(keys, plan);
+  if (noCounter !== undefined) return noCounter;
   const outcome = run(keys, plan);
   keys.mergeEvents();
   return outcome;
@@ -150,6 +154,28 @@ const tooMuchWork: Refused = {
   reason: `the transaction looks at more than ${limits.visitsMax} keys and events: compare smaller ranges, or read fewer old revisions`,
 };
 
+/** Tries each increment on the value that the steps before it will leave. None is nested, or beside etcd's options. */
+function failingIncrement(keys: Keyspace, { steps }: Plan): NoCounter | undefined {
+  const counters = steps.filter(isIncrement);
+  if (counters.length === 0) return undefined;
+  const values = new Map(counters.map(({ key }) => [key, keys.get(key)?.value]));
+  for (const step of steps) {
+    if (isIncrement(step)) {
+      const value = incremented(step.key, values.get(step.key), step.increment);
+      if (typeof value !== 'string') return value;
+      values.set(step.key, value);
+    } else foresee(values, step);
+  }
+  return undefined;
+}
+
+function foresee(values: Map<ByteString, StoredBytes | undefined>, step: Step): void {
+  if (step.type === 'set') values.set(step.key, step.value);
+  if (step.type === 'delete') values.delete(step.key);
+  if (step.type !== 'deleteRange') return;
+  for (const key of values.keys()) if (contains(step, key)) values.delete(key);
+}
+
 function run(keys: Keyspace, { succeeded, steps }: Plan): TransactionOutcome {
   const results = steps.map((step) => resultOf(keys, step));
   return { type: 'txn', revision: keys.revision, succeeded, results };
@@ -168,6 +194,7 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
     default: {
       const outcome = keys.write(step);
       invariant(outcome.type !== 'conditionFailed', 'operations of transactions have no condition');
+      invariant(outcome.type !== 'noCounter', 'increments are tried before the first write');
       return outcome;
     }
   }
@@ -175,7 +202,7 @@ function resultOf(keys: Keyspace, step: Step): TransactionResult {
 
 /** Most ranges have room for one key, which needs no view. */
 function foundNow(keys: Keyspace, range: RangeRead): Found {
-  if (range.end !== `${range.start}\0`) return foundIn(keys.items(), range);
+  if (!isOneKey(range)) return foundIn(keys.items(), range);
   const item = keys.get(range.start);
   const entries: ItemEntry[] = item === undefined ? [] : [[range.start, item]];
   return { entries, count: () => entries.length };

@@ -3,6 +3,7 @@ import { withoutStack } from '../../shared/errors.ts';
 import { overloaded } from '../../shared/leader-errors.ts';
 import { formatBytes } from '../../shared/quantity.ts';
 import type { Footprint } from '../kv/footprint.ts';
+import type { Retention } from '../kv/retention/retention.ts';
 
 const limits = {
   /** The writes under way, or a restore, may take a store to this multiple of its budget. */
@@ -20,6 +21,7 @@ export interface MemberBudget extends Footprint {
 export interface Held {
   readonly bytes: number;
   readonly footprint: Footprint;
+  readonly retention?: Retention;
 }
 
 /** How large the store may become: as `store-bytes-max` says, or without it as the smallest member allows. */
@@ -56,9 +58,12 @@ export class StoreQuota {
   }
 
   get remedy(): string {
-    if (this.isSet) return 'delete keys or leases, or raise store-bytes-max on every node';
+    const keptBytes = this.#store().retention?.kept.bytes ?? 0;
+    const purge = `, free the ${formatBytes(keptBytes)} of kept versions with 'mokv retention purge'`;
+    const free = `delete keys or leases${keptBytes > 0 ? purge : ''}`;
+    if (this.isSet) return `${free}, or raise store-bytes-max on every node`;
     const { member } = this.#smallestFor(this.#store());
-    return `delete keys or leases, or give ${member} more memory (memory-max); store-bytes-max overrides this limit`;
+    return `${free}, or give ${member} more memory (memory-max); store-bytes-max overrides this limit`;
   }
 
   /** Why nothing may be added while writes of `underWayBytes` wait for their commit; undefined if it may. */

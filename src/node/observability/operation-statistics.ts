@@ -61,6 +61,8 @@ const kindOfMethod = new Map(
     [keysService.range.path]: 'range',
     [keysService.deleteRange.path]: 'delete',
     [keysService.touch.path]: 'set',
+    [keysService.increment.path]: 'set',
+    [keysService.versions.path]: 'range',
     [keysService.txn.path]: 'txn',
     [keysService.watch.path]: 'watch',
     [keysService.grantLease.path]: 'other',

@@ -379,6 +379,13 @@ export class Raft {
     return knownCluster(this.#state)?.version ?? clusterVersions.first;
   }
 
+  /** Whether this node is the only server, and knows a later version. The first command makes it switch. */
+  get raisesVersionAlone(): boolean {
+    return (
+      this.clusterVersion < this.#state.clusterVersion && this.configuration.servers.length === 1
+    );
+  }
+
   /** The same as in `status()`, which costs more. */
   currency(now: number): OwnCurrency {
     return currencyOf(this.#state, now);

@@ -1,3 +1,4 @@
+import { clusterVersions } from '../../shared/cluster-identity.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { leaderChange, notLeader, overloaded } from '../../shared/leader-errors.ts';
@@ -65,7 +66,7 @@ export class Proposals {
   }
 
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
-    const bytes = commandBytes(command);
+    const bytes = commandBytes(command) + (command.note?.length ?? 0);
     // The renewal of a lease has no bytes, and passes the values that wait.
     const lacksRoom = bytes > 0 && this.#waitingBytes >= this.#waitingBytesMax;
     if (this.#waiting.length >= limits.waitingMax || lacksRoom) {
@@ -77,9 +78,13 @@ export class Proposals {
     this.#waitingBytes += bytes;
   }
 
-  /** Whether a waiting command needs a later cluster version. */
+  /** Whether a waiting command needs a later cluster version, if only to keep its author. */
   needMoreThan(version: number): boolean {
-    return this.#waiting.some(({ command }) => unknownIn(version, command) !== undefined);
+    if (version >= clusterVersions.current) return false;
+    const losesAuthors = version < clusterVersions.authors;
+    return this.#waiting.some(
+      ({ command }) => (losesAuthors && command.user) || unknownIn(version, command),
+    );
   }
 
   refuseUnknownIn(version: number): void {
@@ -301,7 +306,10 @@ function commandBytes(command: Command | TransactionOperation): number {
       return compared + sum([...success, ...failure], (operation) => 8 + commandBytes(operation));
     }
     case 'stageRestore':
-      return sum(command.keys, ({ key, value }) => key.length + value.length);
+      return (
+        sum(command.keys, ({ key, value }) => key.length + value.length) +
+        sum(command.kept ?? [], ({ length }) => length)
+      );
     case 'grantLease':
       return command.owner.length;
     default:

@@ -350,10 +350,10 @@ export class Replica {
   }
 
   #nextBatches(format: CommandFormat, now: number): ReturnType<Proposals['takeBatches']> {
-    const { isLeader, clusterVersion, configuration, logRoom } = this.#raft;
+    const { isLeader, clusterVersion, raisesVersionAlone, logRoom } = this.#raft;
     if (isLeader && this.#proposals.needMoreThan(clusterVersion)) {
-      // A leader that is alone raises the version after its first batch, which may be an empty one.
-      if (configuration.servers.length === 1) return [[]];
+      // An empty batch counts as the first command.
+      if (raisesVersionAlone) return [[]];
       this.#proposals.refuseUnknownIn(clusterVersion);
     }
     const allowance = this.#largeWrites.allowance(isLeader ? logRoom : 'ample', now);

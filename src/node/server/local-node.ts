@@ -3,6 +3,7 @@ import type { ClientSession } from '../kv/client-sessions.ts';
 import type { Command, CommandOutcome, Query, RequestKey } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Lease } from '../kv/leases.ts';
+import type { Retention } from '../kv/retention/retention.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { Item } from '../kv/tree/items.ts';
 import type { StoreQuota } from '../memory/store-quota.ts';
@@ -79,6 +80,8 @@ export interface LocalNode extends StoreClock {
   viewAt(revision: number): Promise<StoreView | undefined>;
   /** Ask anew each time: a restored snapshot has another one. */
   readonly history: History;
+  /** Like the history. A view has one that does not change. */
+  readonly retention: Pick<Retention, 'rules' | 'kept' | 'ruleOf' | 'partsOf' | 'sinceOf'>;
   /** Until the returned function is called. The listener must not throw and not take long. */
   followChanges(listener: ChangeListener): () => void;
   /** Asks the store as it stands. */

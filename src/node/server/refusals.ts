@@ -1,5 +1,8 @@
+import { textOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
+import { quoted } from '../../shared/quoted.ts';
+import { isOneKey, type KeyRange } from '../kv/key-range.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** @throws UNAVAILABLE if nothing may be answered from the store of this node. */
@@ -26,6 +29,25 @@ export function compacted(node: LocalNode, revision: number): MokvError {
       metadata: { compacted_revision: String(compactedRevision), revision: String(current) },
     },
   );
+}
+
+/** Neither the history nor the kept versions tell what a range had at a moment, which is a revision or a date. */
+export function notKept(node: LocalNode, range: KeyRange, moment: string): MokvError {
+  const name = quoted(textOf(range.start));
+  const keys = range.start === '' ? 'the store' : `the keys from ${name} on`;
+  const message = `it is not known what ${isOneKey(range) ? name : keys} had at ${moment}`;
+  const { metadata } = compacted(node, 0);
+  return new MokvError('COMPACTED', message, { hint: hintOfNotKept(node, range), metadata });
+}
+
+function hintOfNotKept({ retention, history }: LocalNode, range: KeyRange): string {
+  const since = retention.sinceOf(range);
+  const known = "'mokv history' shows what is known";
+  if (history.compactedRevision === 0) return known;
+  if (since === undefined || isOneKey(range)) {
+    return `${known}, and 'mokv retention set PREFIX --versions N' keeps more from now on`;
+  }
+  return `they are known together from revision ${since.sinceRevision} on; single keys may reach back further`;
 }
 
 /** Why a node that is out of touch ends a watch. Clients of every release try another server after either code. */

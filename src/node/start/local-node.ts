@@ -77,6 +77,9 @@ export function localNodeOf(
     get storeBytes() {
       return replica.store.bytes;
     },
+    get retention() {
+      return replica.store.retention;
+    },
     get history() {
       return replica.store.history;
     },

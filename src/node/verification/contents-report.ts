@@ -17,7 +17,7 @@ export interface ContentsReport {
   readonly lineage: string;
   /** The hash of the keys and values. */
   readonly values: string;
-  /** The hash of revisions, versions, times to live and leases. A snapshot of mökv has none of them. */
+  /** The hash of revisions, versions, times to live, leases, authors and retention. A snapshot of mökv has none of them. */
   readonly metadata: string;
 }
 
@@ -44,15 +44,20 @@ export async function reportOn(
       expiresAtMs,
       leaseId,
       leaseAlias = '',
+      stamp = '',
     } = unpack(packed);
     metadata.add(
-      `${createRevision} ${modRevision} ${version} ${expiresAtMs} ${leaseId} ${leaseAlias}\n`,
+      `${createRevision} ${modRevision} ${version} ${expiresAtMs} ${leaseId} ${leaseAlias}${stamp}\n`,
     );
     if (slices.isOver(1 + (packed.length >> 10))) await pause();
   }
   for (const { id, alias = '', owner, ttlMs, expiresAtMs } of state.leases.values()) {
     metadata.add(`${id} ${alias} ${ttlMs} ${expiresAtMs} ${owner}\n`);
     if (slices.isOver()) await pause();
+  }
+  for (const record of state.retention.records()) {
+    metadata.add(record);
+    if (slices.isOver(1 + (record.length >> 10))) await pause();
   }
   metadata.add(`${state.revision}`);
   return {
@@ -67,7 +72,7 @@ class ChunkedHash {
   readonly #hash = createHash('sha256');
   #chunk = '';
 
-  add(bytes: string | Buffer): void {
+  add(bytes: string | Uint8Array): void {
     if (typeof bytes !== 'string') this.#flushed().update(bytes);
     else {
       this.#chunk += bytes;

@@ -155,6 +155,9 @@ export class StoreModel {
       case 'compact':
       case 'firstRevision':
         throw new Error("the model of etcd's commands is etcd, in test/interop");
+      case 'setRetention':
+      case 'purge':
+        throw new Error('the model of retention is in test/support/kv/past-model.ts');
       case 'setLimits':
         return { type: 'done', revision: this.revision };
       case 'expire':

@@ -166,6 +166,10 @@ export class FakeNode implements LocalNode {
     return this.#store.view();
   }
 
+  get retention() {
+    return this.#store.retention;
+  }
+
   viewAt(revision: number): Promise<StoreView | undefined> {
     return this.pacer.run(this.#store.stepsToViewAt(revision));
   }

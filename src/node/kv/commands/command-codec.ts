@@ -123,9 +123,9 @@ export function decodeCommands(data: Uint8Array): LoggedBatch {
 }
 
 function encodedUnlessPlain(command: Command): PlainSet | Uint8Array {
-  return isPlainSet(command)
+  return isPlainSet(command) && !command.note
     ? command
-    : CommandMessage.encode(messageWithRequest(command)).finish();
+    : CommandMessage.encode(wholeMessage(command)).finish();
 }
 
 function bytesOfPart(part: PlainSet | Uint8Array): number {
@@ -133,13 +133,17 @@ function bytesOfPart(part: PlainSet | Uint8Array): number {
 }
 
 /** The leader adds the hash of the command, so that no other node has to compute it. */
-function messageWithRequest(command: Command): mokv.v1.ICommand {
+function wholeMessage(command: Command): mokv.v1.ICommand {
   const message = messageOfCommand(command);
-  const { request } = command;
-  if (request === undefined) return message;
-  const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
-  const { client, sequence, firstOpen } = request;
-  return { ...message, request: { client: bytesOf(client), sequence, firstOpen, commandHash } };
+  const { request, user, note } = command;
+  if (request !== undefined) {
+    const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
+    const { client, sequence, firstOpen } = request;
+    message.request = { client: bytesOf(client), sequence, firstOpen, commandHash };
+  }
+  if (user) message.user = bytesOf(user);
+  if (note) message.note = bytesOf(note);
+  return message;
 }
 
 function withFormat(format: number, body: Uint8Array): Uint8Array {

@@ -1,10 +1,13 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
-import { MokvError } from '../../../shared/errors.ts';
+import { counterOf } from '../../../shared/counter.ts';
+import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseName } from '../leases.ts';
+import { decodeKept, readSetting } from '../retention/kept-record.ts';
+import { readStamp, stampField } from '../stamp.ts';
 import { type StateLimits, stateBytesMin } from '../state-limits.ts';
 import type {
   Command,
@@ -20,7 +23,7 @@ import type {
   TransactionOperation,
   Write,
 } from './command.ts';
-import { isOfEtcd } from './command-versions.ts';
+import { hasIncrement, isOfEtcd } from './command-versions.ts';
 import { type Compare, type Condition, compareHolds, conditionHolds } from './condition.ts';
 
 // Makes the message of a command for the log, mokv.v1.Command, and reads it again.
@@ -35,7 +38,7 @@ type WriteMessage = Pick<mokv.v1.ICommand, 'set' | 'delete' | 'deleteRange' | 't
  */
 export const revisionMax = 2 ** 52;
 
-/** The message without its request key. */
+/** The message without its request key and its author. */
 export function messageOfCommand(command: Command): mokv.v1.ICommand {
   switch (command.type) {
     case 'txn':
@@ -48,6 +51,10 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
       return { firstRevision: true };
     case 'setLimits':
       return { setLimits: command.limits };
+    case 'setRetention':
+      return { setRetention: { ...command, prefix: bytesOf(command.prefix) } };
+    case 'purge':
+      return { purge: messageOfEnds(command) };
     case 'keepLease':
       return { keepLease: { leaseId: command.leaseId } };
     case 'revokeLease':
@@ -55,9 +62,13 @@ export function messageOfCommand(command: Command): mokv.v1.ICommand {
     case 'expire':
       return { expire: { keysMax: command.keysMax } };
     case 'stageRestore': {
-      const keys = command.keys.map((staged) => ({ ...staged, key: bytesOf(staged.key) }));
-      const leases = [...(command.leases ?? [])];
-      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys, leases } };
+      const keys = command.keys.map((staged) => ({
+        ...staged,
+        key: bytesOf(staged.key),
+        stamp: stampField(staged.stamp),
+      }));
+      const [leases, kept] = [[...(command.leases ?? [])], [...(command.kept ?? [])]];
+      return { stageRestore: { restoreId: bytesOf(command.restoreId), keys, leases, kept } };
     }
     case 'finishRestore': {
       const { type: _, request: __, restoreId, ...numbers } = command;
@@ -96,8 +107,8 @@ function messageOfEnds({ start, end }: KeyRange): EndsMessage {
 function messageOfWrite(write: Write): WriteMessage {
   switch (write.type) {
     case 'set': {
-      const { type: _, key, value, ...options } = write;
-      const message = { key: bytesOf(key), ...options };
+      const { type: _, key, value, increment, ...options } = write;
+      const message = { key: bytesOf(key), increment: increment?.toString() ?? null, ...options };
       // proto3 has no bytes for a default, and neither have the entries of other nodes.
       return { set: value.length > 0 ? { ...message, value } : message };
     }
@@ -123,8 +134,13 @@ function messageOfWrite(write: Write): WriteMessage {
 export function loggedCommand(message: mokv.v1.ICommand): LoggedCommand {
   try {
     const command = readCommand(message);
+    if (hasIncrement(command) && isOfEtcd(command)) throw broken("an increment in etcd's API");
+    if (message.user?.length) Object.assign(command, { user: byteStringOf(message.user) });
+    if (message.note?.length) Object.assign(command, { note: byteStringOf(message.note) });
     if (!message.request) return command;
     if (command.type === 'setLimits') throw broken('a request key on new limits');
+    if (command.type === 'setRetention' || command.type === 'purge')
+      throw broken('a request key on a change of retention');
     if (isOfEtcd(command)) throw broken("a request key on a command of etcd's API");
     return { ...command, request: readRequest(message.request) };
   } catch (error) {
@@ -144,9 +160,15 @@ function readCommand(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 
   if (revokeLease) return { type: 'revokeLease', leaseId: revokeLease.leaseId ?? 0 };
   if (expire) return { type: 'expire', keysMax: expire.keysMax ?? 0 };
   if (finishRestore) return readFinishRestore(finishRestore);
+  return readUpkeep(message);
+}
+
+function readUpkeep(message: mokv.v1.ICommand): Exclude<LoggedCommand, { type: 'rejected' }> {
   if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
   if (message.firstRevision) return { type: 'firstRevision' };
   if (message.setLimits) return { type: 'setLimits', limits: readLimits(message.setLimits) };
+  if (message.setRetention) return { type: 'setRetention', ...readSetting(message.setRetention) };
+  if (message.purge) return { type: 'purge', ...readEnds(message.purge) };
   throw broken('a command of no known kind');
 }
 
@@ -181,10 +203,17 @@ function readSet(message: mokv.v1.ISetCommand): SetWrite<StoredBytes> {
     ...(ttlMs ? { ttlMs } : {}),
     ...(message.keepTtl ? { keepTtl: true } : {}),
     ...(message.keepValue ? { keepValue: true } : {}),
+    ...(message.increment ? { increment: readIncrement(message.increment) } : {}),
     ...(message.mustExist ? { mustExist: true } : {}),
     ...readLeaseName(message),
     ...(message.returnPrevious ? { returnPrevious: true } : {}),
   };
+}
+
+function readIncrement(text: string): bigint {
+  const increment = counterOf(text);
+  if (increment === undefined) throw broken('an increment that is no number of 64 bits');
+  return increment;
 }
 
 function readDelete(message: mokv.v1.IDeleteCommand): DeleteWrite {
@@ -257,13 +286,23 @@ function readOperation(message: mokv.v1.ITxnOperation): TransactionOperation<Sto
 }
 
 function readStageRestore(message: mokv.v1.IStageRestoreCommand): LoggedOf<'stageRestore'> {
-  const { restoreId, keys, leases } = message;
+  const { restoreId, keys, leases, kept } = message;
   return {
     type: 'stageRestore',
     restoreId: readBytes(restoreId),
     keys: (keys ?? []).map(readStagedKey),
     ...(leases?.length ? { leases: leases.map(readStagedLease) } : {}),
+    ...(kept?.length ? { kept: kept.map(checkedKept) } : {}),
   };
+}
+
+function checkedKept(record: Uint8Array): Uint8Array {
+  try {
+    decodeKept(record);
+    return record;
+  } catch (error) {
+    throw broken(messageOf(error));
+  }
 }
 
 /** Throws INVALID_ARGUMENT. */
@@ -274,6 +313,7 @@ export function readStagedKey(
   return {
     key: readKey(key),
     value: readValue(value),
+    stamp: readStamp(message.stamp),
     expiresAtMs: expiresAtMs ?? 0,
     ...(createRevision && version ? { createRevision, version } : {}),
     ...readLeaseName(message),
@@ -288,7 +328,7 @@ export function readStagedLease({ id, alias, ttlMs, leftMs }: mokv.v1.IStagedLea
 }
 
 function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'finishRestore'> {
-  const { restoreId, keys, leases, revision, lastLeaseId } = message;
+  const { restoreId, keys, leases, kept, revision, lastLeaseId } = message;
   if (revision && revision > revisionMax) throw broken(`a restore to revision ${revision}`);
   if (lastLeaseId && lastLeaseId > revisionMax) throw broken(`a restore to lease ${lastLeaseId}`);
   return {
@@ -297,6 +337,7 @@ function readFinishRestore(message: mokv.v1.IFinishRestoreCommand): LoggedOf<'fi
     keys: keys ?? 0,
     revision: revision ?? 0,
     ...(leases ? { leases } : {}),
+    ...(kept ? { kept } : {}),
     ...(lastLeaseId ? { lastLeaseId } : {}),
   };
 }

@@ -2,6 +2,7 @@ import { type ByteString, isText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { operationsOf } from '../transaction.ts';
 import type { Command, LoggedCommand, TransactionOperation } from './command.ts';
+import { isIncrement } from './increment.ts';
 
 const limits = {
   /** Before the version `etcd`. */
@@ -16,11 +17,24 @@ type Part = Command | LoggedCommand | TransactionOperation<Value>;
  * no such command, and the store rejects it as the older programs do.
  */
 export function unknownIn(version: number, command: Part): string | undefined {
+  if (version >= clusterVersions.authors) return undefined;
+  if (hasIncrement(command)) return 'an increment';
+  if (keepsPast(command)) return 'kept versions';
   if (version >= clusterVersions.longRun) return undefined;
   if (command.type === 'setLimits') return 'new limits';
   if (restoresMoreThanValues(command)) return 'a restore of versions and leases';
   if (version >= clusterVersions.etcd) return undefined;
   return isOfEtcd(command) ? "etcd's API" : unknownBytes(command);
+}
+
+export function hasIncrement(part: Part): boolean {
+  return part.type === 'txn' ? operationsOf<Value>(part).some(isIncrement) : isIncrement(part);
+}
+
+function keepsPast(part: Part): boolean {
+  if (part.type === 'finishRestore') return Boolean(part.kept);
+  if (part.type !== 'stageRestore') return part.type === 'setRetention' || part.type === 'purge';
+  return Boolean(part.kept?.length) || part.keys.some(({ stamp }) => stamp);
 }
 
 function restoresMoreThanValues(part: Part): boolean {

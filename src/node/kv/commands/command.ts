@@ -2,16 +2,18 @@ import type { ByteString } from '../../../shared/byte-string.ts';
 import type { StoredBytes } from '../../../shared/stored-bytes.ts';
 import type { KeyRange } from '../key-range.ts';
 import type { Lease, LeaseName } from '../leases.ts';
+import type { RuleSetting } from '../retention/kept-record.ts';
+import type { Signature, Stamp } from '../stamp.ts';
 import type { StateLimits } from '../state-limits.ts';
 import type { Item, ItemEntry } from '../tree/items.ts';
 import type { Compare, Condition } from './condition.ts';
 
 /** A change that a client or the leader asks for, already checked against shared/size-limits.ts. */
-export type Command = Change<Uint8Array> & { readonly request?: RequestKey };
+export type Command = Change<Uint8Array> & Signature & { readonly request?: RequestKey };
 
 /** A command that was read from the log, or why it is none. */
 export type LoggedCommand =
-  | (Change<StoredBytes> & { readonly request?: LoggedRequest })
+  | (Change<StoredBytes> & Signature & { readonly request?: LoggedRequest })
   | Extract<Refused, { type: 'rejected' }>;
 
 export type LoggedOf<Type extends LoggedCommand['type']> = Extract<LoggedCommand, { type: Type }>;
@@ -56,17 +58,23 @@ type Change<Value> =
   /** Takes a store from revision 0 to 1, at which an empty etcd is. */
   | { readonly type: 'firstRevision' }
   | { readonly type: 'setLimits'; readonly limits: StateLimits }
+  | ({ readonly type: 'setRetention' } & RuleSetting)
+  /** Forgets every earlier value of a range. */
+  | ({ readonly type: 'purge' } & KeyRange)
   | {
       readonly type: 'stageRestore';
       readonly restoreId: ByteString;
       readonly keys: readonly StagedKey<Value>[];
       readonly leases?: readonly StagedLease[];
+      /** Records of retention/kept-record.ts. */
+      readonly kept?: readonly Uint8Array[];
     }
   | {
       readonly type: 'finishRestore';
       readonly restoreId: ByteString;
       readonly keys: number;
       readonly leases?: number;
+      readonly kept?: number;
       /** The new revision is above this one, and the ids of new leases are above `lastLeaseId`. */
       readonly revision: number;
       readonly lastLeaseId?: number;
@@ -88,6 +96,8 @@ export interface SetWrite<Value = Uint8Array> extends LeaseName {
   readonly ttlMs?: number;
   readonly keepTtl?: boolean;
   readonly keepValue?: boolean;
+  /** In place of `value`: what to add to the number that the key has. */
+  readonly increment?: bigint;
   /** Without the key the write is refused, and with it the whole transaction. */
   readonly mustExist?: boolean;
   readonly returnPrevious?: boolean;
@@ -148,6 +158,7 @@ export interface StagedKey<Value = Uint8Array> extends LeaseName {
   /** Without these two, the restore creates the key. */
   readonly createRevision?: number;
   readonly version?: number;
+  readonly stamp?: Stamp | undefined;
 }
 
 export interface StagedLease extends Pick<Lease, 'id' | 'alias' | 'ttlMs'> {
@@ -163,6 +174,8 @@ export type WriteOutcome =
       readonly type: 'set';
       readonly revision: number;
       readonly created: boolean;
+      /** The value after an increment. */
+      readonly counter?: string;
       /** The previous item, when the command requested it. */
       readonly previous?: Item;
     }
@@ -212,6 +225,13 @@ type OtherOutcome =
   | { readonly type: 'revoked'; readonly revision: number; readonly deleted: number }
   | { readonly type: 'expired'; readonly revision: number; readonly deleted: number }
   | { readonly type: 'done'; readonly revision: number }
+  | {
+      readonly type: 'forgotten';
+      readonly revision: number;
+      readonly freedBytes: number;
+      /** How far the history was cut; 0: not at all. */
+      readonly compactedRevision: number;
+    }
   | { readonly type: 'staged'; readonly keys: number }
   | { readonly type: 'restored'; readonly revision: number; readonly keys: number };
 
@@ -225,6 +245,8 @@ export type Refused =
       readonly current: Item | undefined;
     }
   | { readonly type: 'notFound'; readonly what: 'key' | 'lease' }
+  /** The value of the key is no number of 64 bits, or the sum is none. */
+  | { readonly type: 'noCounter'; readonly key: ByteString; readonly overflows: boolean }
   | { readonly type: 'leaseExists' }
   | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
   /** The request key was used for another command. */

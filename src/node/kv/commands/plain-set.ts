@@ -9,6 +9,7 @@ import {
 import { limits } from '../../../shared/size-limits.ts';
 import { partOf, type StoredBytes } from '../../../shared/stored-bytes.ts';
 import { emptyHash, extendHash } from '../running-hash.ts';
+import type { Signature } from '../stamp.ts';
 import type { Command, LoggedCommand, LoggedRequest, RequestKey, SetWrite } from './command.ts';
 import { isOfEtcd } from './command-versions.ts';
 
@@ -21,22 +22,24 @@ const tags = {
   set: 0x0a,
   key: 0x0a,
   value: 0x12,
-  /** A tag of two bytes. */
+  /** Tags of two bytes, which both end with the same one. */
   request: 0x82,
-  requestEnd: 0x01,
+  user: 0x8a,
+  end: 0x01,
   client: 0x0a,
   sequence: 0x10,
   firstOpen: 0x18,
   commandHash: 0x21,
 } as const;
 
-export type PlainSet = SetWrite & { readonly request?: RequestKey };
+export type PlainSet = SetWrite & Signature & { readonly request?: RequestKey };
 
 export function isPlainSet(command: Command): command is PlainSet {
   return (
     command.type === 'set' &&
     command.condition === undefined &&
     command.ttlMs === undefined &&
+    command.increment === undefined &&
     command.keepTtl !== true &&
     command.leaseId === undefined &&
     command.returnPrevious !== true &&
@@ -46,14 +49,15 @@ export function isPlainSet(command: Command): command is PlainSet {
 
 /** The length of the command as a mokv.v1.Command. */
 export function plainSetBytes(command: PlainSet): number {
-  const body = lengthDelimitedBytes(bodyBytes(command));
-  const { request } = command;
-  return request === undefined ? body : body + 1 + lengthDelimitedBytes(requestBytes(request));
+  const { request, user } = command;
+  let bytes = lengthDelimitedBytes(bodyBytes(command));
+  if (request !== undefined) bytes += 1 + lengthDelimitedBytes(requestBytes(request));
+  return user ? bytes + 1 + lengthDelimitedBytes(user.length) : bytes;
 }
 
 /** Writes the command where the buffer has room for it, and returns where it ends. */
 export function writePlainSet(buffer: Buffer, start: number, command: PlainSet): number {
-  const { key, value, request } = command;
+  const { key, value, request, user } = command;
   let at = start;
   buffer[at] = tags.set;
   at = writeVarint(buffer, at + 1, bodyBytes(command));
@@ -64,16 +68,20 @@ export function writePlainSet(buffer: Buffer, start: number, command: PlainSet):
     buffer.set(value, at);
     at += value.length;
   }
-  if (request === undefined) return at;
-  // The leader adds the hash of the command, so that no other node has to compute it.
-  const hash = extendHash(emptyHash, 0, buffer.subarray(start, at));
-  return writeRequest(buffer, at, request, hash);
+  if (request !== undefined) {
+    // The leader adds the hash of the command, so that no other node has to compute it.
+    const hash = extendHash(emptyHash, 0, buffer.subarray(start, at));
+    at = writeRequest(buffer, at, request, hash);
+  }
+  if (!user) return at;
+  buffer[at] = tags.user;
+  return writeByteString(buffer, at + 1, tags.end, user);
 }
 
 function writeRequest(buffer: Buffer, start: number, request: RequestKey, hash: number): number {
   let at = start;
   buffer[at] = tags.request;
-  buffer[at + 1] = tags.requestEnd;
+  buffer[at + 1] = tags.end;
   at = writeVarint(buffer, at + 2, requestBytes(request));
   at = writeByteString(buffer, at, tags.client, request.client);
   buffer[at] = tags.sequence;
@@ -98,9 +106,9 @@ function requestBytes({ client, sequence, firstOpen }: RequestKey): number {
 /** Reads the plain sets of one entry. */
 export class PlainSetReader {
   readonly #fields: FieldReader;
-  /** The last client. Many commands of an entry are of the same one, and share its string. */
+  /** Many commands of an entry have the client and the user of the one before, and share their strings. */
   #client: ByteString | undefined;
-  #clientStart = 0;
+  #user: ByteString | undefined;
 
   constructor(buffer: Buffer) {
     this.#fields = new FieldReader(buffer);
@@ -120,9 +128,22 @@ export class PlainSetReader {
     const key = this.#take(keyEnd);
     const value = this.#value(bodyEnd);
     if (value === undefined) return undefined;
-    if (bodyEnd === end) return { type: 'set', key, value };
-    const request = this.#request(end);
-    return request && { type: 'set', key, value, request };
+    const hasRequest = fields.takesBoth(tags.request, tags.end, end);
+    const request = hasRequest ? this.#request(end) : undefined;
+    if (hasRequest && request === undefined) return undefined;
+    if (!this.#takeUser(end)) return undefined;
+    const user = this.#user;
+    return request ? { type: 'set', key, value, user, request } : { type: 'set', key, value, user };
+  }
+
+  /** Returns whether the command ends with a user, or here. */
+  #takeUser(end: number): boolean {
+    const fields = this.#fields;
+    const isRest =
+      fields.at === end ||
+      (fields.takesBoth(tags.user, tags.end, end) && fields.fieldEnd(end) === end);
+    this.#user = isRest && fields.at < end ? this.#takeAgain(this.#user, end) : undefined;
+    return isRest;
   }
 
   #value(bodyEnd: number): StoredBytes | undefined {
@@ -136,13 +157,14 @@ export class PlainSetReader {
     return value;
   }
 
-  #request(end: number): LoggedRequest | undefined {
+  #request(commandEnd: number): LoggedRequest | undefined {
     const fields = this.#fields;
-    if (!fields.takesBoth(tags.request, tags.requestEnd, end)) return undefined;
-    if (fields.fieldEnd(end) !== end) return undefined;
+    const end = fields.fieldEnd(commandEnd);
+    if (end === undefined) return undefined;
     const clientEnd = fields.takes(tags.client, end) ? fields.fieldEnd(end) : undefined;
     if (clientEnd === undefined || clientEnd === fields.at) return undefined;
-    const client = this.#takeClient(clientEnd);
+    const client = this.#takeAgain(this.#client, clientEnd);
+    this.#client = client;
     const sequence = fields.takes(tags.sequence, end) ? fields.varint(end) : undefined;
     const firstOpen = fields.takes(tags.firstOpen, end) ? fields.varint(end) : undefined;
     const commandHash = this.#hash(end);
@@ -161,23 +183,15 @@ export class PlainSetReader {
     return bytes as ByteString;
   }
 
-  #takeClient(end: number): ByteString {
-    const start = this.#fields.at;
-    if (this.#client?.length === end - start && this.#isSame(this.#clientStart, start, end)) {
-      this.#fields.at = end;
-      return this.#client;
-    }
-    this.#clientStart = start;
-    this.#client = this.#take(end);
-    return this.#client;
-  }
-
-  #isSame(earlier: number, start: number, end: number): boolean {
-    const { buffer } = this.#fields;
+  /** Like `#take`, but returns the earlier string if it has the same bytes. */
+  #takeAgain(earlier: ByteString | undefined, end: number): ByteString {
+    const { buffer, at: start } = this.#fields;
+    if (earlier?.length !== end - start) return this.#take(end);
     for (let at = start; at < end; at += 1) {
-      if (buffer[at] !== buffer[earlier + at - start]) return false;
+      if (buffer[at] !== earlier.charCodeAt(at - start)) return this.#take(end);
     }
-    return true;
+    this.#fields.at = end;
+    return earlier;
   }
 
   #hash(end: number): number | undefined {
@@ -185,6 +199,7 @@ export class PlainSetReader {
     if (!this.#fields.takes(tags.commandHash, end) || this.#fields.at + 8 !== end) return undefined;
     const low = buffer.readUInt32LE(this.#fields.at);
     const hash = buffer.readUInt32LE(this.#fields.at + 4) * 2 ** 32 + low;
+    this.#fields.at = end;
     return hash > Number.MAX_SAFE_INTEGER ? undefined : hash;
   }
 }

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../../shared/byte-string.ts';
+import type { Stamp } from '../stamp.ts';
 import type { Item, Items } from '../tree/items.ts';
 import {
   compareKey,
@@ -17,6 +18,7 @@ export interface KeyEvent {
   readonly previous: Item | undefined;
   /** The key was deleted because its time, or that of its lease, was over. */
   readonly expired: boolean;
+  readonly stamp?: Stamp | undefined;
 }
 
 /** An event with its items packed. It has one at least. */
@@ -37,9 +39,12 @@ export type EventPart = PackedEvent | Removal;
 /** The events of one revision, in the order in which they happened. */
 export class Events implements Iterable<KeyEvent> {
   readonly parts: readonly EventPart[];
+  readonly stamp: Stamp | undefined;
 
-  constructor(parts: readonly EventPart[]) {
+  constructor(parts: readonly EventPart[], stamp?: Stamp) {
     this.parts = parts;
+    // A snapshot has no record in which a revision without events could keep it.
+    this.stamp = this.length > 0 ? stamp : undefined;
   }
 
   get length(): number {
@@ -61,16 +66,23 @@ export class Events implements Iterable<KeyEvent> {
 
   /** The events of the keys from `start` to before `end`. */
   *between(start: ByteString | undefined, end: ByteString | undefined): Generator<KeyEvent> {
+    const { stamp } = this;
     for (const part of this.parts) {
       const { expired } = part;
       if ('removed' in part) {
         for (const [key, previous] of part.removed.entries(start, end)) {
-          yield { key, item: undefined, previous, expired };
+          yield { key, item: undefined, previous, expired, stamp };
         }
       } else if (isBetween(eitherItem(part), start, end)) {
         const { item, previous } = part;
         const key = keyOf(eitherItem(part));
-        yield { key, item: item && unpack(item), previous: previous && unpack(previous), expired };
+        yield {
+          key,
+          item: item && unpack(item),
+          previous: previous && unpack(previous),
+          expired,
+          stamp,
+        };
       }
     }
   }

@@ -1,3 +1,4 @@
+import type { Stamp } from '../stamp.ts';
 import type { PackedItem } from '../tree/packed-item.ts';
 import { Page, pageBytesOf, type Slot } from '../tree/page.ts';
 import { type EventPart, Events, type Removal } from './events.ts';
@@ -26,6 +27,7 @@ export class HistoryBlock {
   readonly #ends: number[] = [];
   readonly #lengths: number[] = [];
   readonly #sizes: number[] = [];
+  readonly #stamps: (Stamp | undefined)[] = [];
   #bytes = 0;
 
   constructor(revision: number, events: Events, bytes: number) {
@@ -68,7 +70,7 @@ export class HistoryBlock {
     for (let at = place === 0 ? 0 : (this.#ends[place - 1] ?? 0); at < end; at += 2) {
       parts.push(this.#partOf(this.#slots[at] as Slot | Removal, this.#slots[at + 1] as Slot));
     }
-    return new Events(parts);
+    return new Events(parts, this.#stamps[place]);
   }
 
   #partOf(item: Slot | Removal, previous: Slot): EventPart {
@@ -91,6 +93,7 @@ export class HistoryBlock {
     this.#ends.push(this.#slots.length);
     this.#lengths.push(events.length);
     this.#sizes.push(bytes);
+    this.#stamps.push(events.stamp);
     this.#bytes += bytes;
   }
 

@@ -1,4 +1,6 @@
 import { invariant } from '../../../shared/invariant.ts';
+import type { KeyRange } from '../key-range.ts';
+import { type Stamp, timeOf } from '../stamp.ts';
 import { defaultStateLimits } from '../state-limits.ts';
 import { Events, type PackedEvent } from './events.ts';
 import { HistoryBlock } from './history-block.ts';
@@ -105,7 +107,9 @@ export class RecentChanges implements History {
 
   /** Adds the change of the next revision. */
   add({ revision, events }: RevisionChange): void {
-    const bytes = events.length * limits.eventBytes + events.bytes;
+    // An item is in the history twice: as it is written, and as it is replaced.
+    const stampBytes = 2 * (events.stamp?.length ?? 0);
+    const bytes = events.length * (limits.eventBytes + stampBytes) + events.bytes;
     this.#revision = revision;
     if (bytes > this.#bytesMax) {
       this.#forgetAll();
@@ -127,6 +131,18 @@ export class RecentChanges implements History {
   compact(revision: number): void {
     this.#compaction = revision;
     while (this.#compactedRevision < revision - 1) this.#forgetOldest();
+  }
+
+  /** Forgets all changes up to the last that has replaced a value in a range. Returns its revision; 0: there is none. */
+  purge({ start, end }: KeyRange): number {
+    for (let revision = this.#revision; revision > this.#compactedRevision; revision -= 1) {
+      for (const { previous } of this.eventsAt(revision).between(start, end)) {
+        if (previous === undefined) continue;
+        while (this.#compactedRevision < revision) this.#forgetOldest();
+        return revision;
+      }
+    }
+    return 0;
   }
 
   /** Notes that other nodes may lack the changes so far, because their snapshots had none. */
@@ -178,14 +194,39 @@ function eventsIn(blocks: readonly HistoryBlock[], revision: number): Events {
   return (blocks[low] as HistoryBlock).eventsAt(revision);
 }
 
+/** The revision that the store had at a time; undefined unless the history has a change from then or before. */
+export function revisionAt(history: History, last: number, timeMs: number): number | undefined {
+  let found: number | undefined;
+  for (let low = history.compactedRevision + 1, high = last; low <= high; ) {
+    const middle = low + Math.floor((high - low) / 2);
+    // A revision without events has no time.
+    let revision = middle;
+    while (revision > low && history.eventsAt(revision).length === 0) revision -= 1;
+    const { stamp } = history.eventsAt(revision);
+    if (stamp && timeOf(stamp) > timeMs) high = revision - 1;
+    else {
+      low = middle + 1;
+      if (stamp) found = revision;
+    }
+  }
+  return found;
+}
+
 export interface Undo {
   readonly revision: number;
   readonly event: PackedEvent;
+  /** Only the first of a revision has it. */
+  readonly stamp: Stamp | undefined;
 }
 
 /** The events from the last to the first. */
 export function* undoLogOf(history: HistoryState): Generator<Undo> {
   for (let { revision } = history; revision > history.compactedRevision; revision -= 1) {
-    for (const event of history.eventsAt(revision).reversed()) yield { revision, event };
+    const events = history.eventsAt(revision);
+    let { stamp } = events;
+    for (const event of events.reversed()) {
+      yield { revision, event, stamp };
+      stamp = undefined;
+    }
   }
 }

@@ -39,7 +39,9 @@ export function raiseRevisions(state: StateView, timeMs: number): StateView {
     items.write(key, pack(key, { ...item, modRevision }));
   }
   const lastLeaseId = Math.max(state.lastLeaseId, revision);
-  return { ...state, revision, items, lastLeaseId, history: noHistory(revision) };
+  const sinceMs = Math.max(timeMs, state.timeMs);
+  const retention = state.retention.restoredAt({ sinceRevision: revision, sinceMs });
+  return { ...state, revision, items, lastLeaseId, retention, history: noHistory(revision) };
 }
 
 function* modRevisionsOf(items: Items): Generator<number> {

@@ -1,7 +1,8 @@
-import type { ByteString } from '../../../shared/byte-string.ts';
+import { type ByteString, copyOf } from '../../../shared/byte-string.ts';
 import { stringBytesMax } from '../../../shared/stored-bytes.ts';
 import { Events, type PackedEvent } from '../history/events.ts';
 import type { HistoryState } from '../history/history.ts';
+import type { Stamp } from '../stamp.ts';
 import type { Items } from '../tree/items.ts';
 import type { KeyRecord } from '../tree/key-record.ts';
 import { hasKey, type ItemRecord, keyOf, type PackedItem, unpack } from '../tree/packed-item.ts';
@@ -20,6 +21,9 @@ export class UndoReader {
   /** All events, last first, and the revision of each. */
   readonly #events: PackedEvent[] = [];
   readonly #revisions: number[] = [];
+  /** The stamp of each revision, at the place of its first record. */
+  readonly #stamps: (Stamp | undefined)[] = [];
+  #lastStamp: Stamp | undefined;
 
   /** `items` must return all keys of the store before the first event is added. */
   constructor(items: () => Items) {
@@ -38,7 +42,7 @@ export class UndoReader {
   }
 
   /** Returns false when the event cannot have led to what came after it. */
-  add({ packed, item: before, eventRevision: revision, expired }: ItemRecord): boolean {
+  add({ packed, item: before, eventRevision: revision, expired, eventStamp }: ItemRecord): boolean {
     const key = keyOf(packed);
     const next = this.#earliest.get(key);
     const item = next === undefined ? this.#stored(key, revision) : next.previous;
@@ -47,6 +51,9 @@ export class UndoReader {
     const revisionAfter = this.#revisions.at(-1) ?? revision;
     this.#events.push(event);
     this.#revisions.push(revision);
+    // The revisions of a batch share one string, which must not keep its record in memory.
+    if (eventStamp && eventStamp !== this.#lastStamp) this.#lastStamp = copyOf(eventStamp) as Stamp;
+    this.#stamps.push(eventStamp && this.#lastStamp);
     if (before.modRevision >= revision || revision > revisionAfter) return false;
     return item === undefined
       ? event.previous !== undefined
@@ -65,6 +72,7 @@ export class UndoReader {
     const eventsAt = (revision: number): Events =>
       new Events(
         this.#events.slice(counts[last - revision], counts[last - revision + 1]).reverse(),
+        this.#stamps[counts[last - revision] ?? 0],
       );
     return { revision: last, events: this.size, eventsAt };
   }

@@ -1,9 +1,10 @@
 import type { mokv } from '../../../api/gen/messages.js';
-import { bufferOf, bytesOf } from '../../../shared/byte-string.ts';
+import { bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { copyOfPart } from '../../../shared/stored-bytes.ts';
 import type { CommandOutcome, TransactionOutcome, TransactionResult } from '../commands/command.ts';
 import { isGiven } from '../commands/condition.ts';
+import { readStamp, stampField } from '../stamp.ts';
 import type { Item } from '../tree/items.ts';
 
 type Message = mokv.v1.IRememberedOutcome;
@@ -12,7 +13,12 @@ type Message = mokv.v1.IRememberedOutcome;
 export function messageOfOutcome(outcome: CommandOutcome): Message {
   switch (outcome.type) {
     case 'set':
-      return { revision: outcome.revision, set: outcome.created, ...previousOf(outcome) };
+      return {
+        revision: outcome.revision,
+        set: outcome.created,
+        counter: outcome.counter ?? null,
+        ...previousOf(outcome),
+      };
     case 'delete': {
       const { revision, existed } = outcome;
       return { revision, delete: existed, ...previousOf(outcome) };
@@ -44,12 +50,15 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
     }
     case 'notFound':
       return { notFound: outcome.what };
+    case 'noCounter':
+      return { noCounter: bytesOf(outcome.key), overflows: outcome.overflows };
     case 'done':
+    case 'forgotten':
     case 'leaseExists':
     case 'noRevision':
     case 'requestReused':
     case 'requestForgotten':
-      // Sessions remember neither the outcomes of etcd's API nor that a request could not be answered.
+      // Sessions remember neither the outcomes of etcd's API and of upkeep, nor that a request could not be answered.
       return {};
   }
 }
@@ -57,7 +66,9 @@ export function messageOfOutcome(outcome: CommandOutcome): Message {
 /** Undefined when this version does not know the kind of the outcome. */
 export function outcomeOfMessage(message: Message): CommandOutcome | undefined {
   const revision = message.revision ?? 0;
-  const { txn, lease, rejected, conditionFailed } = message;
+  const { txn, lease, rejected, conditionFailed, noCounter, overflows } = message;
+  if (noCounter)
+    return { type: 'noCounter', key: byteStringOf(noCounter), overflows: overflows ?? false };
   if (txn) return transactionOf(revision, txn);
   if (lease) {
     return { type: 'lease', revision, leaseId: lease.id ?? 0, ttlMs: lease.ttlMs ?? 0 };
@@ -104,7 +115,9 @@ function writeOf(
 ): Exclude<TransactionResult, { readonly type: 'get' | 'range' }> | undefined {
   const revision = message.revision ?? 0;
   const previous = message.previous ? { previous: itemOf(message.previous) } : {};
-  if (isGiven(message.set)) return { type: 'set', revision, created: message.set, ...previous };
+  const counter = message.counter ? { counter: message.counter } : {};
+  if (isGiven(message.set))
+    return { type: 'set', revision, created: message.set, ...previous, ...counter };
   if (isGiven(message.delete)) {
     return { type: 'delete', revision, existed: message.delete, ...previous };
   }
@@ -131,8 +144,8 @@ function notFoundOf({
   return { type: 'notFound', what: notFound === 'lease' ? 'lease' : 'key' };
 }
 
-function messageOfItem({ value, ...numbers }: Item): mokv.v1.IRememberedItem {
-  return { value: bytesOf(value), ...numbers };
+function messageOfItem({ value, stamp, ...numbers }: Item): mokv.v1.IRememberedItem {
+  return { value: bytesOf(value), stamp: stampField(stamp), ...numbers };
 }
 
 function itemOf(message: mokv.v1.IRememberedItem): Item {
@@ -140,6 +153,7 @@ function itemOf(message: mokv.v1.IRememberedItem): Item {
   const bytes = bufferOf(value ?? Buffer.alloc(0));
   return {
     value: copyOfPart(bytes, 0, bytes.length),
+    stamp: readStamp(message.stamp),
     createRevision: createRevision ?? 0,
     modRevision: modRevision ?? 0,
     version: version ?? 0,

@@ -10,7 +10,9 @@ import { unknownItem } from '../commands/command-versions.ts';
 import { leastHeapBytes } from '../footprint.ts';
 import { revisionsMaxOf } from '../history/history.ts';
 import { noLeases } from '../leases.ts';
+import { Retention } from '../retention/retention.ts';
 import { StagedRestore } from '../staged-restore.ts';
+import { readStamp } from '../stamp.ts';
 import { defaultStateLimits } from '../state-limits.ts';
 import { Store } from '../store.ts';
 import type { StoreState } from '../store-state.ts';
@@ -34,6 +36,7 @@ export class SnapshotReader {
   readonly #key = new KeyRecord();
   readonly #leases = noLeases();
   readonly #sessions = new ClientSessions();
+  readonly #retention = new Retention();
   #staged = new StagedRestore();
   readonly #events = new UndoReader(() => this.#keys.items);
   /** The client whose requests are being read; they can take several records. */
@@ -89,6 +92,7 @@ export class SnapshotReader {
       appliedIndex: this.#appliedIndex,
       leases: this.#leases,
       sessions: this.#sessions,
+      retention: this.#retention,
       staged: this.#staged,
     });
   }
@@ -100,7 +104,7 @@ export class SnapshotReader {
       throw corrupt(`it ends ${where}, its header announces ${counts.keys} keys`);
     }
     const same = leases === counts.leases && clients === counts.clients && staged === counts.staged;
-    if (!same || this.#events.size !== counts.events)
+    if (!same || this.#events.size !== counts.events || this.#retention.size !== counts.kept)
       throw corrupt(`it ends ${where}, its header announces more or less`);
   }
 
@@ -130,9 +134,11 @@ export class SnapshotReader {
   }
 
   #acceptOwn(record: mokv.v1.SnapshotRecord, header: Header): void {
-    const { lease, client, staged, stagedLease } = record;
+    const { lease, client, staged, stagedLease, kept, stagedKept } = record;
     if (lease) this.#addLease(lease);
     else if (client) this.#addClient(client);
+    else if (kept) this.#addKept(this.#retention, kept);
+    else if (stagedKept) this.#addKept(this.#staged.retention, stagedKept);
     else if (staged || stagedLease) this.#addStaged(record);
     else this.#addItemRecord(itemRecordOf(record), header);
   }
@@ -191,6 +197,14 @@ export class SnapshotReader {
     this.#client = undefined;
   }
 
+  #addKept(retention: Retention, record: Uint8Array): void {
+    try {
+      retention.load(record);
+    } catch (error) {
+      this.#refuse(messageOf(error));
+    }
+  }
+
   #addStaged({ staged, stagedLease }: mokv.v1.SnapshotRecord): void {
     try {
       this.#staged.add({
@@ -230,6 +244,7 @@ interface Counts {
   readonly clients: number;
   readonly staged: number;
   readonly events: number;
+  readonly kept: number;
 }
 
 interface Client extends ClientSession {
@@ -307,9 +322,15 @@ function requestOfRecord(
 function itemRecordOf(record: mokv.v1.SnapshotRecord): ItemRecord {
   const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = record;
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
-  const item = { value: bufferOf(record.value), ...numbers, ...(leaseAlias && { leaseAlias }) };
+  const [stamp, eventStamp] = [readStamp(record.stamp), readStamp(record.eventStamp)];
+  const item = {
+    value: bufferOf(record.value),
+    stamp,
+    ...numbers,
+    ...(leaseAlias && { leaseAlias }),
+  };
   const { eventRevision, expired } = record;
-  return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired };
+  return { packed: pack(byteStringOf(record.key), item), item, eventRevision, expired, eventStamp };
 }
 
 function isPossible(

@@ -1,6 +1,6 @@
 import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
-import { byteStringOfText, bytesOf } from '../../../shared/byte-string.ts';
+import { bytesOf } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { varintBytes, writeBytes, writeVarint } from '../../../shared/protobuf-fields.ts';
 import type { AnsweredRequest, ClientSession } from '../client-sessions.ts';
@@ -11,7 +11,7 @@ import type { StateView, StoreView } from '../store-state.ts';
 import {
   eventFieldsBytesMax,
   expiryOf,
-  type Item,
+  noItem,
   type PackedItem,
   pack,
   writeEventFields,
@@ -33,18 +33,23 @@ const limits = {
 const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
 
 /**
- * The second format has a cluster identity, and the third what the cluster version `etcd` adds. Programs that do not
- * know a format refuse it, because they could not follow the log either.
+ * The second format has a cluster identity, the third what the cluster version `etcd` adds, and the fourth retention.
+ * Programs that do not know a format refuse it, because they could not follow the log either.
  */
-export const snapshotFormats = { first: 1, withCluster: 2, withHistory: 3 } as const;
+export const snapshotFormats = {
+  first: 1,
+  withCluster: 2,
+  withHistory: 3,
+  withRetention: 4,
+} as const;
 
 /** Why this program cannot read snapshots of a format; undefined when it can. */
 export function faultOfFormat(format: number): string | undefined {
-  if (format >= snapshotFormats.first && format <= snapshotFormats.withHistory) return undefined;
-  return `its format is ${format}, this version reads up to ${snapshotFormats.withHistory}`;
+  if (format >= snapshotFormats.first && format <= snapshotFormats.withRetention) return undefined;
+  return `its format is ${format}, this version reads up to ${snapshotFormats.withRetention}`;
 }
 
-/** A snapshot has a header, every key in byte order, and then leases, sessions, staged keys and the history. */
+/** A snapshot has a header, every key in byte order, and then leases, sessions, retention, staged keys and the history. */
 export function encodeSnapshot(
   state: StateView,
   allocate?: Allocate,
@@ -86,9 +91,9 @@ function* drainedChunks(state: StateView, chunks: Chunks): Generator<Uint8Array,
   yield* chunks.last();
 }
 
-/** A backup has the keys alone, in the same format. Leases and sessions belong to their cluster. */
+/** A backup has the keys and their retention, in the same format. Leases and sessions belong to their cluster. */
 export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefined> {
-  const { revision, keys, appliedHash, cluster } = view;
+  const { revision, keys, appliedHash, cluster, retention } = view;
   const chunks = new Chunks();
   chunks.add({
     header: {
@@ -97,9 +102,14 @@ export function* encodeKeys(view: StoreView): Generator<Uint8Array, void, undefi
       keys,
       appliedHash: Number(appliedHash),
       clusterId: cluster?.id ?? '',
+      ...retentionFields(view),
     },
   });
   yield* itemChunks(chunks, withoutLeases(view));
+  for (const kept of retention.records()) {
+    chunks.add({ kept });
+    yield* chunks.full();
+  }
   yield* chunks.last();
 }
 
@@ -169,10 +179,11 @@ class Chunks {
     this.#end(writeVarint(chunk, at, expiresAtMs));
   }
 
-  addEvent({ revision, event }: Undo): void {
+  addEvent({ revision, event, stamp }: Undo): void {
     const packed = event.previous ?? pack(keyOfEvent(event), noItem);
     this.#reserve(packed.length + eventFieldsBytesMax);
-    this.#end(writeEventFields(this.#chunk, this.#write(packed), revision, event.expired));
+    const fields = { eventRevision: revision, expired: event.expired, eventStamp: stamp };
+    this.#end(writeEventFields(this.#chunk, this.#write(packed), fields));
   }
 
   *full(): Generator<Uint8Array, void, undefined> {
@@ -209,20 +220,13 @@ class Chunks {
   }
 }
 
-const noItem: Item = {
-  value: byteStringOfText(''),
-  createRevision: 0,
-  modRevision: 0,
-  version: 0,
-  expiresAtMs: 0,
-  leaseId: 0,
-};
-
 function* upkeepOf(state: StateView): Generator<mokv.v1.ISnapshotRecord, void, undefined> {
   for (const { owner, ...numbers } of state.leases.values()) {
     yield { lease: { owner: bytesOf(owner), ...numbers } };
   }
   for (const client of state.sessions.clients()) yield* clientRecords(client);
+  for (const kept of state.retention.records()) yield { kept };
+  for (const stagedKept of state.staged.retention.records()) yield { stagedKept };
   for (const stagedLease of state.staged.leases.values()) yield { stagedLease };
 }
 
@@ -231,6 +235,7 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
     state;
   return {
     ...formatOf(state),
+    ...retentionFields(state),
     revision,
     keys: items.size,
     appliedHash,
@@ -256,6 +261,12 @@ function formatOf({ cluster, leaseClockMs, history, limits }: StateView): mokv.v
     compaction: history.compaction,
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
   };
+}
+
+function retentionFields({ retention }: Pick<StateView, 'retention'>): mokv.v1.ISnapshotHeader {
+  return retention.size === 0
+    ? {}
+    : { format: snapshotFormats.withRetention, kept: retention.size };
 }
 
 function* clientRecords({

@@ -183,7 +183,7 @@ describe('a damaged snapshot', () => {
   const tooLarge = Buffer.alloc(limits.valueBytesMax + 1);
 
   it.each([
-    ['its format is 4, this version reads up to 3', [record({ header: { ...header, format: 4 } })]],
+    ['its format is 5, this version reads up to 4', [record({ header: { ...header, format: 5 } })]],
     ['it ends after 1 records, its header announces 1 keys', [one]],
     ['it ends after 2 records, its header announces 2 keys', [two, record(good)]],
     ['it ends after 3 records, its header announces 1 keys', [one, record(good), record(next)]],

@@ -144,7 +144,8 @@ export class Items implements ItemsView {
     if (!isInPlace) this.write(key, packed);
     else {
       replaceItem(before.leaf, before.place, packed);
-      if (item.value.length !== before.item.value.length) {
+      const { value, stamp } = before.item;
+      if (item.value.length !== value.length || item.stamp?.length !== stamp?.length) {
         resize(this.#root, key, summaryOf(before.packed), summaryOf(packed));
       }
     }

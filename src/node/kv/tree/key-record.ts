@@ -1,5 +1,6 @@
 import { FieldReader, varintBytes } from '../../../shared/protobuf-fields.ts';
 import { copyOfPart } from '../../../shared/stored-bytes.ts';
+import { isStampSize } from '../stamp.ts';
 import { type PackedItem, tagEnd, tags } from './packed-item.ts';
 
 /** Reads packed items where they lie in a snapshot or a page, without making a string. It holds the last one. */
@@ -10,6 +11,7 @@ export class KeyRecord {
   keyStart = 0;
   keyBytes = 0;
   valueBytes = 0;
+  stampBytes = 0;
   createRevision = 0;
   modRevision = 0;
   version = 0;
@@ -35,6 +37,8 @@ export class KeyRecord {
     this.keyStart = fields.at - this.keyBytes;
     if (this.keyBytes < 0 || this.keyStart !== start + 1 + varintBytes(this.keyBytes)) return false;
     this.valueBytes = fields.takes(tags.value, end) ? this.#skipBytes() : -1;
+    this.stampBytes = fields.takes(tags.stamp, end) ? this.#skipBytes() : 0;
+    if (this.stampBytes !== 0 && !isStampSize(this.stampBytes)) return false;
     this.createRevision = this.#number(tags.createRevision);
     this.modRevision = this.#number(tags.modRevision);
     this.version = this.#number(tags.version);

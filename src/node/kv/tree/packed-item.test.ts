@@ -4,6 +4,7 @@ import { mokv } from '../../../api/gen/messages.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { type ByteString, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
 import { partOf, stringBytesMax, stringOf } from '../../../shared/stored-bytes.ts';
+import { readStamp, stampField, stampOf } from '../stamp.ts';
 import {
   compareKey,
   compareKeyAt,
@@ -38,6 +39,9 @@ const records: fc.Arbitrary<KeyRecord> = fc.record(
   {
     key: bytes.map(stringOf),
     value: bytes,
+    stamp: fc
+      .tuple(positive, bytes.map(stringOf), bytes.map(stringOf))
+      .map(([timeMs, user, note]) => stampOf(timeMs, { user, note })),
     createRevision: positive,
     modRevision: positive,
     version: positive,
@@ -87,13 +91,18 @@ describe('a packed item', () => {
         const chunk = Buffer.concat([bytesOf(packed), Buffer.alloc(eventFieldsBytesMax)]);
         const event = chunk.subarray(
           0,
-          writeEventFields(chunk, packed.length, eventRevision, expired),
+          writeEventFields(chunk, packed.length, {
+            eventRevision,
+            expired,
+            eventStamp: item.stamp,
+          }),
         );
         expect(readItemRecord(event, 0, event.length)).toEqual({
           packed,
           item,
           eventRevision,
           expired,
+          eventStamp: item.stamp,
         });
         expect(SnapshotRecord.decode(StrictReader.over(event))).toMatchObject({
           eventRevision,
@@ -162,9 +171,9 @@ function readKeyRecord(record: Buffer): KeyRecord | undefined {
   return read && { key: keyOf(read.packed), ...unpack(read.packed) };
 }
 
-function encoded({ key, value, expiresAtMs, leaseId, ...revisions }: KeyRecord): Buffer {
+function encoded({ key, value, stamp, expiresAtMs, leaseId, ...revisions }: KeyRecord): Buffer {
   const message = {
-    ...{ key: bytesOf(key), value: bytesOf(value), ...revisions },
+    ...{ key: bytesOf(key), value: bytesOf(value), stamp: stampField(stamp), ...revisions },
     ...(expiresAtMs > 0 ? { expiresAtMs } : {}),
     ...(leaseId > 0 ? { leaseId } : {}),
   };
@@ -172,12 +181,22 @@ function encoded({ key, value, expiresAtMs, leaseId, ...revisions }: KeyRecord):
 }
 
 function decoded(record: Buffer): KeyRecord {
-  const { key, value, createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } =
-    SnapshotRecord.decode(StrictReader.over(record));
+  const {
+    key,
+    value,
+    stamp,
+    createRevision,
+    modRevision,
+    version,
+    expiresAtMs,
+    leaseId,
+    leaseAlias,
+  } = SnapshotRecord.decode(StrictReader.over(record));
   const numbers = { createRevision, modRevision, version, expiresAtMs, leaseId };
   return {
     key: byteStringOf(key),
     value: stored(Buffer.from(value)),
+    stamp: readStamp(stamp),
     ...numbers,
     ...(leaseAlias && { leaseAlias }),
   };

@@ -2,6 +2,7 @@ import type { ByteString } from '../../../shared/byte-string.ts';
 import {
   lengthDelimitedBytes,
   writeByteString,
+  writeBytes,
   writeVarint,
 } from '../../../shared/protobuf-fields.ts';
 import {
@@ -11,10 +12,13 @@ import {
   stringBytesMax,
   stringOf,
 } from '../../../shared/stored-bytes.ts';
+import { isStampSize, type Stamp, stampBytesMax } from '../stamp.ts';
 
 /** What the store has for a key. Revisions are those of the state machine, the same on every node. */
 export interface Item {
   readonly value: StoredBytes;
+  /** The author of the last change; undefined if that was before the cluster version `authors`. */
+  readonly stamp?: Stamp | undefined;
   readonly createRevision: number;
   readonly modRevision: number;
   /** 1 when the key is created, and one more at every change. */
@@ -27,6 +31,16 @@ export interface Item {
   readonly leaseAlias?: string;
 }
 
+/** Stands for an item that a key did not have. */
+export const noItem: Item = {
+  value: '' as ByteString,
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  expiresAtMs: 0,
+  leaseId: 0,
+};
+
 /**
  * A key and its item in one piece: the bytes of their mokv.v1.SnapshotRecord (docs/internals/decisions.md, "The store
  * is a tree of packed items"). Keys and values that are taken from it share its memory.
@@ -37,6 +51,7 @@ export type PackedItem = StoredBytes & { readonly __packed: unique symbol };
 export const tags = {
   key: 0x0a,
   value: 0x12,
+  stamp: 0x22,
   /** Tags of two bytes, which all end with the same one. */
   createRevision: 0x80,
   modRevision: 0x88,
@@ -46,13 +61,14 @@ export const tags = {
   leaseAlias: 0xaa,
   eventRevision: 0xb0,
   expired: 0xb8,
+  eventStamp: 0xc2,
 } as const;
 export const tagEnd = 0x01;
 
-/** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, and all tags. */
-const overheadBytes = 100;
-/** A revision, a flag and their tags. */
-export const eventFieldsBytesMax = 13;
+/** Two lengths of up to 5 bytes, five numbers of up to 8, an alias, a stamp, and all tags. */
+const overheadBytes = 103 + stampBytesMax;
+/** A revision, a flag, a stamp and their tags. */
+export const eventFieldsBytesMax = 17 + stampBytesMax;
 
 /** Short items are put together here. Joining strings takes three times as long. */
 const scratch = Buffer.allocUnsafeSlow(stringBytesMax + overheadBytes);
@@ -63,19 +79,22 @@ export function pack(key: ByteString, item: Item): PackedItem {
     return copyOfPart(scratch, 0, writeItem(scratch, key, item)) as PackedItem;
   }
   const contentBytes = lengthDelimitedBytes(key.length) + lengthDelimitedBytes(value.length);
-  const packed: StoredBytes = Buffer.allocUnsafeSlow(contentBytes + writeNumbers(scratch, 0, item));
+  const packed: StoredBytes = Buffer.allocUnsafeSlow(
+    contentBytes + writeMetadata(scratch, 0, item),
+  );
   writeItem(packed, key, item);
   return packed as PackedItem;
 }
 
 function writeItem(buffer: Buffer, key: ByteString, item: Item): number {
   const keyEnd = writeByteString(buffer, 0, tags.key, key);
-  return writeNumbers(buffer, writeByteString(buffer, keyEnd, tags.value, item.value), item);
+  return writeMetadata(buffer, writeByteString(buffer, keyEnd, tags.value, item.value), item);
 }
 
-function writeNumbers(buffer: Buffer, start: number, item: Item): number {
-  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias } = item;
-  let end = writeNumber(buffer, start, tags.createRevision, createRevision);
+function writeMetadata(buffer: Buffer, start: number, item: Item): number {
+  const { createRevision, modRevision, version, expiresAtMs, leaseId, leaseAlias, stamp } = item;
+  let end = stamp === undefined ? start : writeByteString(buffer, start, tags.stamp, stamp);
+  end = writeNumber(buffer, end, tags.createRevision, createRevision);
   end = writeNumber(buffer, end, tags.modRevision, modRevision);
   end = writeNumber(buffer, end, tags.version, version);
   // proto3 has no bytes for a 0.
@@ -92,11 +111,12 @@ function writeNumbers(buffer: Buffer, start: number, item: Item): number {
 export function writeEventFields(
   chunk: Buffer,
   at: number,
-  revision: number,
-  expired: boolean,
+  { eventRevision, expired, eventStamp }: EventFields,
 ): number {
-  const end = writeNumber(chunk, at, tags.eventRevision, revision);
-  return expired ? writeNumber(chunk, end, tags.expired, 1) : end;
+  let end = writeNumber(chunk, at, tags.eventRevision, eventRevision);
+  if (expired) end = writeNumber(chunk, end, tags.expired, 1);
+  if (eventStamp === undefined) return end;
+  return writeBytes(chunk, writeNumber(chunk, end, tags.eventStamp, eventStamp.length), eventStamp);
 }
 
 function writeNumber(buffer: Buffer, at: number, tag: number, number: number): number {
@@ -113,6 +133,7 @@ export function unpack(packed: PackedItem): Item {
   const value = takeBytes(packed, takeLength(packed));
   const item: Item = {
     value,
+    stamp: takeStamp(packed, takeStampLength(packed)),
     createRevision: takeNumber(packed, tags.createRevision),
     modRevision: takeNumber(packed, tags.modRevision),
     version: takeNumber(packed, tags.version),
@@ -126,12 +147,16 @@ export function unpack(packed: PackedItem): Item {
 }
 
 /** A mokv.v1.SnapshotRecord of a key, or of an event with the item that it replaced. */
-export interface ItemRecord {
+export interface ItemRecord extends EventFields {
   readonly packed: PackedItem;
   readonly item: Omit<Item, 'value'>;
+}
+
+interface EventFields {
   /** 0: it is a key. */
   readonly eventRevision: number;
   readonly expired: boolean;
+  readonly eventStamp: Stamp | undefined;
 }
 
 /** Reads what `pack` and `writeEventFields` write, unless it has an alias. Undefined for any other record. */
@@ -143,9 +168,10 @@ export function readItemRecord(bytes: Buffer, start: number, end: number): ItemR
   const itemBytes = at;
   const eventRevision = takeNumber(all, tags.eventRevision);
   const expired = takeNumber(all, tags.expired) !== 0;
+  const eventStamp = takeStamp(all, takeNumber(all, tags.eventStamp));
   if (at !== all.length || item.leaseAlias !== undefined) return undefined;
   const packed = copyOfPart(bytes, start, start + itemBytes) as PackedItem;
-  return { packed, item, eventRevision, expired };
+  return { packed, item, eventRevision, expired, eventStamp };
 }
 
 export function keyOf(packed: PackedItem): ByteString {
@@ -235,19 +261,30 @@ export function leaseIdOf(packed: PackedItem): number {
 export interface ItemShape extends Pick<Item, 'expiresAtMs' | 'leaseId'> {
   readonly keyBytes: number;
   readonly valueBytes: number;
+  readonly stampBytes: number;
 }
 
 export function shapeOf(packed: PackedItem): ItemShape {
   const keyBytes = keyBytesOf(packed);
   at += keyBytes;
   const valueBytes = takeLength(packed);
+  at += valueBytes;
+  const stampBytes = takeStampLength(packed);
   const expiresAtMs = expiryOf(packed);
-  return { keyBytes, valueBytes, expiresAtMs, leaseId: takeNumber(packed, tags.leaseId) };
+  return {
+    keyBytes,
+    valueBytes,
+    stampBytes,
+    expiresAtMs,
+    leaseId: takeNumber(packed, tags.leaseId),
+  };
 }
 
-/** Skips the key, the value, the revisions and the version. */
+/** Skips the key, the value, the stamp, the revisions and the version. */
 function skipRevisions(packed: PackedItem): void {
   skipContent(packed);
+  const stampBytes = takeStampLength(packed);
+  at += stampBytes;
   skipNumber(packed, tags.createRevision);
   skipNumber(packed, tags.modRevision);
   skipNumber(packed, tags.version);
@@ -275,6 +312,14 @@ function skipKey(packed: PackedItem): void {
 function takeLength(packed: PackedItem): number {
   at += 1;
   return takeVarint(packed);
+}
+
+function takeStampLength(packed: PackedItem): number {
+  return at < packed.length && byteAt(packed, at) === tags.stamp ? takeLength(packed) : 0;
+}
+
+function takeStamp(packed: PackedItem, length: number): Stamp | undefined {
+  return isStampSize(length) ? (takeBytes(packed, length) as Stamp) : undefined;
 }
 
 function takeBytes(packed: PackedItem, length: number): StoredBytes {

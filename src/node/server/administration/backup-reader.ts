@@ -7,12 +7,15 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import type { StagedKey, StagedLease } from '../../kv/commands/command.ts';
 import { readStagedLease } from '../../kv/commands/command-message.ts';
+import { decodeKept } from '../../kv/retention/kept-record.ts';
 import { faultOfFormat } from '../../kv/snapshot/snapshot-writer.ts';
+import { readStamp } from '../../kv/stamp.ts';
 import { pacing } from '../../pacer/pacer.ts';
 
 interface Batch {
   readonly keys: StagedKey[];
   readonly leases: StagedLease[];
+  readonly kept: Uint8Array[];
 }
 
 /** What a backup holds, and where it comes from. */
@@ -22,11 +25,13 @@ export interface BackupSummary {
   readonly revision: number;
   readonly keys: number;
   readonly leases: number;
+  /** Rules of retention and kept versions. */
+  readonly kept: number;
 }
 
 /**
- * Checks the data of a restore as they come, and collects them in batches. They are a header, keys, and in a copy of
- * etcd then the leases. Throws INVALID_ARGUMENT.
+ * Checks the data of a restore as they come, and collects them in batches. They are a header, keys, and then their
+ * retention, or in a copy of etcd their leases. Throws INVALID_ARGUMENT.
  */
 export class BackupReader {
   readonly #digest = createHash('sha256');
@@ -34,19 +39,21 @@ export class BackupReader {
     this.#accept(mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end)))),
   );
   #header: mokv.v1.SnapshotHeader | undefined;
-  #batch: Batch = { keys: [], leases: [] };
+  #batch: Batch = { keys: [], leases: [], kept: [] };
   #batchBytes = 0;
   #keys = 0;
   #leases = 0;
+  #kept = 0;
   /** The ids and aliases of the leases so far. */
   readonly #leaseNames = new Set<number | string>();
   /** The leases that keys have named and that are still to come. Without them those keys would never expire. */
   readonly #awaited = new Set<number>();
 
   get hasFullBatch(): boolean {
-    const { keys, leases } = this.#batch;
+    const { keys, leases, kept } = this.#batch;
     return (
-      this.#batchBytes >= pacing.bulkBytesMax || keys.length + leases.length >= pacing.bulkKeysMax
+      this.#batchBytes >= pacing.bulkBytesMax ||
+      keys.length + leases.length + kept.length >= pacing.bulkKeysMax
     );
   }
 
@@ -61,7 +68,7 @@ export class BackupReader {
 
   takeBatch(): Batch {
     const batch = this.#batch;
-    this.#batch = { keys: [], leases: [] };
+    this.#batch = { keys: [], leases: [], kept: [] };
     this.#batchBytes = 0;
     return batch;
   }
@@ -71,16 +78,18 @@ export class BackupReader {
       throw malformed('its bytes do not have its digest: it was damaged on the way or on disk');
     }
     if (!this.#header || !this.#splitter.isBetweenRecords) throw malformed('it ends early');
-    const { clusterId, revision, keys } = this.#header;
+    const { clusterId, revision, keys, kept } = this.#header;
     if (keys !== this.#keys) {
       throw malformed(`it has ${this.#keys} keys, its header announces ${keys}`);
     }
     if (this.#awaited.size > 0) throw malformed('it lacks the lease of a key');
-    return { clusterId, revision, keys, leases: this.#leases };
+    if (kept !== this.#kept) throw malformed('it lacks kept versions');
+    return { clusterId, revision, keys, leases: this.#leases, kept };
   }
 
   #accept(record: mokv.v1.SnapshotRecord): void {
     if (this.#header === undefined) this.#acceptHeader(record);
+    else if (record.kept) this.#acceptKept(record.kept);
     else if (record.stagedLease) this.#acceptLease(readStagedLease(record.stagedLease));
     else if (record.staged) this.#acceptLeased(new mokv.v1.StagedKey(record.staged));
     else this.#acceptKey(keyOf(record));
@@ -91,6 +100,13 @@ export class BackupReader {
     this.#header = new mokv.v1.SnapshotHeader(header);
     const fault = faultOfFormat(this.#header.format);
     if (fault !== undefined) throw new RangeError(fault);
+  }
+
+  #acceptKept(record: Uint8Array): void {
+    decodeKept(record);
+    this.#kept += 1;
+    this.#batch.kept.push(Buffer.from(record));
+    this.#batchBytes += record.length;
   }
 
   #acceptLease(lease: StagedLease): void {
@@ -127,6 +143,7 @@ function keyOf(record: mokv.v1.SnapshotRecord | mokv.v1.StagedKey): StagedKey {
   return {
     key: byteStringOf(key),
     value: Buffer.from(value),
+    stamp: readStamp(record.stamp),
     expiresAtMs,
     createRevision,
     version,

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { version } from '../../../shared/version.ts';
+import { Retention } from '../../kv/retention/retention.ts';
 import { encodeKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
@@ -11,6 +12,7 @@ import { checkContents } from '../refusals.ts';
 /** Sends a view of all keys, no faster than the client reads it. */
 export async function saveSnapshot(
   node: LocalNode,
+  { kept }: mokv.v1.ISaveSnapshotRequest,
   stream: ResponseStream<mokv.v1.ISnapshotPart>,
 ): Promise<void> {
   await node.readBarrier();
@@ -19,7 +21,8 @@ export async function saveSnapshot(
   const source = { nodeId: node.id, version, term, timeMs: Date.now() };
   const slices = node.pacer.slices('bulk');
   using _view = stream.holdView();
-  for (const part of snapshotParts(node.view(), source)) {
+  const view = kept ? node.view() : { ...node.view(), retention: new Retention() };
+  for (const part of snapshotParts(view, source)) {
     if (stream.cancelled) return;
     if (!stream.write(part, part.data?.length ?? lengthBytes)) await stream.drained();
     if (part.data) await slices.next();

@@ -130,8 +130,8 @@ describe('a snapshot over the API', () => {
     ['bytes that are no snapshot', 'a record declares', () => withDigest(Buffer.alloc(64, 0xee))],
     [
       'a format of the future',
-      'its format is 4, this version reads up to 3',
-      () => withDigest(recordOf({ header: { format: 4 } })),
+      'its format is 5, this version reads up to 4',
+      () => withDigest(recordOf({ header: { format: 5 } })),
     ],
     [
       'a key that would never expire',

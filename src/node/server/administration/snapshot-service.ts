@@ -5,7 +5,8 @@ import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { clusterVersions } from '../../../shared/cluster-identity.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
-import { itemFootprint, withLeases } from '../../kv/footprint.ts';
+import { itemFootprint, together, withLeases } from '../../kv/footprint.ts';
+import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -34,7 +35,7 @@ export function snapshotRpcs({ node, journal }: SnapshotServiceOptions): Rpc[] {
       method: clusterService.saveSnapshot,
       requires,
       audit: { type: 'admin' },
-      handle: (_, stream) => saveSnapshot(node, stream),
+      handle: (request, stream) => saveSnapshot(node, request, stream),
     }),
     clientStream({
       method: clusterService.restoreSnapshot,
@@ -84,7 +85,8 @@ class Restore {
   readonly #slices: Slices;
   #isDryRun: boolean | undefined;
   #expectedDigest: Buffer | undefined;
-  #keepsVersions = false;
+  /** The rules that the commands of this restore may follow. */
+  #version: number = clusterVersions.first;
   #hasStaged = false;
   readonly #taken = { bytes: 0, leases: 0, items: { bytes: 0, heapBytes: 0 } };
 
@@ -124,7 +126,11 @@ class Restore {
     else await node.readBarrier();
     // A leader that is alone raises the version for a command that needs it.
     const isAlone = node.status().raft.configuration.servers.length === 1;
-    this.#keepsVersions = isAlone || node.clusterVersion >= clusterVersions.longRun;
+    this.#version = isAlone ? clusterVersions.current : node.clusterVersion;
+  }
+
+  get #keepsVersions(): boolean {
+    return this.#version >= clusterVersions.longRun;
   }
 
   /** The revision to jump to; undefined if the backup is of this cluster's own past, so that none is unknown. */
@@ -136,10 +142,10 @@ class Restore {
 
   /** The state machine refuses this if the staged keys are gone, for example because another restore began. */
   #finishRestore(backup: BackupSummary): Promise<number> {
-    const { keys, leases } = backup;
+    const { keys, leases, kept } = backup;
     const revision = this.#jumpFor(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
-    const finish = { restoreId: this.#id, keys, leases, revision, lastLeaseId };
+    const finish = { restoreId: this.#id, keys, leases, kept, revision, lastLeaseId };
     return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
       throw error instanceof MokvError && error.code === 'INVALID_ARGUMENT'
         ? overtaken(error)
@@ -163,16 +169,18 @@ class Restore {
   }
 
   /** The budgets of the members are known on every node, so this need not be the leader. */
-  #checkQuota({ keys, leases = [] }: ReturnType<BackupReader['takeBatch']>): void {
+  #checkQuota({ keys, leases, kept }: ReturnType<BackupReader['takeBatch']>): void {
     const taken = this.#taken;
     taken.leases += leases.length;
-    for (const { key, value, expiresAtMs, leaseId = 0 } of keys) {
-      const shape = { keyBytes: key.length, valueBytes: value.length, expiresAtMs, leaseId };
-      const { bytes, heapBytes } = itemFootprint(shape);
+    for (const { key, value, stamp = '', expiresAtMs, leaseId = 0 } of keys) {
+      const sizes = { keyBytes: key.length, valueBytes: value.length, stampBytes: stamp.length };
       taken.bytes += key.length + value.length;
-      taken.items.bytes += bytes;
-      taken.items.heapBytes += heapBytes;
+      taken.items = together(taken.items, itemFootprint({ ...sizes, expiresAtMs, leaseId }));
     }
+    const retention = new Retention();
+    for (const record of kept) retention.load(record);
+    taken.bytes += retention.kept.bytes;
+    taken.items = together(taken.items, retention.kept.footprint);
     const footprint = withLeases(taken.items, taken.leases);
     const refusal = this.#node.quota.refusalToRestore({ bytes: taken.bytes, footprint });
     if (refusal !== undefined) throw refusal;
@@ -182,14 +190,18 @@ class Restore {
     const batch = this.#backup.takeBatch();
     this.#checkQuota(batch);
     if (this.#isDryRun) return;
-    const keys = this.#keepsVersions ? batch.keys : batch.keys.map(withoutVersion);
+    const keys = batch.keys.map((key) => knownIn(this.#version, key));
     this.#hasStaged = true;
     await this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys });
   }
 }
 
-function withoutVersion({ createRevision: _, version: __, ...key }: StagedKey): StagedKey {
-  return key;
+/** What a cluster version can restore of a key. */
+function knownIn(clusterVersion: number, staged: StagedKey): StagedKey {
+  if (clusterVersion >= clusterVersions.authors) return staged;
+  const { stamp: _, ...withVersion } = staged;
+  const { createRevision: __, version: ___, ...plain } = withVersion;
+  return clusterVersion >= clusterVersions.longRun ? withVersion : plain;
 }
 
 function overtaken(cause: MokvError): MokvError {

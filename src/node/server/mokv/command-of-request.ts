@@ -1,6 +1,8 @@
 import { api, mokv } from '../../../api/gen/messages.js';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
+import { counterOf } from '../../../shared/counter.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../../shared/size-limits.ts';
 import type {
   DeleteRangeWrite,
@@ -42,6 +44,12 @@ export function setWriteOf(request: api.ISetRequest): SetWrite {
   return write;
 }
 
+export function incrementWriteOf({ key, by }: mokv.v1.IIncrementRequest): SetWrite {
+  const increment = counterOf(by || '1');
+  if (increment === undefined) throw invalid(`${quoted(by ?? '')} is no whole number of 64 bits`);
+  return { type: 'set', key: keyOf(key), value: noBytes, increment, keepTtl: true };
+}
+
 export function deleteWriteOf(request: api.IDeleteRequest): DeleteWrite {
   const { key, condition, returnPrevious } = request;
   return {
@@ -70,8 +78,28 @@ export function deleteRangeWriteOf({ range }: mokv.v1.IDeleteRangeRequest): Dele
 function writeOf(operation: mokv.v1.IOperation): Write | undefined {
   if (operation.set) return setWriteOf(operation.set);
   if (operation.delete) return deleteWriteOf(operation.delete);
+  if (operation.increment) return incrementWriteOf(operation.increment);
   if (operation.touch) return touchWriteOf(operation.touch);
   return operation.deleteRange ? deleteRangeWriteOf(operation.deleteRange) : undefined;
+}
+
+/** What every request for a write can have. */
+export type WriteRequest = Pick<api.ISetRequest, 'requestId' | 'note'>;
+
+/** The change with the request id and the note of its request. */
+export function commandOf(
+  user: string,
+  { requestId, note }: WriteRequest,
+  change: KeyCommand,
+): KeyCommand {
+  return commandFor(user, requestId, note ? { ...change, note: byteStringOfText(note) } : change);
+}
+
+function writeRequestOf(
+  operation: mokv.v1.IOperation,
+): WriteRequest & Pick<api.ISetRequest, 'condition'> {
+  const { set, delete: deletion, touch, increment, deleteRange, txn } = operation;
+  return set ?? deletion ?? touch ?? increment ?? deleteRange ?? txn ?? {};
 }
 
 /** An operation of a batch or a pipeline, with the request that it answers. */
@@ -79,20 +107,20 @@ export function batchedOperationOf(
   user: string,
   operation: mokv.v1.IOperation,
 ): KeyCommand | Extract<TransactionOperation, { type: 'get' }> {
-  const { get, set, delete: deletion, touch, deleteRange, txn } = operation;
+  const { get, deleteRange, txn } = operation;
   if (get) return { type: 'get', key: keyOf(get.key) };
   if (deleteRange?.dryRun) throw invalid('dry_run goes with DeleteRange alone');
   const change = writeOf(operation) ?? (txn && transactionOf(txn));
   if (!change) throw invalid('an operation of no known kind');
-  return commandFor(user, (set ?? deletion ?? touch ?? deleteRange ?? txn)?.requestId, change);
+  return commandOf(user, writeRequestOf(operation), change);
 }
 
 /** The fields by which a request says which state it reads. */
-type ReadRequest = Pick<api.IGetRequest, 'consistency' | 'maxLagMs' | 'revision'>;
+type ReadRequest = Pick<api.IGetRequest, 'consistency' | 'maxLagMs' | 'revision' | 'kept'>;
 
-export function consistencyOf({ consistency, maxLagMs, revision }: ReadRequest): Consistency {
+export function consistencyOf({ consistency, maxLagMs, revision, kept }: ReadRequest): Consistency {
   const isStale = consistency === api.Consistency.CONSISTENCY_STALE;
-  return { isStale, maxLagMs: maxLagMs ?? 0, revision: revision ?? 0 };
+  return { isStale, maxLagMs: maxLagMs ?? 0, revision: revision ?? 0, isKept: kept ?? false };
 }
 
 export function isPlainRead(request: ReadRequest): boolean {
@@ -161,8 +189,9 @@ function targetOf(compare: mokv.v1.ICompare): Omit<Compare, 'key' | 'relation'> 
 
 function operationOf(operation: mokv.v1.IOperation): TransactionOperation {
   const { get, deleteRange } = operation;
-  const request = operation.set ?? operation.delete ?? operation.touch;
-  if (request?.condition || (request ?? deleteRange)?.requestId) {
+  const { condition, requestId, note } = writeRequestOf(operation);
+  if (note) throw invalid('a transaction has one note, and its operations have none');
+  if (condition || requestId) {
     throw invalid('an operation of a transaction has neither condition nor request id of its own');
   }
   if (deleteRange?.dryRun) throw invalid('a transaction has no dry run');

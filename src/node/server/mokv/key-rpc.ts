@@ -8,17 +8,13 @@ import { type Rpc, type ServedMethod, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
 import { unanswered } from '../memory/call-memory.ts';
 import { type Caller, type KeyUse, namedRange, readOf, usesOf } from '../store/key-uses.ts';
-import { commandFor, type RequestId } from '../store/sessions.ts';
 import type { KeyCommand, StoreService } from '../store/store-service.ts';
+import { commandOf, type WriteRequest } from './command-of-request.ts';
 
 /** The rules of the gate for a method whose rights and records are left to the store service. */
 interface KeyRules<Request> {
   readonly requires: Requirement<Request>;
   readonly audit: AuditRule<Request>;
-}
-
-interface WriteRequest {
-  readonly requestId?: RequestId | null;
 }
 
 /** A method that is one write. It consists of the two translations. */
@@ -34,7 +30,7 @@ export function writeRpc<Request extends WriteRequest, Response>(
     ...operationRules(writeOf),
     handle: (request, call) =>
       store
-        .write(call, commandFor(call.user, request.requestId, writeOf(request)))
+        .write(call, commandOf(call.user, request, writeOf(request)))
         .then((outcome) =>
           answerOfWrite(call, responseOf(request, outcome, store.node), resultBytes(outcome)),
         ),

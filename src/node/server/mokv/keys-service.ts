@@ -5,7 +5,6 @@ import { usesKeys } from '../grpc/call-audit.ts';
 import { bidiStream, clientStream, type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import { invalid } from '../refusals.ts';
 import { namedRange, usesOf } from '../store/key-uses.ts';
-import { commandFor } from '../store/sessions.ts';
 import { batchAnswer, fittingTxn, runBatch } from './batches/batch.ts';
 import { executorFor } from './batches/forwarded-operations.ts';
 import { importKeys } from './batches/import-keys.ts';
@@ -13,8 +12,10 @@ import type { BatchContext } from './batches/operation-executor.ts';
 import { runPipeline } from './batches/pipeline.ts';
 import {
   batchedOperationOf,
+  commandOf,
   consistencyOf,
   deleteRangeWriteOf,
+  incrementWriteOf,
   isPlainRead,
   touchWriteOf,
   transactionOf,
@@ -25,9 +26,11 @@ import { rangeKeys } from './range-keys.ts';
 import {
   deleteRangeResponseOf,
   outcomeResultOf,
+  setResponseOf,
   touchResponseOf,
   txnResponseOf,
 } from './response-of-outcome.ts';
+import { retentionRpcs } from './retention-rpcs.ts';
 import { watchRpc } from './watch-rpc.ts';
 
 /** The service mokv.v1.KV: what mokv adds to api.KV. */
@@ -57,11 +60,12 @@ export function keysRpcs(context: BatchContext): Rpc[] {
         const write = deleteRangeWriteOf(request);
         const outcome = request.dryRun
           ? store.tryDeleteRange(call, write)
-          : store.write(call, commandFor(call.user, request.requestId, write));
+          : store.write(call, commandOf(call.user, request, write));
         return outcome.then(deleteRangeResponseOf);
       },
     }),
     writeRpc(store, keysService.touch, touchWriteOf, touchResponseOf),
+    writeRpc(store, keysService.increment, incrementWriteOf, setResponseOf),
     writeRpc(
       store,
       withBoundedRequest(keysService.txn, mokv.v1.TxnRequest),
@@ -88,6 +92,7 @@ export function keysRpcs(context: BatchContext): Rpc[] {
       handle: ({ limit }, call) => store.sessions(call, limit),
     }),
     ...leaseRpcs(store),
+    ...retentionRpcs(store),
   ];
 }
 

@@ -21,7 +21,7 @@ it('encodes items as the generated code does', () => {
   const chunks = fc.array(fc.array(fc.tuple(key, item)), { maxLength: 3 });
   fc.assert(
     fc.property(chunks, fc.boolean(), (all, keysOnly) => {
-      const encoder = new RangeItems(keysOnly, clock);
+      const encoder = new RangeItems({ keysOnly }, clock);
       for (const entries of all) {
         for (const entry of entries) encoder.add(...entry);
         const items = entries.map((entry) =>

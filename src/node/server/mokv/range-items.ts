@@ -1,4 +1,4 @@
-import { api } from '../../../api/gen/messages.js';
+import { api, type mokv } from '../../../api/gen/messages.js';
 import { type ByteString, isText } from '../../../shared/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../../shared/protobuf-fields.ts';
 import { partOf } from '../../../shared/stored-bytes.ts';
@@ -18,24 +18,25 @@ const tags = {
 
 /**
  * Encodes the items of the answer to a Range. Generated code needs an object and a buffer for each, so it gets only
- * those that expire, are cut, or whose key is not UTF-8. That saves 40 % of the CPU of a Range of 1,000 keys.
+ * those that expire, are cut, have their author, or whose key is not UTF-8. That saves 40 % of the CPU of a Range of
+ * 1,000 keys.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
+  readonly #authors: boolean;
   readonly #clock: StoreClock;
   #writer = new FieldWriter(1024);
 
-  constructor(keysOnly: boolean, clock: StoreClock) {
-    this.#keysOnly = keysOnly;
+  constructor({ keysOnly, authors }: mokv.v1.IRangeRequest, clock: StoreClock) {
+    this.#keysOnly = keysOnly ?? false;
+    this.#authors = authors ?? false;
     this.#clock = clock;
   }
 
   add(key: ByteString, item: Item): void {
-    if (item.expiresAtMs === 0 && item.leaseId === 0 && isText(key)) this.#addPlain(key, item);
-    else {
-      const message = (this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock);
-      this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
-    }
+    const isPlain = item.expiresAtMs === 0 && item.leaseId === 0 && !this.#authors && isText(key);
+    if (isPlain) this.#addPlain(key, item);
+    else this.#addMessage((this.#keysOnly ? keyMessage : entryMessage)(key, item, this.#clock));
   }
 
   /** Adds an item with only the first bytes of its value. */
@@ -43,7 +44,7 @@ export class RangeItems {
     const value = partOf(item.value, 0, bytes);
     const message = entryMessage(key, { ...item, value }, this.#clock);
     message.valueBytes = item.value.length;
-    this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
+    this.#addMessage(message);
   }
 
   /** Returns the items that were added since the last call. */
@@ -51,6 +52,11 @@ export class RangeItems {
     const items = this.#writer.finish();
     this.#writer = new FieldWriter(items.length);
     return items;
+  }
+
+  #addMessage(message: api.IItem): void {
+    if (!this.#authors) message.author = null;
+    this.#writer.lengthDelimited(tags.items, api.Item.encode(message).finish());
   }
 
   #addPlain(key: ByteString, { value, createRevision, modRevision, version }: Item): void {

@@ -5,6 +5,7 @@ import { call, readAll, TestServer } from '../../../../test/support/server/test-
 import { api, type mokv } from '../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../api/services.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/byte-string.ts';
+import { Store } from '../../kv/store.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { type Item, Items } from '../../kv/tree/items.ts';
 import { pack } from '../../kv/tree/packed-item.ts';
@@ -376,12 +377,9 @@ function viewOf(count: number): StoreView {
     for (let index = 0; index < count; index += 1) yield [byteStringOfText(`key ${index}`), item];
   };
   return {
-    appliedIndex: 1,
+    ...new Store().view(),
     revision: 1,
     keys: count,
-    appliedHash: 0n,
-    cluster: undefined,
-    leaseEndMs: () => undefined,
     get: () => item,
     count: () => count,
     entries,

@@ -35,7 +35,7 @@ export async function listKeys(
     {
       room: (bytes) => stream.drained().then(() => stream.room(bytes)),
       item: (key, item) => {
-        const response = { ...itemMessage(textOf(key), item, clock), ...listing.age };
+        const response = { ...itemMessage(textOf(key), item, clock), author: null, ...listing.age };
         hasRoom = stream.write(response, key.length + item.value.length);
       },
       flush: () => (hasRoom ? undefined : stream.drained()),
@@ -56,7 +56,7 @@ export async function rangeKeys(
   if (typeof request.match === 'string') common.matched = true;
   if (request.valueContains) common.valueMatched = true;
   const isSearch = common.matched || common.valueMatched;
-  const items = new RangeItems(request.keysOnly ?? false, clock);
+  const items = new RangeItems(request, clock);
   const groups: mokv.v1.IKeyGroup[] = [];
   let bytes = 0;
   let sentAtMs = performance.now();
@@ -86,6 +86,7 @@ export async function rangeKeys(
       if (sent < whole) items.addCut(key, item, sent);
       else items.add(key, item);
       bytes += key.length + sent + limits.itemBytes;
+      if (request.authors) bytes += item.stamp?.length ?? 0;
     },
     group: (prefix, keys) => {
       groups.push({ prefix: textOf(prefix), keys });

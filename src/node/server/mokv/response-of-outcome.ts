@@ -4,6 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
+import { authorOf } from '../../kv/stamp.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import type { StoreClock } from '../local-node.ts';
 import { expectOutcome, keyNotFound, refusalOf } from '../store/outcomes.ts';
@@ -36,9 +37,10 @@ export function setResponseOf(
   outcome: CommandOutcome,
   clock: StoreClock,
 ): api.ISetResponse {
-  const { revision, created, previous } = expectOutcome(outcome, 'set');
+  const { revision, created, previous, counter } = expectOutcome(outcome, 'set');
   const response: api.ISetResponse = { ok: true, revision };
   if (created) response.created = true;
+  if (counter) response.counter = counter;
   if (previous !== undefined) response.previous = itemMessage(key ?? '', previous, clock);
   return response;
 }
@@ -100,12 +102,13 @@ export function txnResponseOf(
 
 /** The result of a write that was part of a batch, a pipeline or a transaction. @throws as expectOutcome */
 export function resultOfOutcome(
-  { set, delete: deletion, touch, txn }: mokv.v1.IOperation,
+  { set, delete: deletion, touch, increment, txn }: mokv.v1.IOperation,
   outcome: CommandOutcome,
   clock: StoreClock,
 ): mokv.v1.IOperationResult {
   if (set) return { set: setResponseOf(set, outcome, clock) };
   if (deletion) return { delete: deleteResponseOf(deletion, outcome, clock) };
+  if (increment) return { set: setResponseOf(increment, outcome, clock) };
   if (touch) return { touch: touchResponseOf(touch, outcome, clock) };
   if (txn) return { txn: txnResponseOf(txn, outcome, clock) };
   return { deleteRange: deleteRangeResponseOf(outcome) };
@@ -167,6 +170,7 @@ export function itemMessage(key: string, item: Item, clock: StoreClock): api.IIt
   };
   if (item.expiresAtMs !== 0) Object.assign(message, expiryFields(item.expiresAtMs, clock));
   if (item.leaseId !== 0) message.leaseId = item.leaseId;
+  if (item.stamp !== undefined) message.author = authorOf(item.stamp);
   return message;
 }
 
@@ -201,12 +205,9 @@ export function resultBytesOf(result: mokv.v1.IOperationResult): number {
   return overheadBytes;
 }
 
-interface MessageItem {
-  readonly key?: string | null;
-  readonly value?: Uint8Array | null;
-}
-
 /** The size of an item in a message, about. */
-export function itemBytesOf({ key, value }: MessageItem): number {
-  return overheadBytes + (key?.length ?? 0) + (value?.length ?? 0);
+export function itemBytesOf({ key, value, author }: api.IItem): number {
+  // A character takes up to 3 bytes.
+  const authorBytes = 3 * ((author?.user?.length ?? 0) + (author?.note?.length ?? 0));
+  return overheadBytes + authorBytes + (key?.length ?? 0) + (value?.length ?? 0);
 }

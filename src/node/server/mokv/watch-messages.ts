@@ -1,6 +1,7 @@
 import { type api, mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
 import type { ByteString } from '../../../shared/byte-string.ts';
+import { authorOf } from '../../kv/stamp.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { answerFrameOf } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
@@ -49,15 +50,22 @@ export class WatchMessages {
     return encoded({ kind: Kind.CHANGES, revision: batch.lastRevision, events, partial });
   }
 
-  #event({ key, item, previous, expired, revision }: WatchedEvent): mokv.v1.IWatchEvent {
+  #event(event: WatchedEvent): mokv.v1.IWatchEvent {
+    const { key, item, previous } = event;
     const message: mokv.v1.IWatchEvent =
-      item === undefined
-        ? { type: Type.DELETE, item: { ...keyFields(key), modRevision: revision } }
-        : { item: this.item(key, item) };
+      item === undefined ? deletionMessage(event) : { item: this.item(key, item) };
     if (this.#previous && previous !== undefined) message.previous = this.item(key, previous);
-    if (expired) message.expired = true;
+
     return message;
   }
+}
+
+export function deletionMessage(
+  event: Omit<WatchedEvent, 'item' | 'previous'>,
+): mokv.v1.IWatchEvent {
+  const { key, revision, stamp, expired } = event;
+  const item = { ...keyFields(key), modRevision: revision, author: stamp ? authorOf(stamp) : null };
+  return { type: Type.DELETE, item, expired: expired || null };
 }
 
 function encoded(message: mokv.v1.IWatchResponse): Buffer {

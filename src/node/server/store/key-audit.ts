@@ -50,7 +50,7 @@ function missesKey({ result }: KeyUse): boolean {
   return result?.type === 'notFound' || (result?.type === 'get' && result.item === undefined);
 }
 
-function objectOf({ keys, result }: KeyUse): AuditObject {
+export function objectOf({ keys, result }: Pick<KeyUse, 'keys' | 'result'>): AuditObject {
   if (keys === undefined) return {};
   if (typeof keys === 'string') return { key: textOf(keys) };
   const { prefix, start, end } = nameOfRange(keys);

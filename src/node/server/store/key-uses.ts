@@ -8,7 +8,9 @@ import type {
   Write,
 } from '../../kv/commands/command.ts';
 import type { Compare } from '../../kv/commands/condition.ts';
+import { isIncrement } from '../../kv/commands/increment.ts';
 import {
+  isOneKey,
   type KeyRange,
   type RangeName,
   rangeOfKey,
@@ -50,17 +52,14 @@ export function usesOf(operation: TransactionOperation, result?: KeyUse['result'
   switch (operation.type) {
     case 'get':
       return [{ ...readOf('get', operation.key), result }];
-    case 'range': {
-      const isOneKey = operation.end === rangeOfKey(operation.start).end;
-      return [isOneKey ? readOf('get', operation.start) : readOf('list', operation)];
-    }
+    case 'range':
+      return [isOneKey(operation) ? readOf('get', operation.start) : readOf('list', operation)];
     case 'txn':
       return usesOfTransaction(operation, result?.type === 'txn' ? result : undefined);
     default: {
       const keys = operation.type === 'deleteRange' ? operation : operation.key;
-      return [
-        { operation: operation.type, keys, writes: true, reads: revealsValue(operation), result },
-      ];
+      const name = isIncrement(operation) ? 'increment' : operation.type;
+      return [{ operation: name, keys, writes: true, reads: revealsValue(operation), result }];
     }
   }
 }
@@ -83,7 +82,7 @@ function usesOfTransaction(
 }
 
 function revealsValue(write: Write): boolean {
-  if ('returnPrevious' in write && write.returnPrevious) return true;
+  if ('increment' in write || ('returnPrevious' in write && write.returnPrevious)) return true;
   return 'condition' in write && Boolean(write.condition.value);
 }
 

@@ -1,3 +1,4 @@
+import { textOf } from '../../../shared/byte-string.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { quoted } from '../../../shared/quoted.ts';
@@ -44,6 +45,8 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
     case 'notFound':
       if (outcome.what === 'lease') return leaseNotFound();
       return key ? keyNotFound(key) : new MokvError('NOT_FOUND', 'the key was not found');
+    case 'noCounter':
+      return noCounter(outcome);
     case 'requestReused':
       return new MokvError('ALREADY_EXISTS', 'the request id was used for another write', {
         hint: 'nothing was written; give each write an id of its own',
@@ -59,6 +62,14 @@ export function refusalOf(outcome: CommandOutcome, key?: string): MokvError | un
     default:
       return undefined;
   }
+}
+
+function noCounter({ key, overflows }: Outcome<'noCounter'>): MokvError {
+  const flaw = overflows ? 'would leave the range of 64 bits' : 'is no whole number of 64 bits';
+  return withoutStack('CONDITION_FAILED', `the value of ${quoted(textOf(key))} ${flaw}`, {
+    hint: 'nothing was written; set the key to a number, without spaces or a line break',
+    metadata: { reason: overflows ? 'overflow' : 'no-counter' },
+  });
 }
 
 function whyConditionFailed(current: Item | undefined): string {

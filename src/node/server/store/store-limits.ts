@@ -3,6 +3,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { limits as sizes } from '../../../shared/size-limits.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { type Condition, conditionHolds } from '../../kv/commands/condition.ts';
+import type { Signature } from '../../kv/stamp.ts';
 import { invalid } from '../refusals.ts';
 
 const limits = {
@@ -112,7 +113,8 @@ export class UserSemaphore {
 }
 
 /** Checks what no API may ask for. @throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for a value that is too large */
-export function checkOperation(operation: TransactionOperation): void {
+export function checkOperation(operation: TransactionOperation & Signature): void {
+  if (operation.note) checkNote(operation.note);
   if (operation.type === 'txn') {
     for (const { key } of operation.compares) checkKeySize(key);
     for (const each of operation.success.concat(operation.failure)) checkOperation(each);
@@ -142,6 +144,11 @@ export function checkValueSize({ length }: Uint8Array): void {
     'RESOURCE_EXHAUSTED',
     `the value has ${length} bytes, at most ${sizes.valueBytesMax} are allowed`,
   );
+}
+
+function checkNote({ length }: ByteString): void {
+  if (length > sizes.noteBytesMax)
+    throw invalid(`the note has ${length} bytes, at most ${sizes.noteBytesMax} are allowed`);
 }
 
 function checkCondition(condition: Condition): void {

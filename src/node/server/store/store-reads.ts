@@ -3,13 +3,14 @@ import { type ByteString, textOf } from '../../../shared/byte-string.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { outvotedNode, overloaded } from '../../../shared/leader-errors.ts';
 import type { CommandOutcome, Query } from '../../kv/commands/command.ts';
-import { type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
+import { isOneKey, type KeyRange, rangeOfKey } from '../../kv/key-range.ts';
+import { keptViewAt } from '../../kv/retention/kept-past.ts';
 import type { StoreView } from '../../kv/store-state.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
-import { checkContents, compacted, removedNode } from '../refusals.ts';
+import { checkContents, compacted, notKept, removedNode } from '../refusals.ts';
 import { type Caller, rangeOfCompare } from './key-uses.ts';
 import { keyNotFound } from './outcomes.ts';
 import { Waits, waitMs } from './waits.ts';
@@ -30,6 +31,8 @@ export interface Consistency {
   readonly maxLagMs?: number;
   /** 0: the present one. */
   readonly revision?: number;
+  /** The kept versions will do if the history does not reach back to the revision. */
+  readonly isKept?: boolean;
 }
 
 export interface Found extends Age {
@@ -55,6 +58,7 @@ interface SharedBarrier {
 
 type Reader = Pick<Caller, 'peer' | 'memory'>;
 type KeysView = Pick<StoreView, 'get' | 'revision'>;
+type KeyTest = (key: ByteString) => boolean;
 type Pause = (ms: number) => Promise<void>;
 
 /** Reads the store of this node when it satisfies the consistency of the request. */
@@ -190,8 +194,15 @@ export class StoreReads {
     this.#waits.close();
   }
 
-  /** The store at the revision of the request, or the present one. Rejects like `#readable`, and with COMPACTED. */
-  async view(consistency: Consistency, range: KeyRange): Promise<ReadView> {
+  /**
+   * The store at the revision of the request, or the present one. Rejects like `#readable`, and with COMPACTED, which
+   * names no key that the caller is not `allowed` to read.
+   */
+  async view(
+    consistency: Consistency,
+    range: KeyRange,
+    allowed: KeyTest = () => true,
+  ): Promise<ReadView> {
     if (!consistency.revision) {
       const age = await this.#readable(consistency, [range]);
       return { view: this.#node.view(), age };
@@ -203,7 +214,17 @@ export class StoreReads {
     const known = isStale ? undefined : await this.#node.viewAt(consistency.revision);
     if (known !== undefined) return { view: known, age: {} };
     const age = await this.#readable(consistency, []);
-    return { view: await this.#viewAt(consistency.revision, isStale), age };
+    const { revision, isKept } = consistency;
+    const isForgotten = revision < this.#node.history.compactedRevision;
+    if (isKept && isForgotten) return { view: await this.#keptView(revision, range, allowed), age };
+    return { view: await this.#viewAt(revision, isStale), age };
+  }
+
+  async #keptView(revision: number, range: KeyRange, allowed: KeyTest): Promise<StoreView> {
+    const node = this.#node;
+    const view = await node.pacer.run(keptViewAt(node.view(), range, revision, allowed));
+    if ('forgotten' in view) throw notKept(node, view.forgotten, `revision ${revision}`);
+    return view;
   }
 
   /** Reads that arrive together share a barrier. The node is asked after the last of them, so none sees too little. */
@@ -278,7 +299,7 @@ export function isLinearizable({ revision, isStale }: Consistency): boolean {
 export function onlyKeyOf({ success, failure }: Query): ByteString | undefined {
   const [only] = success;
   if (only?.type !== 'range' || success.length + failure.length > 1) return undefined;
-  return only.revision === 0 && only.end === rangeOfKey(only.start).end ? only.start : undefined;
+  return only.revision === 0 && isOneKey(only) ? only.start : undefined;
 }
 
 /** @throws NOT_FOUND */

@@ -32,6 +32,7 @@ import {
 import { StoreLeases } from './store-leases.ts';
 import { checkOperation, type ServiceLimits, UserSemaphore } from './store-limits.ts';
 import { type Consistency, type Found, StoreReads } from './store-reads.ts';
+import { StoreRetention } from './store-retention.ts';
 import { StoreWrites, type WriteListener } from './store-writes.ts';
 
 export interface StoreServiceOptions {
@@ -64,6 +65,7 @@ export interface WatchPermit extends Disposable {
 export class StoreService {
   readonly node: LocalNode;
   readonly leases: StoreLeases;
+  readonly retention: StoreRetention;
   readonly watchHub: WatchHub;
   /** Whatever goes through much of the store takes a place among the lists, and whatever waits for it among the watches. */
   readonly lists: UserSemaphore;
@@ -86,6 +88,12 @@ export class StoreService {
       node,
       rights,
       audit,
+      reads: this.#reads,
+      writes: this.#writes,
+    });
+    this.retention = new StoreRetention({
+      node,
+      authorization,
       reads: this.#reads,
       writes: this.#writes,
     });
@@ -150,23 +158,24 @@ export class StoreService {
   }
 
   /** Has `send` go through one state of a range, without the keys that the caller may not read. */
-  async list(
+  async list<Result>(
     caller: Caller,
     range: NamedRange,
     consistency: Consistency,
-    send: (listing: Listing) => Promise<void>,
-  ): Promise<void> {
+    send: (listing: Listing) => Promise<Result>,
+  ): Promise<Result> {
     const uses = [readOf('list', range)];
     try {
       const right = new ReadRight(this.#authorization, caller.user, range, 'leaveOut');
       right.check();
       using _place = await this.lists.takeInTurn(caller.user);
-      await send({
-        ...(await this.#reads.view(consistency, range)),
+      const result = await send({
+        ...(await this.#reads.view(consistency, range, (key) => right.allows(key))),
         right,
         pacer: this.node.pacer,
       });
       recordUses(this.#audit, caller, uses, {});
+      return result;
     } catch (error) {
       recordUses(this.#audit, caller, uses, { error });
       throw error;

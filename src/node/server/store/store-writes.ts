@@ -1,7 +1,9 @@
+import { byteStringOfText } from '../../../shared/byte-string.ts';
 import { MokvError, withoutStack } from '../../../shared/errors.ts';
 import { overloaded } from '../../../shared/leader-errors.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
+import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../pacer/pacer.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { LeaseRights } from './lease-rights.ts';
@@ -11,6 +13,8 @@ import { type Wait, Waits } from './waits.ts';
 
 /** So many renewals may exceed `writes-per-user-max`, so that writes that wait cost their user no lease. */
 const renewalsBeyondMax = 1024;
+/** Every node keeps the last version of each key that a command deletes, in one step of the state machine. */
+const keptDeletionsMax = 20_000;
 
 /** Receives the fate of a write: exactly one call. */
 export interface WriteListener {
@@ -70,7 +74,7 @@ export class StoreWrites {
     }
     this.#inFlightOf.set(user, (this.#inFlightOf.get(user) ?? 0) + 1);
     this.#inFlight += 1;
-    const bytes = addedBytes(command);
+    const bytes = addedBytes(this.#node, command);
     this.#addingBytes += bytes;
     const wait = this.#waits.begin(listener);
     const decided = (error: Error | undefined, outcome: CommandOutcome | undefined): void => {
@@ -78,7 +82,7 @@ export class StoreWrites {
       if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
       this.#decisions.push({ user, wait, error, outcome });
     };
-    this.#node.submit(command, decided, sequence);
+    this.#node.submit({ ...command, user: byteStringOfText(user) }, decided, sequence);
   }
 
   /** To be called when the node has answered every write. */
@@ -96,9 +100,10 @@ export class StoreWrites {
       const message = `${ofUser} writes of user "${user}" are waiting for their commit`;
       return withoutStack('RESOURCE_EXHAUSTED', message, { hint: tryLater });
     }
-    const isAdding = addedBytes(command) > 0;
+    const isAdding = addedBytes(this.#node, command) > 0;
     return (
       (isAdding ? this.#node.quota.refusalToGrow(this.#addingBytes) : undefined) ??
+      refusalToKeep(this.#node, command) ??
       this.#leases.refusalOf(user, command)
     );
   }
@@ -126,17 +131,35 @@ export class StoreWrites {
 }
 
 /** About how much the command can add to the store. When that is full, those that add nothing are still allowed. */
-function addedBytes(command: Command | TransactionOperation): number {
+function addedBytes(node: LocalNode, command: Command | TransactionOperation): number {
   switch (command.type) {
     case 'set':
       return command.key.length + command.value.length;
+    case 'touch':
+      return node.retention.ruleOf(command.key)
+        ? command.key.length + (node.get(command.key)?.value.length ?? 0)
+        : 0;
     case 'grantLease':
       return 1;
     case 'txn':
-      return command.success.concat(command.failure).reduce((sum, one) => sum + addedBytes(one), 0);
+      return command.success
+        .concat(command.failure)
+        .reduce((sum, one) => sum + addedBytes(node, one), 0);
     default:
       return 0;
   }
+}
+
+function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined {
+  if (command.type === 'set' || node.retention.rules.length === 0) return undefined;
+  const keys = (command.type === 'txn' ? operationsOf(command) : [command])
+    .flatMap((step) => (step.type === 'deleteRange' ? node.retention.partsOf(step) : []))
+    .reduce((sum, { start, end }) => sum + node.view().count(start, end), 0);
+  if (keys <= keptDeletionsMax) return undefined;
+  const message = `${keys} of these keys keep their versions, and at most ${keptDeletionsMax} such keys are deleted at once`;
+  return new MokvError('INVALID_ARGUMENT', message, {
+    hint: "nothing was deleted; delete them in parts, or end that with 'mokv retention remove'",
+  });
 }
 
 const tryLater = 'nothing was written; try again later, or raise writes-per-user-max';

@@ -14,8 +14,8 @@ export interface WatchedEvent extends KeyEvent {
 }
 
 export function watchedEvent(event: KeyEvent, revision: number): WatchedEvent {
-  const { key, item, previous, expired } = event;
-  return { key, item, previous, expired, revision };
+  const { key, item, previous, expired, stamp } = event;
+  return { key, item, previous, expired, stamp, revision };
 }
 
 /** Consecutive events of one range. All watches of the range share it, and its encodings. */
@@ -95,6 +95,13 @@ export class EventBatch {
   }
 }
 
-function bytesOf({ key, item, previous }: KeyEvent): number {
-  return limits.eventBytes + key.length + (item?.value.length ?? 0) + (previous?.value.length ?? 0);
+function bytesOf({ key, item, previous, stamp }: KeyEvent): number {
+  const stampBytes = (stamp?.length ?? 0) + (previous?.stamp?.length ?? 0);
+  return (
+    limits.eventBytes +
+    stampBytes +
+    key.length +
+    (item?.value.length ?? 0) +
+    (previous?.value.length ?? 0)
+  );
 }

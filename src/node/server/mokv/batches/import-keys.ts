@@ -1,6 +1,6 @@
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorOfFailure } from '../../../../api/status.ts';
-import { textOf } from '../../../../shared/byte-string.ts';
+import { byteStringOfText, textOf } from '../../../../shared/byte-string.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { afterWrites } from '../../../../shared/leader-errors.ts';
 import type { CommandOutcome, SetWrite } from '../../../kv/commands/command.ts';
@@ -58,6 +58,7 @@ class KeyImport {
   readonly #call: ServedCall;
   readonly #ifAbsent: boolean;
   readonly #dryRun: boolean;
+  readonly #note: string | null;
   /** New keys that a dry run has seen: a second item with the same key would find that it exists. */
   readonly #wouldExist = new Set<string>();
   /** Their memory. */
@@ -75,6 +76,7 @@ class KeyImport {
     this.#call = call;
     this.#ifAbsent = first.ifAbsent ?? false;
     this.#dryRun = first.dryRun ?? false;
+    this.#note = first.note || null;
   }
 
   get keysSet(): number {
@@ -84,6 +86,7 @@ class KeyImport {
   /** Returns whether the batch is full. @throws PERMISSION_DENIED, or what is wrong with the item */
   add(item: mokv.v1.IImportedItem): boolean {
     const write = setWriteOf(item);
+    if (this.#note) Object.assign(write, { note: byteStringOfText(this.#note) });
     this.#context.store.admit(this.#call, write);
     this.#batch.push(this.#ifAbsent ? { ...write, condition: { absent: true } } : write);
     this.#batchBytes += write.key.length + write.value.length;
@@ -124,7 +127,7 @@ class KeyImport {
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<void> {
     const condition = this.#ifAbsent ? { absent: true } : null;
     const operations = batch.map(({ key, value, ttlMs }) => ({
-      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition },
+      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, note: this.#note },
     }));
     const executorOf = executorFor(this.#context, this.#call);
     for (const { set, failure } of await executeAll(executorOf, operations)) {

@@ -176,7 +176,7 @@ export class OperationExecutor {
 
 function kindOf(operation: mokv.v1.IOperation | undefined): OperationKind {
   if (operation?.get) return 'get';
-  if (operation?.set || operation?.touch) return 'set';
+  if (operation?.set || operation?.touch || operation?.increment) return 'set';
   if (operation?.delete || operation?.deleteRange) return 'delete';
   return 'txn';
 }

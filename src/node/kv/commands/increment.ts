@@ -1,0 +1,24 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import { counterOf } from '../../../shared/counter.ts';
+import type { StoredBytes } from '../../../shared/stored-bytes.ts';
+import type { Refused, SetWrite } from './command.ts';
+
+export type NoCounter = Extract<Refused, { type: 'noCounter' }>;
+
+export function isIncrement<Part extends { readonly type: string }>(
+  part: Part,
+): part is Part & Required<Pick<SetWrite, 'type' | 'key' | 'increment'>> {
+  return 'increment' in part;
+}
+
+/** The value of a key after an increment. An absent key counts as 0. */
+export function incremented(
+  key: ByteString,
+  value: StoredBytes | undefined,
+  by: bigint,
+): ByteString | NoCounter {
+  const before = typeof value === 'object' ? undefined : counterOf(value ?? '0');
+  const sum = before === undefined ? undefined : counterOf(`${before + by}`);
+  if (sum !== undefined) return `${sum}` as ByteString;
+  return { type: 'noCounter', key, overflows: before !== undefined };
+}

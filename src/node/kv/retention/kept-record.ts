@@ -1,0 +1,115 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { StrictReader } from '../../../api/strict-reader.ts';
+import { type ByteString, bufferOf, byteStringOf, bytesOf } from '../../../shared/byte-string.ts';
+import { limits } from '../../../shared/size-limits.ts';
+import { partOf } from '../../../shared/stored-bytes.ts';
+import { readStamp, type Stamp, stampField } from '../stamp.ts';
+import type { Item } from '../tree/items.ts';
+
+// Rules and kept versions have one encoding, mokv.v1.Kept: in memory, in snapshots, in backups and in a restore.
+
+const { Kept } = mokv.v1;
+
+/** What an administrator asks for the keys with a prefix. */
+export interface RuleSetting {
+  readonly prefix: ByteString;
+  /** How many values each key keeps, with the present one. */
+  readonly versions: number;
+  /** How long a deleted key keeps them. */
+  readonly deletedMs: number;
+}
+
+/** From this revision and time on, a key of which nothing is kept did not exist, or had a lease. */
+export interface Since {
+  readonly sinceRevision: number;
+  readonly sinceMs: number;
+}
+
+export interface Rule extends RuleSetting, Since {}
+
+/** The position is the number in mokv.v1.KeptVersion. */
+const ends = ['replaced', 'deleted', 'expired'] as const;
+
+/** What a key had from `item.modRevision` to before `endRevision`. */
+export interface KeptVersion {
+  readonly key: ByteString;
+  /** With version 0 it is a gap, which stands for the versions that are forgotten. */
+  readonly item: Item;
+  readonly end: (typeof ends)[number];
+  readonly endRevision: number;
+  /** After a replacement it has only the time, because the next version names the author. */
+  readonly endStamp: Stamp | undefined;
+  /** When it ages out, with those before it; 0 if the key has a later version. */
+  readonly dropAtMs: number;
+}
+
+export function isGap({ item }: Pick<KeptVersion, 'item'>): boolean {
+  return item.version === 0;
+}
+
+export function encodeRule(rule: Rule): Uint8Array {
+  return Kept.encode({ rule: { ...rule, prefix: bytesOf(rule.prefix) } }).finish();
+}
+
+export function encodeVersion(kept: KeptVersion): Buffer {
+  const { item } = kept;
+  const version: mokv.v1.IKeptVersion = {
+    key: bytesOf(kept.key),
+    value: bytesOf(item.value),
+    stamp: stampField(item.stamp),
+    createRevision: item.createRevision,
+    modRevision: item.modRevision,
+    version: item.version,
+    expiresAtMs: item.expiresAtMs || null,
+    end: ends.indexOf(kept.end) || null,
+    endRevision: kept.endRevision,
+    endStamp: stampField(kept.endStamp),
+    dropAtMs: kept.dropAtMs || null,
+  };
+  return bufferOf(Kept.encode({ version }).finish());
+}
+
+/** A long value shares the memory of the record. Throws if that is neither a rule nor a version. */
+export function decodeKept(record: Uint8Array): Rule | KeptVersion {
+  const { rule, version } = Kept.decode(StrictReader.over(bufferOf(record)));
+  if (version instanceof mokv.v1.KeptVersion) return versionOf(version);
+  if (!rule?.versions || !rule.deletedMs) throw new RangeError('an impossible rule of retention');
+  return {
+    ...readSetting(rule),
+    sinceRevision: rule.sinceRevision ?? 0,
+    sinceMs: rule.sinceMs ?? 0,
+  };
+}
+
+export function readSetting({ prefix, versions, deletedMs }: mokv.v1.IKeptRule): RuleSetting {
+  return {
+    prefix: byteStringOf(prefix?.length ? prefix : new Uint8Array()),
+    versions: Math.min(versions ?? 0, limits.versionsMax),
+    deletedMs: deletedMs ?? 0,
+  };
+}
+
+function versionOf(message: mokv.v1.KeptVersion): KeptVersion {
+  const { key, value, createRevision, modRevision, version, expiresAtMs, endRevision } = message;
+  const end = ends[message.end];
+  const fits = key.length <= limits.keyBytesMax && value.length <= limits.valueBytesMax;
+  if (!(end && fits && key.length > 0 && modRevision > 0 && modRevision < endRevision)) {
+    throw new RangeError('an impossible kept version');
+  }
+  return {
+    key: byteStringOf(key),
+    item: {
+      value: partOf(bufferOf(value), 0, value.length),
+      stamp: readStamp(message.stamp),
+      createRevision,
+      modRevision,
+      version,
+      expiresAtMs,
+      leaseId: 0,
+    },
+    end,
+    endRevision,
+    endStamp: readStamp(message.endStamp),
+    dropAtMs: message.dropAtMs,
+  };
+}

@@ -1,0 +1,114 @@
+import { type ByteString, bytesOf } from '../../../shared/byte-string.ts';
+import type { Footprint } from '../footprint.ts';
+import { type KeyRange, rangeOfKey } from '../key-range.ts';
+import { onlyTimeOf } from '../stamp.ts';
+import { type Item, type ItemEntry, Items } from '../tree/items.ts';
+import { noItem, pack } from '../tree/packed-item.ts';
+import { decodeKept, encodeVersion, type KeptVersion } from './kept-record.ts';
+
+/**
+ * Earlier versions in the order of their keys and revisions. They lie in a tree like that of the present keys, which
+ * brings clones, sizes and the order of expiry.
+ */
+export class KeptVersions {
+  readonly #tree: Items;
+
+  constructor(tree = new Items()) {
+    this.#tree = tree;
+  }
+
+  get size(): number {
+    return this.#tree.size;
+  }
+
+  get bytes(): number {
+    return this.#tree.bytes;
+  }
+
+  get footprint(): Footprint {
+    return this.#tree.footprint;
+  }
+
+  /** When the first one ages out; infinite when none will. */
+  get firstDropMs(): number {
+    return this.#tree.firstExpiryMs;
+  }
+
+  bytesIn(range: KeyRange): number {
+    return this.#tree.clone().removeRange(...placesOf(range)).bytes;
+  }
+
+  *in(range: KeyRange): Generator<KeptVersion> {
+    for (const [, stored] of this.#tree.entries(...placesOf(range))) yield versionIn(stored);
+  }
+
+  lastOf(key: ByteString): KeptVersion | undefined {
+    const [start, end] = placesOf(rangeOfKey(key));
+    const [last] = this.#tree.entriesReversed(end);
+    return last && last[0] >= start ? versionIn(last[1]) : undefined;
+  }
+
+  *records(): Generator<Uint8Array> {
+    for (const [, { value }] of this.#tree.entries()) yield bytesOf(value);
+  }
+
+  /** Replaces one of the same key and revision. */
+  put(version: KeptVersion): void {
+    const place = placeOf(version);
+    const stored = { ...noItem, value: encodeVersion(version), expiresAtMs: version.dropAtMs };
+    this.#tree.write(place, pack(place, stored));
+  }
+
+  /** Leaves the last versions of a key, and one gap in the place of those before them. */
+  trim(key: ByteString, left: number): void {
+    const places = placesOf(rangeOfKey(key));
+    const excess = this.#tree.count(...places) - left;
+    if (excess <= 0) return;
+    const oldest: ItemEntry[] = [];
+    for (const entry of this.#tree.entries(...places)) if (oldest.push(entry) === excess) break;
+    const { modRevision, stamp } = versionIn((oldest[0] as ItemEntry)[1]).item;
+    const last = versionIn((oldest.at(-1) as ItemEntry)[1]);
+    for (const [place] of oldest.slice(1)) this.#tree.write(place, undefined);
+    this.put({ ...last, item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
+  }
+
+  /** Leaves no gap. O(log n). */
+  drop(range: KeyRange): void {
+    this.#tree.removeRange(...placesOf(range));
+  }
+
+  /** Drops the version that ages out first, with those before it, and returns it. There must be one. */
+  dropFirst(): KeptVersion {
+    const place = this.#tree.firstExpiring as ByteString;
+    const version = versionIn(this.#tree.get(place) as Item);
+    this.#tree.removeRange(escaped(version.key), rangeOfKey(place).end);
+    return version;
+  }
+
+  /** O(1). */
+  clone(): KeptVersions {
+    return new KeptVersions(this.#tree.clone());
+  }
+}
+
+/** Two NULs, and a revision in hexadecimal digits. */
+const placeSuffixBytes = 16;
+
+/** The key of a version in the tree. */
+function placeOf({ key, item }: KeptVersion): ByteString {
+  return (escaped(key) +
+    item.modRevision.toString(16).padStart(placeSuffixBytes, '\0')) as ByteString;
+}
+
+function placesOf({ start, end }: KeyRange): [ByteString, ByteString | undefined] {
+  return [escaped(start), end === undefined ? undefined : escaped(end)];
+}
+
+/** Keeps the order of keys, and has no two NULs in a row. So the versions of a key come before every longer key. */
+function escaped(key: ByteString): ByteString {
+  return key.replaceAll('\0', '\0\x01') as ByteString;
+}
+
+function versionIn({ value }: Item): KeptVersion {
+  return decodeKept(bytesOf(value)) as KeptVersion;
+}

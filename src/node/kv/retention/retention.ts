@@ -1,0 +1,190 @@
+import type { ByteString } from '../../../shared/byte-string.ts';
+import type { KeyEvent } from '../history/events.ts';
+import type { RevisionChange } from '../history/history.ts';
+import { covers, intersection, isOneKey, type KeyRange, rangeOfPrefix } from '../key-range.ts';
+import { byteOrder } from '../ordered-map.ts';
+import { onlyTimeOf, timeOf } from '../stamp.ts';
+import { decodeKept, encodeRule, type Rule, type RuleSetting, type Since } from './kept-record.ts';
+import { KeptVersions } from './kept-versions.ts';
+
+/** These are rules of the state machine. */
+const limits = {
+  /** Every write is compared with each of them. */
+  rulesMax: 64,
+  defaultDeletedMs: 30 * 24 * 3600 * 1000,
+} as const;
+
+/** The prefixes whose keys keep their versions, and those versions (docs/internals/decisions.md, "Kept versions"). */
+export class Retention {
+  readonly kept: KeptVersions;
+  /** In the order of their prefixes, so a rule comes before those inside it. Clones share the array. */
+  #rules: readonly Rule[];
+  /** The keys that have a rule; undefined after the rules have changed. */
+  #ranges: readonly KeyRange[] | undefined;
+
+  constructor(rules: readonly Rule[] = [], kept = new KeptVersions()) {
+    this.#rules = rules;
+    this.kept = kept;
+  }
+
+  get rules(): readonly Rule[] {
+    return this.#rules;
+  }
+
+  /** The number of `records`. */
+  get size(): number {
+    return this.#rules.length + this.kept.size;
+  }
+
+  ruleOf(key: ByteString): Rule | undefined {
+    return this.#rules.findLast(({ prefix }) => key.startsWith(prefix));
+  }
+
+  /** The parts of a range whose keys have a rule, in order and without overlap. */
+  partsOf(range: KeyRange): KeyRange[] {
+    const parts: KeyRange[] = [];
+    for (const { prefix } of this.#rules) {
+      const [last, part] = [parts.at(-1), intersection(range, rangeOfPrefix(prefix))];
+      if (part && !(last && covers(last, part))) parts.push(part);
+    }
+    return parts;
+  }
+
+  /** Since when it is known which keys a range had; undefined unless one rule covers it. */
+  sinceOf(range: KeyRange): Since | undefined {
+    const rules = this.#rulesIn(range);
+    const [first] = rules;
+    return first && covers(rangeOfPrefix(first.prefix), range) ? latest(rules) : undefined;
+  }
+
+  /** Keeps what a revision has replaced. */
+  add({ revision, events }: RevisionChange, timeMs: number): void {
+    this.#ranges ??= this.partsOf(allKeys);
+    for (const { start, end } of this.#ranges) {
+      if (events.count(start, end) === 0) continue;
+      for (const event of events.between(start, end)) this.#keep(event, revision, timeMs);
+    }
+  }
+
+  /** With 0 versions it removes the rule. Returns why it changed nothing, if so. */
+  set({ prefix, versions, deletedMs }: RuleSetting, now: Since): string | undefined {
+    const before = this.#rules.find((rule) => rule.prefix === prefix);
+    if (versions === 0) {
+      if (before) this.#remove(before);
+    } else if (!before && this.#rules.length >= limits.rulesMax) {
+      return `there are ${this.#rules.length} rules of retention already: remove one, or use a shorter prefix for several`;
+    } else {
+      this.#put({
+        ...(this.ruleOf(prefix) ?? now),
+        prefix,
+        versions,
+        deletedMs: deletedMs || (before?.deletedMs ?? limits.defaultDeletedMs),
+      });
+    }
+    return undefined;
+  }
+
+  /** One key keeps a gap, so that the past of its prefix stays known for the time before and after. */
+  purge(range: KeyRange, now: Since): void {
+    if (isOneKey(range)) this.kept.trim(range.start, 0);
+    else if (this.kept.bytesIn(range) > 0) {
+      this.kept.drop(range);
+      for (const rule of this.#rulesIn(range)) this.#raise(rule, now);
+    }
+  }
+
+  /** Drops the versions of keys that were deleted long enough ago. */
+  ageOut(timeMs: number, keysMax: number): void {
+    for (let keys = 0; keys < keysMax && this.kept.firstDropMs <= timeMs; keys += 1) {
+      const { key, endRevision, endStamp } = this.kept.dropFirst();
+      const sinceMs = endStamp ? timeOf(endStamp) : timeMs;
+      this.#raise(this.ruleOf(key), { sinceRevision: endRevision, sinceMs });
+    }
+  }
+
+  /** Nothing is known of the time between a backup and its restore. The rules `beside` those of the backup stay. */
+  restoredAt(now: Since, beside: readonly Rule[] = []): Retention {
+    const restored = new Retention([], this.kept.clone());
+    for (const rule of [...beside, ...this.#rules]) restored.#put({ ...rule, ...now });
+    return restored;
+  }
+
+  *records(): Generator<Uint8Array> {
+    yield* this.#rules.map(encodeRule);
+    yield* this.kept.records();
+  }
+
+  /** Takes one of `records`. Throws like `decodeKept`. */
+  load(record: Uint8Array): void {
+    const loaded = decodeKept(record);
+    if ('prefix' in loaded) this.#put(loaded);
+    else this.kept.put(loaded);
+  }
+
+  /** O(1). */
+  clone(): Retention {
+    return new Retention(this.#rules, this.kept.clone());
+  }
+
+  #keep(event: KeyEvent, revision: number, timeMs: number): void {
+    const { key, item, previous, expired, stamp } = event;
+    const { versions, deletedMs } = this.ruleOf(key) as Rule;
+    const goesOn = item?.leaseId === 0;
+    if (previous?.leaseId === 0) {
+      const deletion = expired ? 'expired' : 'deleted';
+      this.kept.put({
+        key,
+        item: previous,
+        end: item ? 'replaced' : deletion,
+        endRevision: revision,
+        endStamp: item ? onlyTimeOf(stamp) : stamp,
+        dropAtMs: goesOn ? 0 : Math.min(timeMs + deletedMs, Number.MAX_SAFE_INTEGER),
+      });
+    } else {
+      const last = goesOn ? this.kept.lastOf(key) : undefined;
+      if (last === undefined) return;
+      this.kept.put({ ...last, dropAtMs: 0 });
+    }
+    this.kept.trim(key, goesOn ? versions - 1 : versions);
+  }
+
+  /** The rules that keys of a range follow. If one covers the range, it comes first. */
+  #rulesIn(range: KeyRange): Rule[] {
+    const met = this.#rules.filter(({ prefix }) => intersection(range, rangeOfPrefix(prefix)));
+    const innermost = met.findLastIndex(({ prefix }) => covers(rangeOfPrefix(prefix), range));
+    return met.slice(Math.max(innermost, 0));
+  }
+
+  #remove(rule: Rule): void {
+    this.#rules = this.#rules.filter((other) => other !== rule);
+    this.#ranges = undefined;
+    this.#raise(this.ruleOf(rule.prefix), rule);
+    const whole = rangeOfPrefix(rule.prefix);
+    let { start } = whole;
+    for (const stays of this.partsOf(whole)) {
+      this.kept.drop({ start, end: stays.start });
+      if (stays.end === undefined) return;
+      start = stays.end;
+    }
+    this.kept.drop({ start, end: whole.end });
+  }
+
+  #raise(rule: Rule | undefined, since: Since): void {
+    if (rule) this.#put({ ...rule, ...latest([rule, since]) });
+  }
+
+  #put(rule: Rule): void {
+    const others = this.#rules.filter(({ prefix }) => prefix !== rule.prefix);
+    this.#rules = [...others, rule].sort((a, b) => byteOrder(a.prefix, b.prefix));
+    this.#ranges = undefined;
+  }
+}
+
+const allKeys = rangeOfPrefix('' as ByteString);
+
+function latest(all: readonly Since[]): Since {
+  return {
+    sinceRevision: Math.max(...all.map(({ sinceRevision }) => sinceRevision)),
+    sinceMs: Math.max(...all.map(({ sinceMs }) => sinceMs)),
+  };
+}

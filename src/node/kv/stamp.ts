@@ -1,0 +1,82 @@
+import { type ByteString, byteStringOf, bytesOf, textOf } from '../../shared/byte-string.ts';
+import { limits as sizes } from '../../shared/size-limits.ts';
+
+/**
+ * The author of a change, as the store holds it: the time in 6 bytes, the user, and the note after a NUL if there is one
+ * (docs/internals/decisions.md, "An item carries its author").
+ */
+export type Stamp = ByteString & { readonly __stamp: unique symbol };
+
+export interface Author {
+  /** Empty for an expiry. */
+  readonly user: string;
+  /** By the clock of the state machine, Unix milliseconds. */
+  readonly timeMs: number;
+  readonly note?: string;
+}
+
+/** What a command says of its author. The time is that of its batch. */
+export interface Signature {
+  readonly user?: ByteString | undefined;
+  readonly note?: ByteString | undefined;
+}
+
+const timeBytes = 6;
+/** A longer name is cut. */
+const userBytesMax = 256;
+export const stampBytesMax = timeBytes + userBytesMax + 1 + sizes.noteBytesMax;
+
+const scratch = Buffer.allocUnsafeSlow(stampBytesMax);
+
+export function stampOf(timeMs: number, { user, note }: Signature): Stamp {
+  let end = scratch.writeUIntBE(Math.min(timeMs, 256 ** timeBytes - 1), 0, timeBytes);
+  if (user) end += scratch.write(user, end, userBytesMax, 'latin1');
+  if (note) end += scratch.write(`\0${note}`, end, 1 + sizes.noteBytesMax, 'latin1');
+  return scratch.toString('latin1', 0, end) as Stamp;
+}
+
+export function timeOf(stamp: Stamp): number {
+  let timeMs = 0;
+  for (let at = 0; at < timeBytes; at += 1) timeMs = timeMs * 256 + stamp.charCodeAt(at);
+  return timeMs;
+}
+
+export function onlyTimeOf(stamp: Stamp | undefined): Stamp | undefined {
+  return stamp?.slice(0, timeBytes) as Stamp | undefined;
+}
+
+export function authorOf(stamp: Stamp): Author {
+  const text = textOf(stamp.slice(timeBytes) as ByteString);
+  const timeMs = timeOf(stamp);
+  const userEnd = text.indexOf('\0');
+  return userEnd === -1
+    ? { user: text, timeMs }
+    : { user: text.slice(0, userEnd), timeMs, note: text.slice(userEnd + 1) };
+}
+
+export function isStampSize(bytes: number): boolean {
+  return bytes >= timeBytes && bytes <= stampBytesMax;
+}
+
+/** The stamp in the field of a message; undefined if that is empty, or cannot be one. */
+export function readStamp(field: Uint8Array | null | undefined): Stamp | undefined {
+  return field && isStampSize(field.length) ? (byteStringOf(field) as Stamp) : undefined;
+}
+
+export function stampField(stamp: Stamp | undefined): Buffer | null {
+  return stamp === undefined ? null : bytesOf(stamp);
+}
+
+/** Most commands of a batch have the same author, and share one stamp. */
+export class Stamper {
+  #last: Signature & { readonly timeMs: number; readonly stamp?: Stamp } = { timeMs: -1 };
+
+  stampOf(timeMs: number, { user, note }: Signature): Stamp {
+    const last = this.#last;
+    const isSame = last.timeMs === timeMs && last.user === user && last.note === note;
+    if (isSame && last.stamp) return last.stamp;
+    const stamp = stampOf(timeMs, { user, note });
+    this.#last = { timeMs, user, note, stamp };
+    return stamp;
+  }
+}

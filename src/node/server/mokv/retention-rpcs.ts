@@ -1,0 +1,116 @@
+import { mokv } from '../../../api/gen/messages.js';
+import { keysService } from '../../../api/services.ts';
+import { type ByteString, textOf } from '../../../shared/byte-string.ts';
+import { isGap, type KeptVersion } from '../../kv/retention/kept-record.ts';
+import type { Item } from '../../kv/tree/items.ts';
+import { pacing } from '../../pacer/pacer.ts';
+import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
+import type { StoreClock } from '../local-node.ts';
+import { objectOf } from '../store/key-audit.ts';
+import { namedRange } from '../store/key-uses.ts';
+import type { Listing } from '../store/listing.ts';
+import type { StoreService } from '../store/store-service.ts';
+import { keyOf } from './command-of-request.ts';
+import { rangeRules } from './key-rpc.ts';
+import type { ListStream } from './range-keys.ts';
+import { entryMessage } from './response-of-outcome.ts';
+import { deletionMessage } from './watch-messages.ts';
+
+const limits = {
+  /** A message is sent when it has reached this size. */
+  chunkBytesMin: 64 * 1024,
+  /** What a version and its deletion take in a message beside keys and the value, about. */
+  versionBytes: 256,
+} as const;
+
+/** The RPCs of mokv.v1.KV for the past of keys. */
+export function retentionRpcs(store: StoreService): Rpc[] {
+  const { node, retention } = store;
+  const requires = { type: 'cluster', actions: ['admin'] } as const;
+  return [
+    serverStream({
+      method: keysService.versions,
+      awaitsLog: () => true,
+      ...rangeRules('list'),
+      handle: ({ range }, stream, call) =>
+        store.list(call, namedRange(range), {}, (listing) => sendVersions(listing, node, stream)),
+    }),
+    unary({
+      method: keysService.revisionAt,
+      onLeader: 'ifNeeded',
+      ...rangeRules('list'),
+      handle: ({ range, timeMs, agoMs }, call) =>
+        store.list(call, namedRange(range), {}, async (listing) => {
+          const wantedMs = timeMs ?? Math.max(node.timeMs - (agoMs ?? 0), 0);
+          return { revision: await retention.revisionAt(listing, wantedMs) };
+        }),
+    }),
+    unary({
+      method: keysService.retention,
+      onLeader: 'ifNeeded',
+      requires: { type: 'anyGrant' },
+      handle: async (_, call) => {
+        const rules = await retention.rules(call);
+        return { rules: rules.map((rule) => ({ ...rule, prefix: textOf(rule.prefix) })) };
+      },
+    }),
+    unary({
+      method: keysService.setRetention,
+      onLeader: true,
+      requires,
+      audit: { type: 'admin', objectOf: ({ prefix, versions }) => ({ prefix, versions }) },
+      handle: ({ prefix, versions, deletedMs }, call) =>
+        retention.set(call, { prefix: keyOf(prefix), versions, deletedMs }),
+    }),
+    unary({
+      method: keysService.purge,
+      onLeader: true,
+      requires,
+      audit: { type: 'admin', objectOf: ({ range }) => objectOf({ keys: namedRange(range) }) },
+      handle: ({ range }, call) => retention.purge(call, namedRange(range)),
+    }),
+  ];
+}
+
+type Version = KeptVersion | { readonly key: ByteString; readonly item: Item };
+
+async function sendVersions(
+  listing: Listing,
+  clock: StoreClock,
+  stream: ListStream<mokv.v1.IVersionsResponse>,
+): Promise<void> {
+  using _view = stream.holdView();
+  const { view, right, pacer } = listing;
+  const slices = pacer.slices('bulk');
+  const empty = () => new mokv.v1.VersionsResponse({ revision: view.revision });
+  let [message, bytes] = [empty(), 0];
+  for (const version of versionsOf(listing)) {
+    const { key, item } = version;
+    if (slices.isOver()) await slices.next();
+    if (stream.cancelled) return;
+    if (!right.allows(key)) continue;
+    if (item.value.length > pacing.smallBytesMax) await stream.room(item.value.length);
+    addVersion(message, version, clock);
+    bytes += 2 * key.length + item.value.length + limits.versionBytes;
+    if (bytes < limits.chunkBytesMin) continue;
+    if (!stream.write(message, bytes)) await stream.drained();
+    [message, bytes] = [empty(), 0];
+  }
+  stream.write(message, bytes);
+}
+
+function* versionsOf({ view, right }: Listing): Generator<Version> {
+  yield* view.retention.kept.in(right.range);
+  for (const { start, end } of view.retention.partsOf(right.range)) {
+    for (const [key, item] of view.entries(start, end)) yield { key, item };
+  }
+}
+
+function addVersion(message: mokv.v1.VersionsResponse, version: Version, clock: StoreClock): void {
+  const { key, item } = version;
+  if (isGap(version)) message.cutKeys.push(textOf(key));
+  else message.events.push({ item: entryMessage(key, item, clock) });
+  if (!('end' in version) || version.end === 'replaced') return;
+  const { endRevision: revision, endStamp: stamp, end } = version;
+  message.events.push(deletionMessage({ key, revision, stamp, expired: end === 'expired' }));
+}
