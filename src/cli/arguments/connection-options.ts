@@ -83,7 +83,8 @@ async function withOpenClient<Result>(
   };
   const open = async (): Promise<KvClient> =>
     openClient(await resolveConnection(environment, options), {
-      home: clients?.home,
+      // The node of a shell must not answer the reads that are meant for another cluster.
+      home: (options.context ?? options.endpoints ?? options.addr) ? undefined : clients?.home,
       trace: options.verbose ? traceAloud : clients?.trace,
       // A pipeline is one attempt, which outlasts its command and carries the next ones unseen.
       pipeline: clients?.trace === undefined,
