@@ -50,7 +50,7 @@ export interface LocalRun<Own = unknown> extends CommandContext {
 /** One run of a command that calls a cluster. */
 export type Run<Own = unknown> = LocalRun<Own & ConnectionOptions>;
 
-export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw';
+export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw' | 'yaml' | 'env';
 
 export interface OutputOptions {
   /** Undefined: the command chooses, for some commands by whether stdout is a terminal. */

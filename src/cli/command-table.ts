@@ -83,14 +83,14 @@ export const commandTable: readonly CommandEntry[] = [
   {
     name: 'copy',
     aliases: ['cp'],
-    summary: 'Copy a key',
+    summary: 'Copy a key or a tree',
     group: 'Keys',
     load: async () => ({ command: (await import('./keys/write/copy-and-rename.ts')).copyCommand }),
   },
   {
     name: 'rename',
     aliases: ['mv'],
-    summary: 'Give a key another name',
+    summary: 'Give a key or a tree another name',
     group: 'Keys',
     load: async () => ({
       command: (await import('./keys/write/copy-and-rename.ts')).renameCommand,
@@ -131,7 +131,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'export',
-    summary: 'Print keys for import',
+    summary: 'Print keys for import, or as YAML or .env',
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/files/export.ts'),
@@ -150,7 +150,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'diff',
-    summary: 'Show what apply would change',
+    summary: 'Show what apply would change, or compare two trees',
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/files/diff.ts'),

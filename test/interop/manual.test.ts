@@ -102,7 +102,7 @@ async function providePrograms(text: string, directory: string): Promise<string 
     if (!hasEtcdPrograms(`samples with ${name}`)) return name;
     symlinkSync(await etcdProgram(name), join(directory, name));
   }
-  return ['curl', 'grpcurl', 'jq', 'openssl', 'promtool']
+  return ['coredns', 'curl', 'dig', 'grpcurl', 'jq', 'openssl', 'promtool']
     .filter(calls)
     .find((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
 }

@@ -19,7 +19,10 @@ const limits = {
 } as const;
 
 export interface YamlContent {
-  /** Every scalar is a string, so that 007 and true stay as they are. Where nothing is written, as in `a:`, null. */
+  /**
+   * Every scalar is a string, so that 007 and true stay as they are, or a Buffer after `!!binary`. Where nothing is
+   * written, as in `a:`, null.
+   */
   readonly value: unknown;
   /** What the user should hear, although the document is taken. */
   readonly notes: readonly string[];
@@ -35,6 +38,10 @@ export function parseYaml(given: string, what: string): YamlContent {
   const { document, placeOf } = parseYamlDocument(text, options, wrong);
   const reader = new NodeReader(text, placeOf, wrong);
   return { value: reader.read(document.contents), notes: reader.finish() };
+}
+
+export function isYamlMap(value: unknown): value is Readonly<Record<string, unknown>> {
+  return value instanceof Object && !Array.isArray(value) && !(value instanceof Uint8Array);
 }
 
 interface Anchored {
@@ -88,7 +95,7 @@ class NodeReader {
 
   #valueOf(node: ParsedNode): unknown {
     if (isMap(node)) return this.#mapOf(node);
-    if (isSeq(node)) return node.items.map((item) => this.read(item));
+    if (isSeq(node)) return node.items.map((item) => this.#readValue(item, node.flow === true));
     if (isAlias(node)) {
       const anchored = this.#anchors.get(node.source);
       if (anchored === undefined) {
@@ -102,24 +109,50 @@ class NodeReader {
     this.#doubt(node, doubtAboutTag(node));
     const text = String(node.value);
     this.#chars += text.length + 1;
+    if (node.tag === 'tag:yaml.org,2002:binary') return this.#bytesOf(node);
     return text === '' && !node.type?.startsWith('QUOTE') ? null : text;
   }
 
   #mapOf({ items, flow = false }: YAMLMap.Parsed): object {
     const entries = new Map<string, unknown>();
+    let merged: [string, unknown][] = [];
     const isAssignments = items.every(({ key }) => assignment.test(this.#sourceOf(key)));
     for (const { key, value } of items) {
       const name = String(this.read(key) ?? '');
       if (isBare(key)) this.#doubt(key, doubtAboutKey(this.#sourceOf(key), isAssignments));
       if (entries.has(name)) this.#refuse(key, `the key ${quoted(name)} is given twice`);
       if (value === null) this.#refuse(key, `${quoted(name)} has no colon and value`);
-      if (isBare(value)) this.#doubt(value, this.#doubtAboutValue(value, flow));
-      entries.set(name, this.read(value));
-      if (name === '<<' && typeof entries.get(name) !== 'string') {
-        this.#refuse(key, 'merging with << is not supported; write the keys out');
-      }
+      const content = this.#readValue(value, flow);
+      if (name === '<<' && isBare(key) && typeof content !== 'string') {
+        merged = merged.concat(this.#mergedEntries(key, content));
+      } else entries.set(name, content);
     }
-    return Object.fromEntries(entries);
+    return Object.fromEntries([...merged, ...entries]);
+  }
+
+  /** Of the maps after `<<` the first one wins, so its entries come last. */
+  #mergedEntries(key: ParsedNode, content: unknown): [string, unknown][] {
+    return [content]
+      .flat()
+      .reverse()
+      .flatMap((map) =>
+        isYamlMap(map)
+          ? Object.entries(map)
+          : this.#refuse(key, '<< merges only maps, as in <<: *base'),
+      );
+  }
+
+  #readValue(node: ParsedNode, isInBraces: boolean): unknown {
+    if (isBare(node)) this.#doubt(node, this.#doubtAboutValue(node, isInBraces));
+    return this.read(node);
+  }
+
+  #bytesOf(node: Scalar.Parsed): Buffer {
+    const text = node.source.replaceAll(/\s/g, '');
+    const bytes = Buffer.from(text, 'base64');
+    if (bytes.toString('base64') !== text)
+      this.#refuse(node, 'what follows !!binary is not Base64');
+    return bytes;
   }
 
   #doubtAboutValue(scalar: Scalar.Parsed, isInBraces: boolean): string | undefined {
@@ -154,7 +187,8 @@ function isBare(node: Node): node is Scalar.Parsed {
 }
 
 function doubtAboutTag({ tag }: Scalar): string | undefined {
-  if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool)$/.test(tag)) return undefined;
+  if (tag === undefined || /^tag:yaml.org,2002:(str|int|float|bool|binary)$/.test(tag))
+    return undefined;
   const name = tag.replace('tag:yaml.org,2002:', '!!');
   return `the tag ${name} is not supported; put a string that begins with ! in quotes`;
 }

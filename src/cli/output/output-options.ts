@@ -1,6 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { OutputFormat } from '../command-context.ts';
-import { isOutputFormat } from './output.ts';
 
 /**
  * Adds `-o/--output`, `-j`, `-q/--quiet` and `--color`, the flags of OutputOptions. `formats` are the formats that
@@ -23,8 +22,8 @@ export function addOutputOptions(command: Command, formats: readonly OutputForma
 /** Parses a format. etcdctl calls `plain` `simple`. */
 function formatParser(formats: readonly OutputFormat[]): (text: string) => OutputFormat {
   return (text) => {
-    const format = text === 'simple' ? 'plain' : text;
-    if (isOutputFormat(format) && formats.includes(format)) return format;
+    const format = formats.find((one) => one === (text === 'simple' ? 'plain' : text));
+    if (format !== undefined) return format;
     throw new InvalidArgumentError(`Allowed choices are ${formats.join(', ')}.`);
   };
 }

@@ -131,8 +131,7 @@ async function render<Item>(listing: Listing<Item>, format: OutputFormat): Promi
     }
     case 'name':
       return items.map((item) => `${escapeLine(listing.name(item))}\n`).join('');
-    case 'plain':
-    case 'raw':
+    default:
       return items.map((item) => `${cellsOf(item).join('\t')}\n`).join('');
   }
 }

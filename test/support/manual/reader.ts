@@ -63,7 +63,7 @@ export function inBackground(code: string): string {
   return `log=$(mktemp -p ~)
 ( ${code.trim()}
 ) > "$log" 2>&1 &
-until grep -qE '^ready|"msg":"ready' "$log"; do kill -0 $! || { cat "$log"; exit 1; }; sleep 0.1; done`;
+until grep -qE '^ready|^CoreDNS-|"msg":"ready' "$log"; do kill -0 $! || { cat "$log"; exit 1; }; sleep 0.1; done`;
 }
 
 /** Runs the dashboard in a terminal, and presses q when it shows a leader. */

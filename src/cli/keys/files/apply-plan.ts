@@ -28,6 +28,24 @@ export const applyFlags = [flag('--dry-run', 'only print the plan'), ...confirmF
 
 type Changes = readonly PlannedChange[];
 
+/** The changes in one context. */
+interface Step {
+  readonly run: Run<ApplyOptions>;
+  readonly changes: Changes;
+  readonly question: string | undefined;
+}
+
+interface CutStep extends Step {
+  readonly parts: readonly Changes[];
+}
+
+interface Manner {
+  readonly question: string | undefined;
+  readonly showsValues?: boolean;
+  /** What is changed in another context when the plan is done. */
+  readonly afterwards?: Step;
+}
+
 /**
  * Shows a plan, asks the question if there is one, writes, and prints the outcome. It rejects with CONDITION_FAILED if
  * somebody has changed one of the keys meanwhile. A command that gives a question calls `requireAnswer` before.
@@ -35,32 +53,51 @@ type Changes = readonly PlannedChange[];
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  {
-    question,
-    showsValues,
-  }: { readonly question: string | undefined; readonly showsValues?: boolean },
+  { question, showsValues, afterwards }: Manner,
 ): Promise<void> {
-  await printPlan(run, plan, showsValues);
-  const parts = await planRevisions(run, plan.changes);
-  const writes = parts.length > 0 && !run.options.dryRun;
-  if (writes && question !== undefined) await confirm(run, question);
-  const rev = writes ? await writeParts(run, parts) : undefined;
-  await printOutcome(run, plan, { rev, revisions: parts.length });
+  const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
+  await printPlan(run, whole, showsValues);
+  const steps = [{ run, changes: plan.changes, question }, ...(afterwards ? [afterwards] : [])];
+  const cut = await planRevisions(
+    run,
+    steps.filter(({ changes }) => changes.length > 0),
+  );
+  const rev = run.options.dryRun ? undefined : await carryOut(cut, whole.changes.length);
+  await printOutcome(run, whole, { rev, revisions: cut.flatMap(({ parts }) => parts).length });
 }
 
 /** Cuts the changes into the revisions that the cluster needs for them, and says so if those are several. */
-async function planRevisions(run: Run, changes: Changes): Promise<Changes[]> {
-  const keysMax = await keysMaxOf(run, changes);
-  const parts = partsOf(changes, keysMax);
-  if (parts.length > 1) {
+async function planRevisions(run: Run, steps: readonly Step[]): Promise<CutStep[]> {
+  const cut: CutStep[] = [];
+  let why = 'two contexts share no revision';
+  for (const step of steps) {
+    const keysMax = await keysMaxOf(step.run, step.changes);
+    const parts = partsOf(step.changes, keysMax);
+    cut.push({ ...step, parts });
+    if (parts.length === 1) continue;
     const until = keysMax < sharedLimits.txnListMax ? ' until all nodes are upgraded' : '';
+    why = `one revision holds ${formatBytes(sharedLimits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`;
+  }
+  const { length } = cut.flatMap(({ parts }) => parts);
+  if (length > 1)
     await printWarning(
       run,
-      `this takes ${parts.length} revisions, and readers can see the steps between them`,
-      `one revision holds ${formatBytes(sharedLimits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`,
+      `this takes ${length} revisions, and readers can see the steps between them`,
+      why,
     );
+  return cut;
+}
+
+/** Asks all questions before the first write. Returns the last revision of the first step, if there is one. */
+async function carryOut(steps: readonly CutStep[], total: number): Promise<number | undefined> {
+  for (const { run, question } of steps) if (question !== undefined) await confirm(run, question);
+  const revisions: number[] = [];
+  let done = 0;
+  for (const step of steps) {
+    revisions.push(await writeParts(step, done, total));
+    done += step.changes.length;
   }
-  return parts;
+  return revisions[0];
 }
 
 /** Asks with a long transaction that only compares. Unlike the status, that needs no right beyond those to the keys. */
@@ -76,11 +113,14 @@ async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
 }
 
 /** Returns the last revision. */
-async function writeParts(run: Run, parts: readonly Changes[]): Promise<number> {
-  const total = parts.flat().length;
-  const progress = createProgress(run, { label: 'applying', unit: 'keys', total });
+async function writeParts(
+  { run, changes, parts }: CutStep,
+  doneBefore: number,
+  total: number,
+): Promise<number> {
+  const progress = createProgress(run, { label: 'applying', unit: 'keys', total: changes.length });
   return withTransferClient(run, async (client, call) => {
-    let done = 0;
+    let done = doneBefore;
     let last = 0;
     for (const part of parts) {
       const result = await orFailure(client.txn(transactionOf(part), call));

@@ -12,13 +12,14 @@ export const command: Declaration = {
   sentence: 'Make keys have the values of a file, unless somebody changes them meanwhile.',
   examples: [
     'mokv apply config.yaml --dry-run',
+    'mokv apply .env --prefix cfg/api/',
     'mokv apply config/ --prefix cfg/',
     'mokv apply config/ --prefix cfg/ --prune -y',
     'mokv diff config/ --prefix cfg/',
   ],
   exitCodes: [0, 2, 4, 5, 6, 7, 9],
   notes: planHelp,
-  arguments: [argument('<path>', 'directory or file; -: YAML on stdin')],
+  arguments: [argument('<path>', 'directory or file; -: stdin')],
   flags: [
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'delete the keys under --prefix that the file does not have'),

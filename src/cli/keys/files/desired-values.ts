@@ -11,20 +11,29 @@ import { type InputLine, readDocument } from '../../arguments/read-input.ts';
 import type { CommandContext } from '../../command-context.ts';
 import { write } from '../../output/output.ts';
 import { KeyTally } from '../key-selection.ts';
+import { EnvReader, isEnvFile } from './env-file.ts';
 
 const limits = { keysMax: 100_000 } as const;
 
-export interface Desired {
+/** What a file says beside its values. */
+interface Remarks {
+  /** What is not applied. */
+  readonly notes: string[];
+  /** The folders that are written as lists, without the prefix. */
+  readonly lists: string[];
+  /** The names from a .env file, which may stand for keys that are spelled otherwise. */
+  readonly variables: Set<string>;
+}
+
+export interface Desired extends Remarks {
   readonly values: ReadonlyMap<string, Uint8Array>;
-  /** The keys with nothing after their colon. They count as empty, but must not empty a key. */
+  /** The keys with nothing after their `:` or `=`. They count as empty, but must not empty a key. */
   readonly blank: ReadonlySet<string>;
-  /** What the file says that is not applied. */
-  readonly notes: readonly string[];
 }
 
 /**
- * Reads the keys and values that the cluster should have: the files of a directory by their paths, an export, or a
- * YAML or JSON document of keys and values. The prefix goes before every key.
+ * Reads the keys and values that the cluster should have: the files of a directory by their paths, an export, a .env
+ * file, or a YAML or JSON document. The prefix goes before every key.
  */
 export async function readDesired(
   context: CommandContext,
@@ -33,11 +42,12 @@ export async function readDesired(
 ): Promise<Desired> {
   const values = new Map<string, Uint8Array>();
   const blank = new Set<string>();
-  const notes: string[] = [];
+  const remarks: Remarks = { notes: [], lists: [], variables: new Set() };
+  const { notes } = remarks;
   const repeated = new KeyTally();
-  for await (const [name, given] of entriesOf(context, path, notes)) {
+  for await (const [name, given] of entriesOf(context, path, remarks)) {
     const key = checkKey(`${prefix}${name}`);
-    const value = given ?? new Uint8Array(0);
+    const value = given ?? Buffer.alloc(0);
     checkValueSize(key, value.length);
     if (given === null) blank.add(key);
     if (values.has(key)) repeated.add(key);
@@ -46,28 +56,33 @@ export async function readDesired(
   }
   if (values.size === 0) notes.push(`there is no key in ${path === '-' ? 'stdin' : path}`);
   const again = repeated.note('given again; the last value counts');
-  return { values, blank, notes: again === undefined ? notes : [...notes, again] };
+  return { ...remarks, values, blank, notes: again === undefined ? notes : [...notes, again] };
 }
 
 type Entry = readonly [name: string, value: Uint8Array | null];
 
 /** How an array of keys begins, an answer of etcd, or a key of mokv, Consul or etcd with the fields that it has there. */
 const startOfExport =
-  /^\s*(\[\s*\{|\{\s*("header":\s*\{|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
+  /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
 async function* entriesOf(
   context: CommandContext,
   path: string,
-  notes: string[],
+  remarks: Remarks,
 ): AsyncGenerator<Entry, void, void> {
   if (path !== '-' && (await isDirectory(path))) return yield* filesOf(context, path);
   if (/\.(ndjson|jsonl)$/i.test(path))
-    return yield* exportedIn(readJsonRecords(context, path), notes);
+    return yield* exportedIn(readJsonRecords(context, path), remarks.notes);
   const text = await readDocument(context, path);
   // An export of one key is a JSON document, too, and would set the keys `key`, `value` and `rev`.
-  yield* startOfExport.test(text)
-    ? exportedIn(jsonRecordsIn(text), notes)
-    : documentEntries(text, notes);
+  if (startOfExport.test(text) || isAnswerOfEtcd(text))
+    return yield* exportedIn(jsonRecordsIn(text), remarks.notes);
+  yield* isEnvFile(path, text) ? variablesIn(text, remarks) : documentEntries(text, remarks);
+}
+
+/** A script may have sorted the fields of the answer, or dropped its header. */
+function isAnswerOfEtcd(text: string): boolean {
+  return /^\s*\{\s*"(count|header|kvs)"/.test(text) && /"kvs":\s*\[/.test(text);
 }
 
 async function isDirectory(path: string): Promise<boolean> {
@@ -128,24 +143,53 @@ async function* exportedIn(
   notes.push(...reader.notes(), ...(lasting === undefined ? [] : [lasting]));
 }
 
-async function* documentEntries(text: string, notes: string[]): AsyncGenerator<Entry, void, void> {
-  const { parseYaml } = await import('../../arguments/parse-yaml.ts');
-  const { value: document, notes: ofYaml } = parseYaml(text, 'the document');
-  notes.push(...ofYaml);
-  if (document === null) return;
-  if (typeof document !== 'object' || Array.isArray(document)) {
-    throw wrong('the document is no map of keys and values');
-  }
-  for (const [name, value] of Object.entries(document)) {
-    if (typeof value === 'object' && value !== null) throw nestedValue(name);
-    yield [name, value === null ? null : Buffer.from(value)];
+function* variablesIn(text: string, { variables }: Remarks): Generator<Entry, void, void> {
+  const all = [...new EnvReader(text).variables()];
+  // A line that is appended to an export overrides the earlier one, and so shares its key.
+  const keys = new Map(all.flatMap(({ name, key }) => (key === undefined ? [] : [[name, key]])));
+  for (const { name, value } of all) {
+    if (!keys.has(name)) variables.add(name);
+    yield [keys.get(name) ?? name, value === null ? null : Buffer.from(value)];
   }
 }
 
-function nestedValue(name: string): MokvError {
-  return new MokvError('USAGE', `the value of ${quoted(name)} is not a string`, {
-    hint: 'write nested keys in full, as in db/port: 5432, and put a string that begins with [ or { in quotes',
-  });
+async function* documentEntries(
+  text: string,
+  { notes, lists }: Remarks,
+): AsyncGenerator<Entry, void, void> {
+  const { isYamlMap, parseYaml } = await import('../../arguments/parse-yaml.ts');
+  const { value: document, notes: ofYaml } = parseYaml(text, 'the document');
+  notes.push(...ofYaml);
+  if (document === null) return;
+  if (!isYamlMap(document)) throw wrong('the document is no map of keys and values');
+  const names = new Set<string>();
+  const empty = new KeyTally();
+  for (const [name, value] of leavesOf(document, '', lists)) {
+    if (names.has(name)) throw wrong(`the key ${quoted(name)} is given twice`);
+    if (names.add(name).size > limits.keysMax)
+      throw wrong(`more than ${limits.keysMax} keys in the document`);
+    if (value === undefined) empty.add(name);
+    else yield [name, value];
+  }
+  const note = empty.note('left out, because an empty list or map holds no key');
+  if (note !== undefined) notes.push(note);
+}
+
+/** The items of a list are named 0, 1, 2 and so on. An empty list or map is a leaf without a value. */
+function* leavesOf(
+  folder: object,
+  path: string,
+  lists: string[],
+): Generator<Entry | readonly [name: string, value: undefined], void, void> {
+  for (const [segment, node] of Object.entries(folder)) {
+    const name = `${path}${segment}`;
+    if (Array.isArray(node)) lists.push(`${name}/`);
+    if (typeof node === 'string') yield [name, Buffer.from(node)];
+    else if (node === null || node instanceof Uint8Array) yield [name, node];
+    else if (Object.keys(node).length === 0) yield [name, undefined];
+    // A list covers the lists inside it.
+    else yield* leavesOf(node, `${name}/`, Array.isArray(node) ? [] : lists);
+  }
 }
 
 function wrong(message: string): MokvError {

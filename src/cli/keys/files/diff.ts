@@ -1,21 +1,32 @@
+import { MokvError } from '../../../shared/errors.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { ReportedExit } from '../../exit-codes.ts';
 import { printResult } from '../../output/output.ts';
 import { valueFields } from '../../output/value-output.ts';
 import { makePlan, type PlanOptions, planHelp } from './file-plan.ts';
-import type { PlannedChange } from './plan.ts';
+import type { Plan, PlannedChange } from './plan.ts';
 import { countsOf, printPlan, summaryOf } from './plan-output.ts';
+import { compareTrees, refuseTreeFlags, type TreeOptions, treeFlags, treeOf } from './two-trees.ts';
 
 export const command: Declaration = {
-  sentence: 'Show what apply would change; the exit code is 4 when there is something.',
-  examples: ['mokv diff config.yaml', 'mokv diff config/ --prefix cfg/ --prune'],
-  exitCodes: [0, 2, 4, 5, 6],
+  sentence: 'Show what apply or copy -r would change; the exit code is 4 when there is something.',
+  examples: [
+    'mokv diff config.yaml',
+    'mokv diff config/ --prefix cfg/ --prune',
+    'mokv diff -r cfg/staging/ cfg/prod/',
+    'mokv diff -r cfg/ cfg/ --from-context staging --to-context prod',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6],
   notes: planHelp,
-  arguments: [argument('<path>', 'directory or file; -: YAML on stdin')],
+  arguments: [
+    argument('<path>', 'directory or file; -: stdin; with -r: the prefix with the new values'),
+    argument('[prefix]', 'with -r: the prefix that would change'),
+  ],
   flags: [
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--prune', 'show the keys under --prefix that the file does not have, too'),
+    ...treeFlags,
   ],
   connection: 'transfer',
   schema: ({ z, keySchema, valueShape }) => {
@@ -39,12 +50,34 @@ export const command: Declaration = {
   action: diff,
 };
 
-async function diff(run: Run<PlanOptions>, path: string): Promise<void> {
-  const plan = await makePlan(run, path);
+async function diff(
+  run: Run<PlanOptions & TreeOptions>,
+  first: string,
+  second: string | undefined,
+): Promise<void> {
+  const plan = await planOf(run, first, second);
   await printPlan(run, plan, true);
   const record = { changes: plan.changes.map(recordOf), ...countsOf(plan) };
   await printResult(run, { text: summaryOf(plan, 'planned'), record });
   if (plan.changes.length > 0) throw new ReportedExit(4);
+}
+
+function planOf(
+  run: Run<PlanOptions & TreeOptions>,
+  first: string,
+  second: string | undefined,
+): Promise<Plan> {
+  const { recursive, prefix, fromContext, toContext } = run.options;
+  if (!recursive) {
+    refuseTreeFlags(run.options, { 'a second argument': second });
+    return makePlan(run, first);
+  }
+  if (second === undefined || prefix !== undefined) {
+    throw new MokvError('USAGE', '-r takes two prefixes as arguments, and no --prefix', {
+      hint: 'as in mokv diff -r cfg/staging/ cfg/prod/',
+    });
+  }
+  return compareTrees(treeOf(run, first, fromContext), treeOf(run, second, toContext));
 }
 
 function recordOf(change: PlannedChange): object {

@@ -1,13 +1,15 @@
 import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
-import { jsonText } from '../../../shared/quoted.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { jsonText, quoted } from '../../../shared/quoted.ts';
+import { shellWord } from '../../../shared/shell-word.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { hasCode } from '../../errors.ts';
 import { BufferedOutput, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
-import { metaFields, valueFields } from '../../output/value-output.ts';
+import { metaFields, renderValue, valueFields } from '../../output/value-output.ts';
 import {
   keyTest,
   noneSelected,
@@ -20,7 +22,10 @@ import {
 } from '../key-selection.ts';
 import { LeftOutKeys } from '../left-out-keys.ts';
 import { namesNoKeys } from '../read/list-entries.ts';
+import { envOf } from './env-file.ts';
 import { readKeyNames, readNamedKeys } from './named-keys.ts';
+import { endsInName, expiring, hiddenKeysNote, warnOfKeys, withoutLeased } from './read-tree.ts';
+import { yamlOf } from './yaml-tree.ts';
 
 interface ExportOptions extends SelectionOptions {
   readonly keysFrom?: string;
@@ -32,10 +37,13 @@ export const command: Declaration = {
     'mokv export > all.ndjson',
     'mokv export app/ > app.ndjson',
     'mokv -c old export app/ | mokv -c new import -',
+    'mokv export app/ -o yaml > app.yaml',
+    'mokv export app/ -o env > .env',
   ],
   exitCodes: [0, 1, 2, 4, 5, 6],
   notes: `All keys are from one revision. Only an export that ends with exit code 0 is whole.
-Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.`,
+Keys of leases (locks, elections) are there with their lease_id, and import leaves them out.
+-o yaml and -o env print only values, named without the prefix, for 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
   flags: [
     ...selectionFlags('the same as the argument'),
@@ -44,7 +52,7 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
       'for a server of mökv: its data directory, or a file with a key on each line',
     ),
   ],
-  formats: ['json', 'ndjson'],
+  formats: ['json', 'ndjson', 'yaml', 'env'],
   connection: 'transfer',
   // One document for each key.
   schema: ({ exportedKeySchema }) => exportedKeySchema,
@@ -53,7 +61,11 @@ Keys of leases (locks, elections) are there with their lease_id, and import leav
 
 async function exportKeys(run: Run<ExportOptions>, argument: string | undefined): Promise<void> {
   const selection = selectionOf(argument, run.options);
-  const { keysFrom } = run.options;
+  const { keysFrom, output: format } = run.options;
+  const { prefix = '' } = selection.range;
+  const isTree = format === 'yaml' || format === 'env';
+  if (isTree && run.options.prefix === undefined && endsInName(prefix)) throw noFolder(prefix);
+  const tree: Item[] = [];
   const names = keysFrom === undefined ? undefined : await readKeyNames(run, keysFrom);
   const output = new BufferedOutput(run.stdout);
   const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
@@ -67,10 +79,16 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
           ? rangeItems(client, selection, call)
           : readNamedKeys(client, names, call, keyTest(selection));
       for await (const item of items) {
-        await output.add(await exportedLine(item, leftOut));
+        if (isTree) tree.push(item);
+        else await output.add(await exportedLine(item, leftOut));
         progress.add(1);
         isEmpty = false;
       }
+      if (!isTree) return;
+      progress.end();
+      const hidden = await hiddenKeysNote(client, prefix, call);
+      if (hidden !== undefined) await printWarning(run, hidden);
+      await output.add(await treeDocument(run, tree, prefix));
     });
   } finally {
     progress.end();
@@ -81,6 +99,31 @@ async function exportKeys(run: Run<ExportOptions>, argument: string | undefined)
   // An empty file that passes for a backup is worth a note, although the output is JSON.
   const { message, hint } = noneSelected('export', selection);
   await printWarning(run, `${message}; the export is empty`, hint);
+}
+
+/** To add the `/` here would mislead, because `apply --prefix` adds none. */
+function noFolder(prefix: string): MokvError {
+  return new MokvError('USAGE', `the prefix ${quoted(prefix)} ends without a /`, {
+    hint: `for the folder: ${shellWord(`${prefix}/`)}; as it stands: --prefix ${shellWord(prefix)}`,
+  });
+}
+
+/** It is printed whole or not at all, because `apply --prune` would take a part for the whole. */
+async function treeDocument(
+  run: Run,
+  all: readonly Item[],
+  prefix: string,
+): Promise<string | Uint8Array> {
+  const items = await withoutLeased(run, all);
+  const unnamed = items.find(({ key }) => key.includes('\uFFFD'));
+  if (unnamed !== undefined) {
+    throw new MokvError('INVALID_ARGUMENT', `the key ${quoted(unnamed.key)} is not UTF-8`, {
+      hint: 'leave it out with --match',
+    });
+  }
+  const text = (run.options.output === 'yaml' ? yamlOf : envOf)(items, prefix);
+  await warnOfKeys(run, expiring(items), 'exported without the time to live');
+  return renderValue(Buffer.from(text), run.options, run.stdout);
 }
 
 async function* rangeItems(client: KvClient, { range, matching }: Selection, call: CallOptions) {

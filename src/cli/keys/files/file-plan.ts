@@ -1,21 +1,29 @@
+import type { CallOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
+import { underPrefix } from '../../arguments/key-argument.ts';
 import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
-import { readDesired } from './desired-values.ts';
+import { KeyTally } from '../key-selection.ts';
+import { type Desired, readDesired } from './desired-values.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { readAllItems, readItems } from './read-items.ts';
+import { endsInName } from './read-tree.ts';
+import { byVariableName, variableName } from './variable-names.ts';
 
 /** Explains the files of `apply` and `diff` in their help. */
 export const planHelp = `A directory: each file is a key (its path) with its bytes as the value; hidden ones are left out.
-An export: what import takes. Any other file: a YAML or JSON map of keys and values, as in
-  cfg/port: 8400
-  cfg/greeting: |
-    hello
-The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys change at one
-revision; more take several, which can stop between them: run it again then.`;
+An export: what import takes. YAML or JSON: maps and lists are folders, so db/port and hosts/0 are
+  db:
+    port: 5432
+  hosts: [web-1]
+A .env file: DB_PORT=5432 sets db/port if that key exists, and else DB_PORT.
+The plan has + for new keys, ~ for new values, - for keys that go. Up to ${limits.txnListMax} keys and 2 MiB change
+at one revision; more take several, which can stop between them: run it again then.`;
 
 export interface PlanOptions {
   readonly prefix?: string;
@@ -26,9 +34,20 @@ export interface PlanOptions {
 export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Plan> {
   checkPrune(run.options);
   const { prefix = '', prune } = run.options;
-  const { values: desired, blank, notes } = await readDesired(run, path, prefix);
-  for (const note of notes) await printWarning(run, note);
+  const file = await readDesired(run, path, prefix);
+  for (const note of file.notes) await printWarning(run, note);
+  const [first = ''] = file.values.keys();
+  if (endsInName(prefix) && endsInName(first.charAt(prefix.length))) {
+    await printWarning(
+      run,
+      `the prefix ends without a /, which gives keys such as ${quoted(first)}`,
+    );
+  }
   return withTransferClient(run, async (client, call) => {
+    const { values: desired, blank } = await withKeysOfVariables(client, file, prefix, call);
+    const left = prune ? undefined : await leftInLists(client, file, prefix, call);
+    if (left !== undefined)
+      await printWarning(run, left, '--prune deletes what the file does not have');
     const items = prune
       ? await readAllItems(client, prefix, call)
       : await readItems(client, [...desired.keys()], call);
@@ -39,6 +58,57 @@ export async function makePlan(run: Run<PlanOptions>, path: string): Promise<Pla
   });
 }
 
+/** `DB_HOST` means the key `db/host` where that exists: a second key for one variable would make the tree unusable. */
+async function withKeysOfVariables(
+  client: KvClient,
+  file: Desired,
+  prefix: string,
+  call: CallOptions,
+): Promise<Desired> {
+  const { values, blank, variables } = file;
+  if (variables.size === 0) return file;
+  const meant: { readonly key: string }[] = [];
+  for await (const entry of client.rangeAll(underPrefix(prefix), { ...call, keysOnly: true })) {
+    // A file may have both http_proxy and HTTP_PROXY.
+    if (
+      entry.type === 'group' ||
+      (values.has(entry.key) && !isVariable(entry.key.slice(prefix.length)))
+    )
+      continue;
+    if (variables.has(variableName(entry.key.slice(prefix.length)) ?? '')) meant.push(entry);
+  }
+  const existing = byVariableName(meant, prefix);
+  const keyOf = (key: string): string => existing.get(key.slice(prefix.length))?.key ?? key;
+  return {
+    ...file,
+    values: new Map([...values].map(([key, value]) => [keyOf(key), value])),
+    blank: new Set([...blank].map(keyOf)),
+  };
+}
+
+function isVariable(name: string): boolean {
+  return variableName(name) === name;
+}
+
+/** Whoever shortens a list expects its last items to go. Returns a note on those that stay. */
+async function leftInLists(
+  client: KvClient,
+  { lists, values }: Desired,
+  prefix: string,
+  call: CallOptions,
+): Promise<string | undefined> {
+  const left = new KeyTally();
+  for (const list of lists) {
+    const read = client.range({ prefix: prefix + list }, { ...call, keysOnly: true });
+    const page = await orFailure(read, ['PERMISSION_DENIED']);
+    if (page instanceof MokvError) continue;
+    for (const entry of page.entries) {
+      if (entry.type === 'item' && !values.has(entry.key)) left.add(entry.key);
+    }
+  }
+  return left.note('left over from an earlier list');
+}
+
 /** A template whose variable is not set leaves nothing after the colon. */
 function refuseEmptying(changes: readonly PlannedChange[], blank: ReadonlySet<string>): void {
   const emptied = changes.find(({ action, key }) => action === 'update' && blank.has(key));
@@ -47,7 +117,7 @@ function refuseEmptying(changes: readonly PlannedChange[], blank: ReadonlySet<st
     'USAGE',
     `${quoted(emptied.key)} has a value, and the file gives none for it`,
     {
-      hint: 'to empty it, write "" after its colon',
+      hint: 'to empty it, write "" as its value',
     },
   );
 }

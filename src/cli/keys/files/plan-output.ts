@@ -102,6 +102,7 @@ const limits = {
 
 /** Both values if they are short, or else the lines that differ. */
 function updateText(before: Buffer, after: Buffer): string {
+  if (before.equals(after)) return '\t(the same value)';
   const both = `\t${shown(before)} -> ${shown(after)}`;
   if (!isUtf8(before) || !isUtf8(after)) {
     return `${both}, from offset ${sharedStart(before, after)} on`;

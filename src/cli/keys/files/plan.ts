@@ -19,6 +19,8 @@ interface Written {
   readonly after: Uint8Array;
   /** Without it the key does not expire. */
   readonly expiry?: Pick<SetOptions, 'ttlMs' | 'leaseId' | 'keepTtl'>;
+  /** When it expires by the clock of this machine, however long the question waits for its answer. */
+  readonly endsAtMs?: number | undefined;
 }
 
 export type Values = ReadonlyMap<string, Uint8Array>;
@@ -36,7 +38,10 @@ export function planChanges(desired: Values, current: ReadonlyMap<string, Item>)
 }
 
 /** Deletes the keys that are not desired. Keys of leases stay: they end with their leases. */
-export function planPruning(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
+export function planPruning(
+  desired: Pick<Values, 'has'>,
+  current: ReadonlyMap<string, Item>,
+): PlannedChange[] {
   const changes: PlannedChange[] = [];
   for (const before of current.values()) {
     const { key, leaseId } = before;
@@ -86,7 +91,9 @@ function bytesOf(change: PlannedChange): number {
 function operationOf(change: PlannedChange): Operation {
   const { action, key } = change;
   if (action === 'delete') return { type: 'delete', key };
-  return { type: 'set', key, value: change.after, ...change.expiry };
+  const { after: value, expiry, endsAtMs } = change;
+  const ttl = endsAtMs === undefined ? {} : { ttlMs: Math.max(endsAtMs - Date.now(), 1) };
+  return { type: 'set', key, value, ...expiry, ...ttl };
 }
 
 function sorted(changes: PlannedChange[]): PlannedChange[] {

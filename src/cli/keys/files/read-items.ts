@@ -35,9 +35,9 @@ export async function readAllItems(
     if (entry.rawKey) {
       throw new MokvError(
         'INVALID_ARGUMENT',
-        `the key ${quoted(entry.key)} is not UTF-8, and cannot be pruned`,
+        `the key ${quoted(entry.key)} is not UTF-8, and cannot be part of a plan`,
         {
-          hint: 'delete it with a client of etcd, or leave out --prune',
+          hint: 'delete it with a client of etcd, or choose a prefix without it',
         },
       );
     }

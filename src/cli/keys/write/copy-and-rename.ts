@@ -1,42 +1,70 @@
+import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { withClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { doneText, ifRevFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { hasCode, orFailure, reworded } from '../../errors.ts';
 import { printNote, printResult } from '../../output/output.ts';
 import type { SchemaParts } from '../../output/schema-parts.ts';
+import { applyFlags } from '../files/apply-plan.ts';
+import { outcomeSchema } from '../files/plan-output.ts';
+import { refuseTreeFlags, treeFlags, treeOf } from '../files/two-trees.ts';
+import { hasKey } from '../read-keys.ts';
 import { type Move, moveKey } from './move-key.ts';
+import { copyTree, type MoveTreeOptions, renameTree } from './move-tree.ts';
 
-interface MoveOptions {
-  readonly overwrite?: boolean;
+interface MoveOptions extends MoveTreeOptions {
   readonly ifRev?: number;
-  readonly keepTtl?: boolean;
 }
 
-const moveFlags = [flag('--overwrite', 'replace a key that has the new name'), ifRevFlag];
+const moveFlags = [
+  flag('--overwrite', 'replace a key that has the new name'),
+  ifRevFlag,
+  ...treeFlags,
+  ...applyFlags,
+];
+
+const treeHelp = `With -r it prints a plan, asks before it replaces or deletes, and fails if somebody changes one of
+those keys meanwhile. The plan says if it takes more than one revision. Keys of leases stay as they
+are. --timeout then limits only the time without progress.`;
 
 export const copyCommand: Declaration = {
   sentence: 'Give another key the value of a key, in one transaction.',
-  examples: ['mokv copy cfg/a cfg/a.old', 'mokv copy cfg/a.old cfg/a --overwrite'],
-  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  examples: [
+    'mokv copy cfg/a cfg/a.old',
+    'mokv copy cfg/a.old cfg/a --overwrite',
+    'mokv copy -r cfg/prod/ cfg/qa/',
+    'mokv copy -r cfg/ cfg/ --to-context prod --overwrite --prune',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  notes: treeHelp,
   arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'the new name')],
   flags: [
     flag('--keep-ttl', 'the copy ends when the key does, by its time or its lease'),
     ...moveFlags,
+    flag('--prune', 'with -r: delete the keys that only the second prefix has'),
   ],
-  schema: movedSchema,
-  action: (run: Run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
+  schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
+  action: (run: Run<MoveOptions>, from: string, to: string) =>
+    move(run, { from, to, keepsSource: true }),
 };
 
 export const renameCommand: Declaration = {
   sentence: 'Give a key another name, in one transaction; it keeps its time to live and its lease.',
-  examples: ['mokv rename cfg/a cfg/b', 'mokv rename cfg/next cfg/live --overwrite --if-rev 48213'],
-  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  examples: [
+    'mokv rename cfg/a cfg/b',
+    'mokv rename cfg/next cfg/live --overwrite --if-rev 48213',
+    'mokv rename -r cfg/api/ cfg/gateway/',
+  ],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
+  notes: treeHelp,
   arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'the new name')],
   flags: moveFlags,
-  schema: movedSchema,
-  action: (run: Run, from: string, to: string) => move(run, { from, to, keepsSource: false }),
+  schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
+  action: (run: Run<MoveOptions>, from: string, to: string) =>
+    move(run, { from, to, keepsSource: false }),
 };
 
 function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
@@ -49,11 +77,24 @@ function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
 }
 
 async function move(run: Run<MoveOptions>, what: Omit<Move, 'overwrite'>): Promise<void> {
+  const { recursive, prune, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
+  if (recursive) {
+    if (ifRev !== undefined)
+      throw new MokvError('USAGE', '--if-rev is for one key, and goes without -r');
+    return (what.keepsSource ? copyTree : renameTree)(run, what.from, what.to);
+  }
+  refuseTreeFlags(run.options, { '--prune': prune, '--dry-run': dryRun });
   const from = checkKey(what.from);
   const to = checkKey(what.to);
-  const { overwrite = false, ifRev, keepTtl } = run.options;
   const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
-    moveKey(client, { ...what, overwrite, revision: ifRev, keepsTtl: keepTtl }, call),
+    moveKey(client, { ...what, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
+      async (error: unknown) => {
+        if (!hasCode(error, 'NOT_FOUND')) throw error;
+        const { prefix, name } = treeOf(run, from, undefined);
+        const isTree = (await orFailure(hasKey(client, { prefix }, call))) === true;
+        throw isTree ? reworded(error, { hint: `-r takes the keys under ${name}` }) : error;
+      },
+    ),
   );
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: doneText(revision), record });

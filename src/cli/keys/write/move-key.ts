@@ -76,7 +76,11 @@ async function timeLeft(
   const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
   const { remainingMs } = result?.type === 'get' ? result : source;
   if (remainingMs !== 0) return remainingMs;
-  throw new MokvError('CONDITION_FAILED', `${quoted(key)} has no time left; nothing was done`, {
+  throw noTimeLeft(key);
+}
+
+export function noTimeLeft(key: string): MokvError {
+  return new MokvError('CONDITION_FAILED', `${quoted(key)} has no time left; nothing was done`, {
     hint: 'if the key stays, the clock of this machine is ahead of that of the cluster',
   });
 }

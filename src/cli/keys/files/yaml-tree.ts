@@ -1,0 +1,82 @@
+import { isUtf8 } from 'node:buffer';
+import type { Item } from '../../../client/kv-api.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { jsonText, quoted } from '../../../shared/quoted.ts';
+
+const limits = {
+  /** Parsers recurse, so what lies deeper keeps its slashes in one name. */
+  depthMax: 32,
+  /** YAML wants a `?` before a name of more than 1,024 characters. */
+  nameCharsMax: 1000,
+} as const;
+
+type Leaf = Pick<Item, 'key' | 'value'>;
+type Folder = Map<string, Folder | Leaf>;
+
+/**
+ * Writes keys as nested YAML. The package `yaml` would leave characters unescaped that a terminal
+ * obeys, so all that is not plainly harmless is a string of JSON here.
+ */
+export function yamlOf(items: readonly Leaf[], prefix: string): string {
+  const root: Folder = new Map();
+  // In this order a value comes before the keys for which it would be a folder.
+  const sorted = [...items].sort((a, b) => (a.key < b.key ? -1 : 1));
+  for (const item of sorted) insert(root, item.key.slice(prefix.length).split('/'), item);
+  return mapText(root, '');
+}
+
+function insert(root: Folder, segments: string[], item: Leaf): void {
+  const name = segments.splice(Math.min(segments.length - 1, limits.depthMax)).join('/');
+  let folder = root;
+  for (const segment of segments) {
+    const next: Folder | Leaf = folder.get(segment) ?? new Map();
+    if (!(next instanceof Map)) {
+      const message = `${quoted(next.key)} cannot be both a value and the folder of ${quoted(item.key)}`;
+      throw new MokvError('INVALID_ARGUMENT', message, {
+        hint: 'rename one of them, or export without -o yaml',
+      });
+    }
+    folder.set(segment, next);
+    folder = next;
+  }
+  folder.set(name, item);
+}
+
+function mapText(folder: Folder, indent: string): string {
+  const entries = [...folder].map(([segment, node]) => {
+    const name = stringText(segment);
+    const head = name.length > limits.nameCharsMax ? `? ${name}\n${indent}` : name;
+    return `${indent}${head}:${nodeText(node, `${indent}  `)}`;
+  });
+  return entries.join('');
+}
+
+/** What follows the colon. A folder with the names 0, 1, 2 and so on is a list. */
+function nodeText(node: Folder | Leaf, indent: string): string {
+  if (!(node instanceof Map)) return ` ${valueText(Buffer.from(node.value), indent)}\n`;
+  const list = Array.from({ length: node.size }, (_, index) => node.get(`${index}`));
+  if (!list.every((one) => one !== undefined)) return `\n${mapText(node, indent)}`;
+  return `\n${list.map((one) => `${indent}- ${nodeText(one, `${indent}  `).trimStart()}`).join('')}`;
+}
+
+function valueText(value: Buffer, indent: string): string {
+  if (!isUtf8(value)) return `!!binary ${value.toString('base64')}`;
+  const text = value.toString();
+  // Every reader of YAML prints these as they are written, unlike 010, 1.10 and no.
+  if (/^(true|false|0|-?[1-9]\d{0,14})$/.test(text)) return text;
+  const body = text.replace(/\n$/, '');
+  const fitsBlock = body.includes('\n') && !/^\s|\s$|[ \t]\n|(?![\n\t ])[\p{C}\p{Z}]/u.test(body);
+  if (!fitsBlock) return stringText(text);
+  return `${body === text ? '|-' : '|'}\n${body.replaceAll(/^(?=.)/gm, indent)}`;
+}
+
+function stringText(text: string): string {
+  const isPlain =
+    /^[\p{L}_/][\p{L}\w./@: -]*$/u.test(text) &&
+    !/: |[: ]$|^\/\/|^(y|n|yes|no|on|off|true|false|null)$/i.test(text);
+  if (isPlain) return text;
+  return jsonText(text).replaceAll(
+    /[\ufeff\ufffe\uffff]/g,
+    (one) => `\\u${one.charCodeAt(0).toString(16)}`,
+  );
+}

@@ -1,0 +1,112 @@
+import { beforeEach, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+
+const cluster = commandsForEachTest();
+const keys = (): string[] => [...cluster.store.items.keys()];
+const meta = async (key: string) => JSON.parse((await cluster.run(`get ${key} --meta -j`)).stdout);
+
+beforeEach(() => cluster.setKeys({ 'a/x': '1', 'a/y/z': '2', ab: '' }));
+
+/** Somebody writes when the plan is made, just before its transaction. */
+function comeBetween(values: Readonly<Record<string, string>>): void {
+  cluster.beforeEachCall(() => {
+    if (cluster.calls.at(-1) === 'txn') cluster.setKeys(values);
+  });
+}
+
+it('copies a folder at one revision, and has nothing to do the second time', async () => {
+  expect(await cluster.run('copy -r a b')).toEqual({
+    exit: 0,
+    stdout: '+ b/x\n+ b/y/z\n2 created, 0 updated, 0 deleted, 0 unchanged, rev 4\n',
+    stderr: '',
+  });
+  expect(JSON.parse((await cluster.run('copy -r a b -j')).stdout)).toMatchObject({
+    changes: [],
+    unchanged: 2,
+  });
+});
+
+it('replaces and deletes what diff shows, after a yes', async () => {
+  cluster.setKeys({ 'b/x': '0', 'b/old': '' });
+  const plan = '~ b/x\t"0" -> "1"\n+ b/y/z\t"2"\n- b/old\t""\n';
+  const line = 'copy -r a b --overwrite --prune --color never';
+  expect(await cluster.run(line, { typed: 'n\n', isTerminal: true })).toEqual({
+    exit: 9,
+    stdout: plan,
+    stderr: expect.stringContaining('Replace 1 key and delete 1 under "b/"?'),
+  });
+  expect(await cluster.run('diff -r a b')).toMatchObject({
+    exit: 4,
+    stdout: expect.stringContaining(plan),
+  });
+  await cluster.run(line, { typed: 'y\n' });
+  expect((await cluster.run('diff -r a b')).exit).toBe(0);
+});
+
+it.each([
+  ['copy -r a b', 4, 'would replace 1 key ("b/x")'],
+  ['copy -r a a/y', 2, 'overlap'],
+  ['rename -r a/y a -y', 2, 'overlap'],
+  ['copy -r  b', 2, 'a prefix is empty'],
+  ['copy -r none b --prune -y', 3, 'no key under "none/"'],
+  ['diff -r none nothing', 3, 'no key under'],
+  ['rename -r a c', 2, 'needs a yes'],
+  ['rename -r a c --dry-run', 0, ''],
+  ['rename a/x c --dry-run', 2, '--dry-run needs -r'],
+  ['copy a/x c --to-context prod', 2, '--to-context needs -r'],
+  ['copy -r a c --if-rev 1', 2, 'for one key'],
+  ['copy a c', 3, '-r takes the keys under "a/"'],
+])('%s writes nothing', async (line, exit, message) => {
+  cluster.setKeys({ 'b/x': '0' });
+  expect(await cluster.run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });
+  expect(cluster.calls).not.toContain('txn');
+});
+
+it.each(['a/x', 'b/x', 'b/y/z'])('moves nothing if somebody changes %s meanwhile', async (key) => {
+  cluster.setKeys({ 'b/x': '1' });
+  comeBetween({ [key]: 'theirs' });
+  expect(await cluster.run('rename -r a b -y')).toMatchObject({
+    exit: 4,
+    stderr: expect.stringContaining(`"${key}" was changed meanwhile; nothing was done`),
+  });
+  expect((await meta(key)).value).toBe('theirs');
+  expect(keys()).toContain('a/y/z');
+});
+
+it('leaves a key that is created meanwhile, and names it', async () => {
+  comeBetween({ 'a/new': '' });
+  expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/new") created meanwhile');
+  expect(keys()).toEqual(['a/new', 'ab', 'b/x', 'b/y/z']);
+});
+
+it('never moves, replaces, prunes or exports the key of a lease', async () => {
+  const lease = (await cluster.run('lease grant 1h')).stdout.trim();
+  await cluster.run(`set a/x 1 --lease ${lease}`);
+  expect((await cluster.run('export a/ -o yaml')).stdout).toBe('"y":\n  z: 2\n');
+  expect((await cluster.run('rename -r a b -y')).stderr).toContain('("a/x") left out');
+  await cluster.run('copy -r b a --prune -y');
+  expect(keys()).toEqual(['a/x', 'a/y/z', 'ab', 'b/y/z']);
+  cluster.setKeys({ 'b/x': '' });
+  expect((await cluster.run('copy -r b a --overwrite -y')).stderr).toContain('belongs to a lease');
+});
+
+it('keeps a time to live as it does for one key', async () => {
+  await cluster.run('set a/x 1 --ttl 1h');
+  expect((await cluster.run('copy -r a b')).stderr).toContain('("a/x") copied without the time');
+  expect((await meta('b/x')).ttl_ms).toBeUndefined();
+  await cluster.run('copy -r a c --keep-ttl');
+  await cluster.run('rename -r c d -y');
+  expect((await meta('d/x')).ttl_ms / 3_600_000).toBeCloseTo(1, 1);
+});
+
+it('says that a large tree takes several revisions, and goes on after a conflict', async () => {
+  cluster.setKeys({ 'a/x': 'x'.repeat(2 ** 20), 'a/y/z': 'z'.repeat(2 ** 20) });
+  comeBetween({ 'b/y/z': 'theirs' });
+  expect((await cluster.run('rename -r a b -y')).stderr).toMatch(
+    /takes 2 revisions.*1 of 4 changes are done/s,
+  );
+  expect(keys()).toEqual(['a/x', 'a/y/z', 'ab', 'b/x', 'b/y/z']);
+  comeBetween({});
+  await cluster.run('rename -r a b -y --overwrite');
+  expect(keys()).toEqual(['ab', 'b/x', 'b/y/z']);
+});

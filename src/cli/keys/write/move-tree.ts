@@ -1,0 +1,196 @@
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import type { Item } from '../../../client/kv-api.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { count } from '../../../shared/quantity.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { requireAnswer } from '../../arguments/confirm.ts';
+import { withTransferClient } from '../../arguments/connection-options.ts';
+import { checkKey } from '../../arguments/key-argument.ts';
+import type { Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
+import { type ApplyOptions, applyPlan } from '../files/apply-plan.ts';
+import { type Plan, type PlannedChange, planPruning } from '../files/plan.ts';
+import { countsOf } from '../files/plan-output.ts';
+import { readAllItems } from '../files/read-items.ts';
+import { expiring, warnOfKeys, withoutLeased } from '../files/read-tree.ts';
+import { keyIn, readTree, type Tree, type TreeOptions, treeOf } from '../files/two-trees.ts';
+import { samplesText } from '../key-selection.ts';
+import { noTimeLeft } from './move-key.ts';
+
+export interface MoveTreeOptions extends TreeOptions, ApplyOptions {
+  readonly overwrite?: boolean;
+  readonly keepTtl?: boolean;
+  readonly prune?: boolean;
+}
+
+type Side = Tree<MoveTreeOptions>;
+
+/** Copies the keys as they were when the plan was made. */
+export async function copyTree(run: Run<MoveTreeOptions>, from: string, to: string): Promise<void> {
+  const { overwrite, prune, keepTtl, dryRun } = run.options;
+  const { source, target } = await sidesOf(run, from, to);
+  if ((overwrite || prune) && !dryRun) requireAnswer(run, prune ? '--prune' : '--overwrite');
+  const { items, plan } = await planTarget(source, target, { isRename: false });
+  if (!keepTtl)
+    await warnOfKeys(
+      run,
+      expiring(items),
+      'copied without the time to live, which --keep-ttl keeps',
+    );
+  const question = overwrite || prune ? questionOf(plan, target) : undefined;
+  await applyPlan(target.run, plan, { question });
+}
+
+/** All new keys are written before the first old one goes, so one of the trees is whole wherever it stops. */
+export async function renameTree(
+  run: Run<MoveTreeOptions>,
+  from: string,
+  to: string,
+): Promise<void> {
+  const { dryRun, fromContext, toContext } = run.options;
+  const { source, target } = await sidesOf(run, from, to);
+  if (!dryRun) requireAnswer(run, 'rename -r');
+  const { items, plan } = await planTarget(source, target, { isRename: true });
+  const changes = items.map(
+    (before): PlannedChange => ({ action: 'delete', key: before.key, before }),
+  );
+  const question = `Move ${count(items.length, 'key')} from ${source.name} to ${target.name}?`;
+  if (fromContext === toContext) {
+    await applyPlan(target.run, { ...plan, changes: [...plan.changes, ...changes] }, { question });
+  } else {
+    const afterwards = { run: source.run, changes, question };
+    await applyPlan(target.run, plan, { question: questionOf(plan, target), afterwards });
+  }
+  if (!dryRun) await warnOfNewKeys(source);
+}
+
+async function sidesOf(
+  run: Run<MoveTreeOptions>,
+  from: string,
+  to: string,
+): Promise<{ readonly source: Side; readonly target: Side }> {
+  if (from === '' || to === '') {
+    throw new MokvError('USAGE', 'a prefix is empty', {
+      hint: 'export and import copy all keys of a cluster',
+    });
+  }
+  const source = treeOf(run, from, run.options.fromContext);
+  const target = treeOf(run, to, run.options.toContext);
+  const overlap =
+    source.prefix.startsWith(target.prefix) || target.prefix.startsWith(source.prefix);
+  if (overlap && (await isOneCluster(source.run, target.run))) {
+    throw new MokvError('USAGE', `${source.name} and ${target.name} overlap`, {
+      hint: 'go in two steps, by way of a prefix outside of both',
+    });
+  }
+  return { source, target };
+}
+
+async function isOneCluster(first: Run, second: Run): Promise<boolean> {
+  const a = await resolveConnection(first.environment, first.options);
+  const b = await resolveConnection(second.environment, second.options);
+  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
+  return a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint));
+}
+
+/** Returns the keys of the source that take part, and the changes under the target. */
+async function planTarget(
+  source: Side,
+  target: Side,
+  { isRename }: { readonly isRename: boolean },
+): Promise<{ readonly items: readonly Item[]; readonly plan: Plan }> {
+  const { overwrite = false, prune = false, keepTtl = isRename } = source.run.options;
+  const all = await readTree(source, { mustBeWhole: isRename || prune });
+  const readAtMs = Date.now();
+  const items = await withoutLeased(source.run, [...all.values()]);
+  if (items.length === 0) {
+    throw new MokvError(
+      'NOT_FOUND',
+      `there is no ${all.size > 0 ? 'other ' : ''}key under ${source.name}`,
+    );
+  }
+  const present = await readTree(target);
+  const writes = items.map((item): PlannedChange => {
+    const key = checkKey(keyIn(target, source, item.key));
+    const written = {
+      key,
+      after: item.value,
+      endsAtMs: keepTtl ? endOf(item, readAtMs) : undefined,
+    };
+    const before = present.get(key);
+    return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
+  });
+  refuseReplacing(writes, overwrite);
+  // A rename also writes what is equal already: only then is the new key certain to be there when the old one goes.
+  const changes = isRename ? writes : writes.filter(hasEffect);
+  const pruned = prune ? planPruning(new Set(writes.map(({ key }) => key)), present) : [];
+  return {
+    items,
+    plan: { changes: [...changes, ...pruned], unchanged: items.length - changes.length },
+  };
+}
+
+function endOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {
+  if (remainingMs === 0) throw noTimeLeft(key);
+  return remainingMs && readAtMs + remainingMs;
+}
+
+function hasEffect(change: PlannedChange): boolean {
+  if (change.action !== 'update' || replaces(change)) return true;
+  return change.endsAtMs !== undefined;
+}
+
+/** An equal key is not in the way, so that a command which broke off can be run again. */
+function replaces(change: PlannedChange): boolean {
+  if (change.action !== 'update') return false;
+  const { before, after, endsAtMs } = change;
+  return (
+    Buffer.compare(before.value, after) !== 0 ||
+    (before.expiresAtMs === undefined) !== (endsAtMs === undefined)
+  );
+}
+
+function refuseReplacing(writes: readonly PlannedChange[], overwrite: boolean): void {
+  const leased = writes.find((change) => change.action === 'update' && change.before.leaseId !== 0);
+  if (leased !== undefined) {
+    throw new MokvError(
+      'ALREADY_EXISTS',
+      `key ${quoted(leased.key)} exists, and belongs to a lease`,
+      {
+        hint: 'end the program that holds it, or delete the key',
+      },
+    );
+  }
+  const keys = writes.filter(replaces).map(({ key }) => key);
+  if (overwrite || keys.length === 0) return;
+  throw new MokvError(
+    'ALREADY_EXISTS',
+    `this would replace ${count(keys.length, 'key')} (${samplesText(keys, keys.length)})`,
+    {
+      hint: '--overwrite allows that, and shows the plan first',
+    },
+  );
+}
+
+function questionOf(plan: Plan, target: Side): string | undefined {
+  const { updated, deleted } = countsOf(plan);
+  if (updated + deleted === 0) return undefined;
+  const what =
+    updated === 0
+      ? `Delete ${count(deleted, 'key')}`
+      : `Replace ${count(updated, 'key')}${deleted > 0 ? ` and delete ${deleted}` : ''}`;
+  return `${what} under ${target.name}?`;
+}
+
+/** A transaction cannot demand that a prefix has no further key. The rename is done, whether or not this read succeeds. */
+async function warnOfNewKeys({ run, prefix }: Side): Promise<void> {
+  const left = await orFailure(
+    withTransferClient(run, (client, call) => readAllItems(client, prefix, call)),
+  );
+  if (left instanceof MokvError) return;
+  await warnOfKeys(
+    run,
+    [...left.values()].filter(({ leaseId }) => leaseId === 0),
+    'created meanwhile, and not moved',
+  );
+}
