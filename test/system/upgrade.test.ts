@@ -111,6 +111,11 @@ function upgradesFrom(commit: string): void {
       await restart(node, released.path);
       await restart(other, presentProgram);
       await cluster.makeLeader(node);
+      const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
+      expect(await other.run(['apply', '-'], { stdin })).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining('this takes 2 revisions'),
+      });
       await untilChanges(200);
       await expectHealthyLoad();
       await expectEqualHashes();

@@ -44,8 +44,9 @@ const assignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
 /** Decides by the first line. `env=prod/size: 3` could be YAML as well, and is unless the file is named like a .env. */
 export function isEnvFile(path: string, text: string): boolean {
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
-  if (!assignment.test(first) || /\.(ya?ml|json|toml|ini|properties)$/i.test(path)) return false;
-  return /\.env(\.|$)/i.test(basename(path)) || !/^\s*[^\s"']+\s*:(\s|$)/.test(first);
+  if (/\.(ya?ml|json|toml|ini|properties)$/i.test(path)) return false;
+  if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first);
+  return assignment.test(first) && !/^\s*[^\s"']+\s*:(\s|$)/.test(first);
 }
 
 interface Variable {

@@ -45,6 +45,7 @@ it('replaces and deletes what diff shows, after a yes', async () => {
 
 it.each([
   ['copy -r a b', 4, 'would replace 1 key ("b/x")'],
+  ['copy -r a c/*', 2, 'is a pattern'],
   ['copy -r a a/y', 2, 'overlap'],
   ['rename -r a/y a -y', 2, 'overlap'],
   ['copy -r  b', 2, 'a prefix is empty'],

@@ -74,6 +74,11 @@ async function sidesOf(
       hint: 'export and import copy all keys of a cluster',
     });
   }
+  const pattern = [from, to].find((prefix) => prefix.endsWith('*'));
+  if (pattern !== undefined)
+    throw new MokvError('USAGE', `-r takes prefixes, and ${quoted(pattern)} is a pattern`, {
+      hint: 'leave out the *',
+    });
   const source = treeOf(run, from, run.options.fromContext);
   const target = treeOf(run, to, run.options.toContext);
   const overlap =
