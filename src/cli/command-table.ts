@@ -170,6 +170,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./keys/leases/lock.ts'),
   },
   {
+    name: 'run',
+    summary: 'Give a program its keys as variables or files',
+    group: 'Keys',
+    ownsTerminal: true,
+    load: () => import('./keys/run/run.ts'),
+  },
+  {
     name: 'elect',
     summary: 'Stand for an election, or observe one',
     group: 'Keys',

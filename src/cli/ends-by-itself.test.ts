@@ -36,6 +36,7 @@ const words: Readonly<Record<string, string>> = {
   'lease keep-alive': '1',
   'lease revoke': '1',
   lock: 'a true',
+  run: '--prefix a/ true',
   events: '--follow',
   'member add': 'a 127.0.0.1:1',
   'member remove': 'a -y',

@@ -1,7 +1,7 @@
 import { Command, CommanderError, type Help, InvalidArgumentError, Option } from 'commander';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
-import { parseDuration } from './arguments/flags.ts';
+import { parseDuration, repeatable } from './arguments/flags.ts';
 import type { CommandContext, CommandEntry } from './command-context.ts';
 import { declare } from './declare.ts';
 import { type Environment, type VariableKey, variableNames } from './environment.ts';
@@ -90,6 +90,7 @@ function formatItem(term: string, termWidth: number, description: string, helper
 /** Commander would silently use the last value of a flag that is given twice. */
 function refuseRepeatedFlags(command: Command): void {
   for (const option of command.options) {
+    if (option.parseArg === repeatable) continue;
     let isGiven = false;
     command.on(`option:${option.name()}`, () => {
       if (isGiven) command.error(`error: option '${option.flags}' is given twice`);

@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { type EventEmitter, once } from 'node:events';
 import { constants } from 'node:os';
 import { Readable, type Writable } from 'node:stream';
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { MokvError, messageOf } from '../shared/errors.ts';
+import { errnoCodeOf } from '../shared/file-error.ts';
 import { quoted } from '../shared/quoted.ts';
 import { variablesOfChild } from './environment.ts';
 
@@ -27,6 +28,10 @@ export interface ChildRun {
   readonly interruption: AbortSignal;
   /** Ends the program, if necessary with SIGKILL. */
   readonly end?: AbortSignal;
+  /** How long it has between SIGTERM and SIGKILL. */
+  readonly graceMs?: number;
+  /** Further signals for the program. */
+  readonly signals?: EventEmitter<{ signal: [NodeJS.Signals] }>;
 }
 
 /**
@@ -34,40 +39,50 @@ export interface ChildRun {
  * USAGE if it cannot be run.
  */
 export async function runChild(run: ChildRun): Promise<number> {
-  const [program = '', ...args] = run.words;
-  const { input, output } = run;
-  const printed = output === undefined ? 'inherit' : 'pipe';
-  const child = spawn(program, args, {
-    env: variablesOfChild(run.variables ?? {}),
-    stdio: [input === undefined ? 'inherit' : 'pipe', printed, printed],
-    detached: output !== undefined,
-  });
+  const child = start(run);
   const kill = (signal: NodeJS.Signals) =>
-    output === undefined ? child.kill(signal) : killGroup(child, signal);
+    run.output === undefined ? child.kill(signal) : killGroup(child, signal);
   let killer: NodeJS.Timeout | undefined;
   const passOn = (): void => {
     const { reason } = run.interruption;
     const signal = reason === 'SIGTERM' || reason === 'SIGHUP' ? reason : 'SIGINT';
-    // A terminal sends Ctrl-C to both programs. If mokv passed it on, the child would receive it twice.
-    if (signal !== 'SIGINT' || !isatty(0)) kill(signal);
+    if (!isFromTerminal(signal)) kill(signal);
   };
   const end = (): void => {
     kill('SIGTERM');
-    killer = setTimeout(() => kill('SIGKILL'), limits.graceMs);
+    killer = setTimeout(() => kill('SIGKILL'), run.graceMs ?? limits.graceMs);
   };
   connectStreams(child, run);
+  run.signals?.on('signal', kill);
   onAbort(run.interruption, passOn);
   if (run.end !== undefined) onAbort(run.end, end);
   try {
     const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals | null];
     return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
   } catch (error) {
-    throw cannotRun(program, error);
+    throw cannotRun(run, error);
   } finally {
     clearTimeout(killer);
+    run.signals?.off('signal', kill);
     run.interruption.removeEventListener('abort', passOn);
     run.end?.removeEventListener('abort', end);
   }
+}
+
+/** A terminal sends these to both programs. If mokv passed them on, the child would receive them twice. */
+export function isFromTerminal(signal: NodeJS.Signals): boolean {
+  return (signal === 'SIGINT' || signal === 'SIGQUIT') && isatty(0);
+}
+
+/** Has a signal call only `listener`. Returns a function that gives it back to those who had it. */
+export function takeSignal(signal: NodeJS.Signals, listener: () => void): () => void {
+  const others = process.listeners(signal);
+  process.on(signal, listener);
+  for (const other of others) process.off(signal, other);
+  return () => {
+    for (const other of others) process.on(signal, other);
+    process.off(signal, listener);
+  };
 }
 
 /** While a program has the terminal, Ctrl-C reaches mokv too. It then calls `listener`, and does not end mokv. */
@@ -75,17 +90,30 @@ export async function takingCtrlC<Result>(
   work: () => Promise<Result>,
   listener: () => void = () => undefined,
 ): Promise<Result> {
-  const others = process.listeners('SIGINT');
-  process.on('SIGINT', listener);
-  for (const other of others) process.off('SIGINT', other);
+  const giveBack = takeSignal('SIGINT', listener);
   try {
     return await work();
   } finally {
     await delay(limits.lateSignalMs);
     // In a process that was held up, timers come before the signals that wait.
     await nextTurn();
-    for (const other of others) process.on('SIGINT', other);
-    process.off('SIGINT', listener);
+    giveBack();
+  }
+}
+
+/** Node throws some failures, and emits the others. */
+function start(run: ChildRun): ChildProcess {
+  const [program = '', ...args] = run.words;
+  const { input, output } = run;
+  const printed = output === undefined ? 'inherit' : 'pipe';
+  try {
+    return spawn(program, args, {
+      env: variablesOfChild(run.variables ?? {}),
+      stdio: [input === undefined ? 'inherit' : 'pipe', printed, printed],
+      detached: output !== undefined,
+    });
+  } catch (error) {
+    throw cannotRun(run, error);
   }
 }
 
@@ -117,8 +145,13 @@ function onAbort(signal: AbortSignal, listener: () => void): void {
   else signal.addEventListener('abort', listener, { once: true });
 }
 
-function cannotRun(program: string, error: unknown): MokvError {
-  const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
-  const why = isMissing ? 'there is no such program' : messageOf(error);
+const reasons: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such program',
+  ENOTDIR: 'there is no such program',
+  EACCES: 'it is not executable',
+};
+
+function cannotRun({ words: [program = ''] }: ChildRun, error: unknown): MokvError {
+  const why = reasons[errnoCodeOf(error) ?? ''] ?? messageOf(error);
   return new MokvError('USAGE', `cannot run ${quoted(program)}: ${why}`, { cause: error });
 }

@@ -30,6 +30,10 @@ const situations: Readonly<Record<string, string>> = {
   'docs/from-mokv.md': `
     mokv set greeting hello; mkdir -p /var/lib/old/raft
     printf '\\xa4Data\\xb2\\x00\\x0a\\x08greeting\\x12\\x05hello' > /var/lib/old/raft/log`,
+  // As root, nginx would change to a user that this machine lacks.
+  'docs/using/recipes.md nginx': `
+    mkdir -p /var/{lib,log}/nginx
+    printf '#!/bin/sh\\nexec unshare --user %s "$@"' "$(type -P nginx)" > programs/nginx; chmod +x programs/nginx`,
   'docs/running/monitoring.md': `cp ${resolve('deploy/prometheus/rules.yaml')} .`,
 };
 
@@ -102,9 +106,11 @@ async function providePrograms(text: string, directory: string): Promise<string 
     if (!hasEtcdPrograms(`samples with ${name}`)) return name;
     symlinkSync(await etcdProgram(name), join(directory, name));
   }
-  return ['coredns', 'curl', 'dig', 'grpcurl', 'jq', 'openssl', 'promtool']
+  return ['coredns', 'curl', 'dig', 'grpcurl', 'jq', 'nginx', 'openssl', 'promtool']
     .filter(calls)
-    .find((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
+    .find(
+      (name) => spawnSync('sh', ['-c', `PATH=$PATH:/usr/sbin; command -v ${name}`]).status !== 0,
+    );
 }
 
 function onOwnMachine(script: string, home: string): Promise<CommandResult> {

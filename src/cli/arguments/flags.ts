@@ -9,6 +9,11 @@ export function flag(names: string, meaning: string, parse?: Parser): Option {
   return parse ? option.argParser(parse) : option;
 }
 
+/** The parser of a flag that may be given several times. Its value is a list. */
+export function repeatable(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, text];
+}
+
 export function argument(name: string, meaning: string, parse?: Parser): Argument {
   const declared = new Argument(name, meaning);
   return parse ? declared.argParser(parse) : declared;

@@ -9,7 +9,7 @@ import { Contact } from './watch-search.ts';
 export async function* followRange(
   client: KeyCalls,
   range: KeyRange,
-  options: ContactListeners & { readonly signal: AbortSignal },
+  options: ContactListeners & { readonly signal: AbortSignal; readonly keysOnly?: boolean },
 ): AsyncGenerator<WatchMessage, void, void> {
   const contact = new Contact(options);
   for (;;) {
@@ -18,6 +18,7 @@ export async function* followRange(
     let hasServer = true;
     const messages = client.watch(range, {
       initial: true,
+      keysOnly: options.keysOnly,
       signal: options.signal,
       onOutOfTouch: (reason) => {
         hasServer = false;

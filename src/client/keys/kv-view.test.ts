@@ -119,6 +119,17 @@ describe('a followed map', () => {
     expect([...followed.entries()]).toEqual([['a', 3]]);
   });
 
+  it('never shows a part of a revision that takes many messages', async () => {
+    const client = context.client();
+    for (let n = 0; n < 5000; n += 1) context.cluster.store.put(`n/${n}`.padEnd(500, '.'), '1');
+    await using followed = await client.json<number>('n/').follow();
+    const sizes = new Set([followed.size]);
+    followed.on('change', () => sizes.add(followed.size));
+    await client.deleteRange({ prefix: 'n/' });
+    await expect.poll(() => followed.size).toBe(0);
+    expect([...sizes]).toEqual([5000, 0]);
+  });
+
   it('catches up after a failure, also when no server has the changes', async () => {
     const client = context.client([0, 1]);
     const texts = client.text('t/');

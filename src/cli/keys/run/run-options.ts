@@ -1,0 +1,127 @@
+import { constants } from 'node:os';
+import { InvalidArgumentError, type Option } from 'commander';
+import { MokvError } from '../../../shared/errors.ts';
+import { quoted } from '../../../shared/quoted.ts';
+import { durationOption, flag, repeatable } from '../../arguments/flags.ts';
+import { checkKey, checkText } from '../../arguments/key-argument.ts';
+
+/** Durations are in milliseconds. */
+export interface RunOptions {
+  readonly prefix?: readonly string[];
+  readonly allowEmpty?: boolean;
+  readonly cache?: string;
+  readonly dir?: string;
+  readonly template?: readonly string[];
+  readonly env?: boolean;
+  readonly mode?: number;
+  readonly validate?: string;
+  readonly signal?: NodeJS.Signals;
+  readonly reload?: string;
+  readonly once?: boolean;
+  readonly settle: number;
+  readonly grace: number;
+  readonly register?: string;
+  readonly value?: string;
+  readonly check?: string;
+  readonly ttl: number;
+}
+
+export const runFlags: readonly Option[] = Object.entries({
+  'Keys:': [
+    flag('--prefix <prefix>', 'the keys; of several prefixes the last one wins', repeatable),
+    flag('--allow-empty', 'go on although there are no keys'),
+    flag('--cache <file>', 'keep a copy here, for a start without the cluster'),
+    flag('--dir <dir>', 'write a file for each key, and give no variables'),
+    flag(
+      '--template <in:out>',
+      'fill in a Liquid template, and give no variables; may be repeated',
+      repeatable,
+    ),
+    flag('--env', 'give variables beside the files'),
+    flag('--mode <octal>', 'of the files; otherwise 600, or what OUT has', parseMode),
+  ],
+  'Changes:': [
+    flag('--validate <command>', 'must succeed first; the new files are $1, $2, ...'),
+    flag('--signal <signal>', 'send this for new files, and do not restart', parseSignal).conflicts(
+      ['reload', 'once'],
+    ),
+    flag('--reload <command>', 'run this for new files, and do not restart'),
+    flag('--once', 'read the keys once, and follow no changes'),
+    durationOption('--settle', 'the quiet time that ends a burst', '1s'),
+    durationOption('--grace', 'from SIGTERM to SIGKILL at a restart', '5s'),
+  ],
+  'Registration:': [
+    flag('--register <key>', 'keep this key while the program is healthy'),
+    flag('--value <text>', 'its value; otherwise the name of this machine'),
+    flag('--check <command>', 'succeeds while the program is healthy'),
+    durationOption('--ttl', 'how long the key outlasts this machine', '10s'),
+  ],
+}).flatMap(([heading, flags]) => flags.map((one) => one.helpGroup(heading)));
+
+function parseMode(text: string): number {
+  if (/^0?[4-7][0-7]{2}$/.test(text)) return Number.parseInt(text, 8);
+  throw new InvalidArgumentError('It must be a mode that lets the owner read, such as 640.');
+}
+
+function parseSignal(text: string): string {
+  const name = text.toUpperCase().replace(/^(SIG)?/, 'SIG');
+  if (name in constants.signals) return name;
+  throw new InvalidArgumentError('It must be the name of a signal, such as HUP or USR1.');
+}
+
+export function givesVariables({ env, dir, template }: RunOptions): boolean {
+  return env ?? (dir === undefined && template === undefined);
+}
+
+/** Throws USAGE for flags that would have no effect, or not the one that was meant. */
+export function checkOptions(options: RunOptions, words: readonly string[]): void {
+  const { prefix, register, value = '', ttl } = options;
+  // An unset variable of a script gives these.
+  const empty = Object.entries(options).find(([name, given]) => given === '' && name !== 'value');
+  if (empty) throw usage(`--${empty[0]} is empty`);
+  if (words[0] === '') throw usage('the name of the program is empty');
+  if (prefix === undefined && register === undefined)
+    throw usage('--prefix or --register is needed');
+  checkNeeds(options, words.length > 0);
+  for (const one of prefix ?? []) {
+    if (/[^\p{L}\p{N}*]$/u.test(checkText('the prefix', one))) continue;
+    throw usage(`the prefix ${quoted(one)} does not end with a separator, such as /`);
+  }
+  if (register === undefined) return;
+  checkKey(register);
+  checkText('the value', value);
+  if (ttl < 1000) throw usage('--ttl must be 1s or more');
+  if (words.length > 0 && restartsFor(register, options)) {
+    throw usage(
+      `${quoted(register)} is under --prefix, so each start of the program would cause the next`,
+      'register it elsewhere, or use files with --signal or --reload',
+    );
+  }
+}
+
+function restartsFor(key: string, options: RunOptions): boolean {
+  const { prefix = [], once, signal, reload } = options;
+  if (once || !prefix.some((one) => key.startsWith(one))) return false;
+  return givesVariables(options) || !(signal || reload);
+}
+
+function checkNeeds(options: RunOptions, hasProgram: boolean): void {
+  const { prefix, dir, template, register, once } = options;
+  const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
+    [['dir', 'template', 'env', 'cache', 'validate', 'once'], '--prefix', prefix],
+    [['value'], '--register', register],
+    [['check'], '--register; files are checked by --validate', register],
+    [['signal', 'reload', 'mode'], '--dir or --template', dir ?? template],
+    [['signal', 'env'], 'a program after --', hasProgram],
+    [['prefix'], 'a program after --, --dir or --template', hasProgram || (dir ?? template)],
+    [['register'], 'a program after --, or no --once', hasProgram || !once],
+  ];
+  for (const [names, what, isThere] of needs) {
+    const given = names.find((name) => options[name] !== undefined);
+    if (given && !isThere) throw usage(`--${given} needs ${what}`);
+  }
+}
+
+function usage(message: string, hint = "run 'mokv run --help' for examples"): MokvError {
+  return new MokvError('USAGE', message, { hint });
+}

@@ -1,0 +1,274 @@
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { commandsForEachTest } from '../../../../test/support/cli/command-cluster.ts';
+import { patientClockForFile } from '../../../../test/support/patient-clock.ts';
+import { until } from '../../../../test/support/poll.ts';
+import { MokvError } from '../../../shared/errors.ts';
+
+patientClockForFile();
+
+const cluster = commandsForEachTest();
+let home: string;
+let stop: (() => Promise<unknown>) | undefined;
+
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'mokv-run-'));
+  save('in', '{{ key.a }}');
+  cluster.setKeys({ 'c/a': '1' });
+});
+
+afterEach(async () => {
+  await stop?.();
+  rmSync(home, { recursive: true });
+});
+
+const at = (name: string): string => join(home, name);
+const save = (name: string, text: string | Buffer): void => writeFileSync(at(name), text);
+const read = (name: string): string => (existsSync(at(name)) ? readFileSync(at(name), 'utf8') : '');
+const modeOf = (name: string): number => statSync(at(name)).mode & 0o777;
+const holds = (name: string, text: string) =>
+  expect.poll(() => read(name), { timeout: 20_000 }).toBe(text);
+const isRegistered = (is: boolean) =>
+  until(`the key to be there: ${is}`, () => cluster.store.items.has('s/a') === is || undefined);
+
+/** Splits as a shell does at blanks and single quotes. `~` is the directory of the test. */
+function wordsOf(line: string): string[] {
+  return [...`run ${line}`.matchAll(/'([^']*)'|\S+/g)].map(([word, text = word]) =>
+    text.replaceAll('~', home),
+  );
+}
+
+const run = (line: string) => cluster.run(wordsOf(line));
+
+/** Returns a function that waits for a note. */
+function start(line: string): (note: string) => Promise<unknown> {
+  const ending = new AbortController();
+  let notes = { text: '' };
+  const ended = cluster.run(wordsOf(line.includes('--settle') ? line : `--settle 20ms ${line}`), {
+    signal: ending.signal,
+    started: ({ stderr }) => {
+      notes = stderr;
+    },
+  });
+  stop = () => {
+    ending.abort('SIGTERM');
+    return ended;
+  };
+  return (note) => until(note, () => notes.text.includes(note) || undefined);
+}
+
+async function expectRefusal(line: string, exit: number, message: string): Promise<void> {
+  expect(await run(line)).toMatchObject({ exit, stderr: expect.stringContaining(message) });
+}
+
+const logging = "sh -c 'printf $A >> ~/log; exec sleep 100'";
+
+it.each([
+  ['-- true', '--prefix or --register'],
+  ['--prefix c/', 'needs a program'],
+  ['--prefix c -- true', 'separator'],
+  ["--prefix c/ --dir ''", '--dir is empty'],
+  ['--prefix c/ --signal HUP -- true', 'needs --dir or --template'],
+  ['--prefix c/ --dir ~/d --check true', '--validate'],
+  ['--prefix c/ --register c/me -- true', 'would cause the next'],
+  ['--prefix c/ --template ~/in', 'is not IN:OUT'],
+  ['--prefix c/ --template ~/in:~/in', 'named twice'],
+  ['--prefix c/ --cache ~/in -- true', 'not written by --cache'],
+  ['--prefix c/ --dir ~', 'has other files'],
+  ['--prefix c/ --dir ~/in', 'new or empty directory'],
+  ['--prefix c/ -- ~/in/none', 'no such program'],
+  ['--prefix c/ -- ~/in', 'not executable'],
+])('refuses %s, and changes nothing', async (line, message) => {
+  await expectRefusal(line, 2, message);
+  expect([readdirSync(home), read('in')]).toEqual([['in'], '{{ key.a }}']);
+});
+
+describe('variables', () => {
+  it('come from the last prefix that has them, unless they are inherited', async () => {
+    cluster.setKeys({ 'c/db/host': 'old', 'd/DB_HOST': '$(new)', 'c/path': '/none', 'c/db/': '' });
+    const line = `--prefix c/ --prefix d/ -- sh -c 'echo "$A $DB_HOST $PATH" > ~/log; exit 7'`;
+    await expectRefusal(line, 7, 'win over their keys: PATH');
+    expect(read('log')).toBe(`1 $(new) ${process.env.PATH}\n`);
+  });
+
+  it('are of one revision while others write', async () => {
+    let round = 0;
+    cluster.beforeEachCall(() => {
+      round += 1;
+      cluster.setKeys({ 'c/a': `${round}`, 'd/b': `${round}` });
+    });
+    expect((await run("--prefix c/ --prefix d/ -- sh -c 'test $A = $B'")).exit).toBe(0);
+  });
+
+  it.each([
+    ['take over', { 'c/ld/preload': 'x' }],
+    ['both the variable A', { 'c/A': 'x' }],
+    ['no variable can hold', { 'c/b': 'x\0' }],
+    ['too long', { 'c/b': 'x'.repeat(128 * 1024 - 2) }],
+    [
+      'are allowed',
+      Object.fromEntries([...'bcdefg'].map((name) => [`c/${name}`, 'x'.repeat(1e5)])),
+    ],
+  ])('are refused: %s', async (message, keys) => {
+    cluster.setKeys(keys);
+    await expectRefusal('--prefix c/ -- true', 2, message);
+  });
+
+  it('are none only if that is allowed', async () => {
+    await expectRefusal('--prefix none/ -- true', 3, '--allow-empty');
+    expect((await run('--prefix none/ --allow-empty -- true')).exit).toBe(0);
+  });
+});
+
+describe('a program', () => {
+  it('is restarted once for a burst', async () => {
+    start(`--prefix c/ --settle 700ms -- ${logging}`);
+    await holds('log', '1');
+    for (const value of '2345') await cluster.run(`set c/a ${value}`);
+    await holds('log', '15');
+  });
+
+  it('outlasts bad keys, no keys, and a change that leads back', async () => {
+    const told = start(`--prefix c/ --validate 'test $A != 3' -- ${logging}`);
+    await holds('log', '1');
+    cluster.setKeys({ 'c/ld/preload': 'x', 'c/a': '2' });
+    await told('held back: the key "c/ld/preload"');
+    for (const key of ['c/a', 'c/ld/preload']) cluster.store.delete(key);
+    await told('held back: there are no keys');
+    cluster.setKeys({ 'c/a': '3' });
+    await told('held back: --validate');
+    cluster.setKeys({ 'c/a': '1' });
+    await told('nothing is held back');
+    cluster.setKeys({ 'c/a': '4' });
+    await holds('log', '14');
+  });
+
+  it('is killed for a restart if it ignores SIGTERM', async () => {
+    start(
+      `--prefix c/ --grace 50ms -- sh -c 'test $A = 1 && trap "" TERM; printf $A >> ~/log; exec sleep 100'`,
+    );
+    await holds('log', '1');
+    cluster.setKeys({ 'c/a': '2' });
+    await holds('log', '12');
+  });
+
+  it('gets a signal when the new files are there', async () => {
+    const script =
+      'trap "cat ~/d/a >> ~/log" USR1; printf up$A >> ~/log; while sleep 0.05; do :; done';
+    start(`--prefix c/ --dir ~/d --signal usr1 -- sh -c '${script}'`);
+    await holds('log', 'up');
+    cluster.setKeys({ 'c/a': '2' });
+    await holds('log', 'up2');
+  });
+});
+
+describe('files', () => {
+  it('are replaced after they were validated, and reloaded only if they differ', async () => {
+    const line = `--prefix c/ --once --template ~/in:~/out --dir ~/d --reload 'cat ~/out >> ~/log'
+      --validate 'test $(cat $1 $2/a) != badbad'`;
+    for (const [value, exit] of [
+      ['1', 0],
+      ['1', 0],
+      ['2', 0],
+      ['bad', 8],
+    ] as const) {
+      cluster.setKeys({ 'c/a': value });
+      expect((await run(line)).exit).toBe(exit);
+    }
+    expect(['log', 'out', 'd/a'].map(read)).toEqual(['12', '2', '2']);
+    expect(['out', 'd/a', 'd'].map(modeOf)).toEqual([0o600, 0o600, 0o700]);
+    expect(readdirSync(home)).toEqual(['d', 'in', 'log', 'out']);
+  });
+
+  it('are reloaded again after a failure', async () => {
+    const told = start(
+      "--prefix c/ --template ~/in:~/out --reload 'test -e ~/up && cp ~/out ~/log'",
+    );
+    await told('not loaded yet');
+    save('up', '');
+    await holds('log', '1');
+  });
+
+  it('keep their mode and their link, and come from templates in any encoding', async () => {
+    save('in', Buffer.from('\uFEFF{% if key.a -%}\r\n{{ key.a }}\r\n{% endif %}', 'utf16le'));
+    save('real', '');
+    chmodSync(at('real'), 0o664);
+    symlinkSync('real', at('out'));
+    const { stdout } = await run('--prefix c/ --once --template ~/in:~/out --template ~/in');
+    expect([stdout, read('real'), modeOf('real')]).toEqual(['1\r\n', '1\r\n', 0o664]);
+  });
+
+  it('of a directory come and go with their keys, beside those of others', async () => {
+    const line = '--prefix c/ --once --dir ~/d --mode 640';
+    for (const [old, next] of [
+      ['a', 'b'],
+      ['b', 'c'],
+      ['c', 'c/d'],
+    ]) {
+      cluster.store.delete(`c/${old}`);
+      cluster.setKeys({ [`c/${next}`]: '\0' });
+      await run(line);
+      save('d/own', 'mine');
+    }
+    const version = expect.stringMatching(/^\.\.mokv-/);
+    expect(readdirSync(at('d'))).toEqual(['..data', version, version, 'c', 'own']);
+    expect([read('d/c/d'), modeOf('d/c/d'), modeOf('d/c')]).toEqual(['\0', 0o640, 0o750]);
+    cluster.setKeys({ 'c/own': 'x' });
+    await expectRefusal(line, 2, 'mokv has not made');
+  });
+
+  it.each(['../x', 'b/../../x', '/x', '..data', 'b//x', './x', 'b/', 'a/x', 'x\n'])(
+    'are refused for the name %j',
+    async (name) => {
+      cluster.setKeys({ [`c/${name}`]: 'x' });
+      await expectRefusal('--prefix c/ --once --dir ~/d', 2, 'the key "c/');
+      expect(readdirSync(home)).toEqual(['in']);
+    },
+  );
+});
+
+it('starts from its own, private copy, and only if the cluster is away', async () => {
+  const line = '--prefix c/ --cache ~/copy --once --template ~/in';
+  await run(line);
+  expect(modeOf('copy')).toBe(0o600);
+  cluster.setKeys({ 'c/a': 'bad' });
+  await expectRefusal(`${line} --env --validate false -- true`, 8, '--validate');
+  cluster.server.fate = () => new MokvError('PERMISSION_DENIED', 'denied');
+  await expectRefusal(line, 5, 'denied');
+  cluster.server.stop();
+  expect(await run(line)).toMatchObject({ exit: 0, stdout: '1' });
+  await expectRefusal(`${line} --prefix d/`, 6, 'other prefixes');
+  save('copy', read('copy').slice(0, -9));
+  await expectRefusal(line, 6, 'damaged');
+  chmodSync(at('copy'), 0o666);
+  await expectRefusal(line, 6, 'another user');
+});
+
+it('keeps a key while the check succeeds, whatever becomes of it or its lease', async () => {
+  const told = start(
+    "--register s/a --ttl 1s --check 'cat ~/up || { echo ill; false; }' -- sleep 100",
+  );
+  await told('exit code 1: ill');
+  expect(cluster.store.items.has('s/a')).toBe(false);
+  save('up', '');
+  await isRegistered(true);
+  cluster.store.delete('s/a');
+  await isRegistered(true);
+  cluster.store.endLease(cluster.store.items.get('s/a')?.leaseId ?? 0);
+  expect(cluster.store.items.has('s/a')).toBe(false);
+  await isRegistered(true);
+  rmSync(at('up'));
+  await isRegistered(false);
+});
