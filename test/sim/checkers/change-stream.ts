@@ -1,5 +1,6 @@
 import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
+import { authorOf } from '../../../src/node/kv/stamp.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { stringOf } from '../../../src/shared/stored-bytes.ts';
 import type { StateHistory } from './state-history.ts';
@@ -97,7 +98,9 @@ export class ChangeStream {
     this.#check(
       this.#isSame(type === Type.DELETE ? undefined : item, due?.item) &&
         this.#isSame(previous, this.#wanted.previous ? due?.previous : undefined) &&
-        expired === due?.expired,
+        expired === due?.expired &&
+        JSON.stringify({ ...item?.author }) ===
+          JSON.stringify(due?.stamp ? authorOf(due.stamp) : {}),
       () => `${got()}, but not as the log has it`,
     );
   }

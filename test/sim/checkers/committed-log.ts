@@ -1,3 +1,4 @@
+import { AssertionError } from 'node:assert';
 import { decodeCommands } from '../../../src/node/kv/commands/command-codec.ts';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
 import { emptyHash, extendHash } from '../../../src/node/kv/running-hash.ts';
@@ -11,6 +12,7 @@ import {
 } from '../../../src/node/raft/membership/configuration.ts';
 import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
 import { stringOf } from '../../../src/shared/stored-bytes.ts';
+import { checkBackup, PastModel } from '../../support/kv/past-model.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
@@ -18,10 +20,13 @@ import { RequestsOnce } from './requests-once.ts';
 import { StateHistory } from './state-history.ts';
 import { check } from './violation.ts';
 
+/** So many entries lie between two snapshots whose state is backed up and restored. */
+const backupEntries = 200;
+
 /** The state of a store as numbers that two stores with the same content share. */
 interface Digest {
   readonly appliedHash: number;
-  /** A number for all keys with their items. It does not depend on their order. */
+  /** A number for all keys with their items, and their retention. It does not depend on their order. */
   readonly content: number;
 }
 
@@ -40,9 +45,12 @@ export class CommittedLog {
   /** Of its history, after index 0, 1, ... */
   readonly #compactedRevisions: number[] = [0];
   readonly #keys = new KeyMap();
+  readonly #past = new PastModel();
   readonly #versions: { readonly index: number; readonly version: number }[] = [];
   readonly #configurations: { readonly index: number; readonly configuration: Configuration }[] =
     [];
+
+  #backupIndex = 0;
 
   get lastIndex(): number {
     return this.#entries.length;
@@ -104,6 +112,7 @@ export class CommittedLog {
       'I18',
       () => `the store of ${node} at ${view.appliedIndex} differs from what the log makes`,
     );
+    checkPast(() => this.#past.checkTrue(view));
   }
 
   compareSnapshot(node: string, meta: SnapshotMeta, view: StoreView): void {
@@ -126,6 +135,12 @@ export class CommittedLog {
       'I12',
       () => `${name} is not the state that the log makes`,
     );
+    if (index <= this.#backupIndex) return;
+    this.#backupIndex = index + backupEntries;
+    checkPast(() => {
+      this.#past.checkComplete(this.#store.view());
+      this.#past.checkTrue(checkBackup(view));
+    });
   }
 
   #append(entry: Entry): void {
@@ -153,9 +168,11 @@ export class CommittedLog {
   }
 
   #execute(entry: Entry, before: Digest): Digest {
-    const { outcomes, changes } = this.#store.apply(entry);
+    const keptBefore = keptOf(this.#store);
+    const applied = this.#store.apply(entry);
+    const { outcomes, changes } = applied;
     const { timeMs } = this.#store;
-    let content = before.content;
+    let content = before.content + keptOf(this.#store) - keptBefore;
     for (const { revision, events } of changes) {
       for (const event of events) {
         const { key, item, previous } = event;
@@ -168,6 +185,7 @@ export class CommittedLog {
     }
     this.history.applied(entry.index, changes);
     const { commands } = decodeCommands(entry.data);
+    checkPast(() => this.#past.applied(commands, applied, this.#store));
     this.#keys.applied(commands, { outcomes, changes }, this.#store);
     if (commands.some((command) => command.type !== 'rejected' && command.request !== undefined)) {
       this.requests.applied(entry, { commands, outcomes, changes });
@@ -203,8 +221,22 @@ function membersOf({ servers }: Configuration): readonly string[] {
   return servers.map(({ id, address, suffrage }) => `${id} ${address} ${suffrage}`).sort();
 }
 
+/** I31: authors, counters and kept versions are as the commands of the log ask. */
+function checkPast(work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    if (!(error instanceof AssertionError)) throw error;
+    check(false, 'I31', () => error.message);
+  }
+}
+
+function keptOf({ retention: { rules, kept } }: Pick<StoreView, 'retention'>): number {
+  return rules.reduce((sum, rule) => sum + rule.versions + rule.sinceRevision, kept.bytes);
+}
+
 function contentOf(view: StoreView): number {
-  let content = 0;
+  let content = keptOf(view);
   for (const [key, item] of view.entries()) content += digestOf(key, item);
   return content;
 }
@@ -213,7 +245,7 @@ function contentOf(view: StoreView): number {
 function digestOf(key: string, item: Item | undefined): number {
   if (item === undefined) return 0;
   const { value, createRevision, modRevision, version, expiresAtMs, leaseId } = item;
-  const text = `${key}=${value}`;
+  const text = `${key}=${value}${item.stamp}`;
   let hash = 0x811c9dc5;
   for (let position = 0; position < text.length; position += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(position), 0x01000193);

@@ -8,6 +8,7 @@ import type { RunningProcess, SimMachine } from '../world.ts';
 import { answerOfError, leaderOf, onlyOnce } from './answers.ts';
 import type { ClientOptions } from './client.ts';
 import { RetriedWrites } from './retried-writes.ts';
+import { retentionCommand } from './unrecorded-command.ts';
 
 const limits = {
   /** From client to server or back. */
@@ -68,6 +69,7 @@ export class RetryingClient {
   #begin(): void {
     const { history, number, dice, world } = this.#options;
     if (world.profile.sessions.expiring && dice.chance(0.05)) this.#grantLease();
+    if (dice.chance(0.05)) this.#sendOnce(retentionCommand(dice));
     this.#sequence += 1;
     const sequence = this.#sequence;
     const { command, call } = this.#writes.next(`${this.#name}:${sequence}:`);
@@ -122,20 +124,24 @@ export class RetryingClient {
     const { command, key } = request;
     // The request may have been under way, or held by a paused process, when the run ended.
     if (this.#isStopped) return;
-    process.replica.propose({ ...command, request: key }, (error, outcome) => {
-      once();
-      if (error !== undefined) {
-        this.#leaderHint = leaderOf(error) ?? this.#leaderHint;
-        answer(answerOfError(error, this.#options.world.marks));
-        return;
-      }
-      if (outcome === undefined) throw new Violation('I5', 'neither an error nor an outcome');
-      const { watch } = this.#options;
-      this.#leaderHint = process.machine.id;
-      watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.store.appliedIndex);
-      watch.committedLog.requests.answered(process.machine.id, key, outcome);
-      answer(this.#answerOf(request, outcome));
-    });
+    const note = key.sequence % 7 === 0 ? byteStringOfText(`note ${key.sequence}`) : undefined;
+    process.replica.propose(
+      { ...command, request: key, user: key.client, note },
+      (error, outcome) => {
+        once();
+        if (error !== undefined) {
+          this.#leaderHint = leaderOf(error) ?? this.#leaderHint;
+          answer(answerOfError(error, this.#options.world.marks));
+          return;
+        }
+        if (outcome === undefined) throw new Violation('I5', 'neither an error nor an outcome');
+        const { watch } = this.#options;
+        this.#leaderHint = process.machine.id;
+        watch.answeredIndex = Math.max(watch.answeredIndex, process.replica.store.appliedIndex);
+        watch.committedLog.requests.answered(process.machine.id, key, outcome);
+        answer(this.#answerOf(request, outcome));
+      },
+    );
   }
 
   #answerOf(request: Request, outcome: CommandOutcome): Answer {
@@ -200,14 +206,17 @@ export class RetryingClient {
     if (!request.isAside) this.#thinkThenCall();
   }
 
-  /** This request has no id and is sent only once. If the lease is granted, it is used. */
   #grantLease(): void {
     const ttlMs = this.#writes.nextLeaseMs();
-    const owner = byteStringOfText(this.#name);
+    this.#sendOnce({ type: 'grantLease', ttlMs, owner: byteStringOfText(this.#name) });
+  }
+
+  /** This request has no id. If a lease is granted, it is used. */
+  #sendOnce(command: Command): void {
     const { process } = this.#chooseServer();
     process?.run(() => {
       if (this.#isStopped) return;
-      process.replica.propose({ type: 'grantLease', ttlMs, owner }, (_, outcome) => {
+      process.replica.propose(command, (_, outcome) => {
         if (outcome?.type === 'lease') this.#writes.granted(outcome.leaseId);
       });
     });

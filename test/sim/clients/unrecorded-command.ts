@@ -1,5 +1,6 @@
 import { mokv } from '../../../src/api/gen/messages.js';
 import type { Command, TransactionOperation } from '../../../src/node/kv/commands/command.ts';
+import { rangeOfKey, rangeOfPrefix } from '../../../src/node/kv/key-range.ts';
 import type { ByteString } from '../../../src/shared/byte-string.ts';
 import type { Dice } from '../dice.ts';
 import { unrecordedPrefix } from '../history.ts';
@@ -10,10 +11,14 @@ const { EQUAL, LESS, GREATER } = mokv.v1.Compare.Relation;
 const limits = { keysMax: 5, operationsMax: 4 } as const;
 
 /**
- * Transactions, range deletes and touches, on a few keys of their own. No history covers them. All
- * nodes, snapshots and watchers must agree with the log, and each command must be applied once.
+ * Transactions, range deletes, touches and increments, on a few keys of their own. No history covers them.
+ * All nodes, snapshots and watchers must agree with the log, and each command must be applied once.
  */
 export function unrecordedCommand(dice: Dice, value: string): Command {
+  if (dice.chance(0.3)) {
+    const increment = BigInt(dice.integer(-5, 9));
+    return { type: 'set', key: keyOf(`${unrecordedPrefix}n`), value: Buffer.alloc(0), increment };
+  }
   if (dice.chance(0.2)) return deleteRange(dice);
   if (dice.chance(0.2)) return { type: 'touch', key: nextKey(dice), ttlMs: 0 };
   const version = dice.integer(0, 3);
@@ -22,6 +27,19 @@ export function unrecordedCommand(dice: Dice, value: string): Command {
     compares: [{ key: nextKey(dice), relation: dice.pick([EQUAL, LESS, GREATER]), version }],
     success: operations(dice, `${value}a`),
     failure: operations(dice, `${value}b`),
+  };
+}
+
+/** Sets or removes a rule for the keys of some clients, or purges them. */
+export function retentionCommand(dice: Dice): Command {
+  const prefix = keyOf(dice.pick(['k', 'k1', 't', `${unrecordedPrefix}1`, `${unrecordedPrefix}n`]));
+  if (dice.chance(0.1)) return { type: 'purge', ...dice.pick([rangeOfKey, rangeOfPrefix])(prefix) };
+  // Everything ages out soon after the last write, so that the end of a run is quiet.
+  return {
+    type: 'setRetention',
+    prefix,
+    versions: dice.integer(0, 4),
+    deletedMs: dice.integer(1, 500),
   };
 }
 

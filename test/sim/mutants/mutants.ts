@@ -1,4 +1,5 @@
 import { type Mutant, one } from './mutant.ts';
+import { pastMutants } from './past-mutants.ts';
 import { watchMutants } from './watch-mutants.ts';
 
 const raft = 'src/node/raft';
@@ -336,4 +337,5 @@ export const mutants: readonly Mutant[] = [
       'of terms.values()) { this.#index(term); this.#expiries.delete(term.expiresAtMs, term.id); }',
   }),
   ...watchMutants,
+  ...pastMutants,
 ];

@@ -248,6 +248,12 @@ const matrix = [
   ['import app/b', importKeys('app/b'), [unknown, denied, denied, ok, denied, denied, ok, denied]],
   ['import b', importKeys('b'), [unknown, denied, denied, denied, denied, denied, ok, denied]],
   ['outcome', outcome, [unknown, denied, ok, ok, ok, ok, ok, ok]],
+  ['set retention', [keysService.setRetention, { versions: 1 }], ofAdmin(ok)],
+  ['purge', [keysService.purge, { range: { prefix: 'b' } }], ofAdmin(ok)],
+  ['retention', [keysService.retention, {}], ofAnyGrant],
+  ['versions', [keysService.versions, {}], ofReader(ok)],
+  ['revision at', [keysService.revisionAt, {}], ofReader(ok)],
+  ['increment', [keysService.increment, { key: 'app/n' }], ofRoot(ok)],
   ['grant lease', grantLease, [unknown, denied, denied, ok, denied, denied, ok, denied]],
   ...anyLease.map(
     ([name, request]) =>

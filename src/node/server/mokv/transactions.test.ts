@@ -106,13 +106,13 @@ describe('Txn', () => {
     expect(server.node.revision).toBe(revision);
   });
 
-  it('takes 128 comparisons, and 128 operations', async () => {
+  it('takes 4,096 comparisons, and 4,096 sets', async () => {
     const { response } = await txn({
-      compares: Array.from({ length: 128 }, (_, at) => ({ key: `new/${at}`, version: 0 })),
-      success: Array.from({ length: 128 }, (_, at) => ({ set: { key: `new/${at}` } })),
+      compares: Array.from({ length: 4096 }, (_, at) => ({ key: `new/${at}`, version: 0 })),
+      success: Array.from({ length: 4096 }, (_, at) => ({ set: { key: `new/${at}` } })),
     });
     expect(response).toMatchObject({ succeeded: true, revision: 3 });
-    expect(server.node.status().keys).toBe(130);
+    expect(server.node.status().keys).toBe(4098);
   });
 
   it('goes by the number when a client sends a number and a value to compare', async () => {
@@ -123,8 +123,10 @@ describe('Txn', () => {
   });
 
   it.each<[string, mokv.v1.ITxnRequest]>([
-    ['129 comparisons', { compares: Array(129).fill({ key: 'a', version: 1 }) }],
-    ['129 operations', { success: Array(129).fill({ get: { key: 'a' } }) }],
+    ['4,097 comparisons', { compares: Array(4097).fill({ key: 'a', version: 1 }) }],
+    ['4,097 sets', { success: Array(4097).fill({ set: { key: 'a' } }) }],
+    ['a note inside', { success: [{ set: { key: 'a', note: 'why' } }] }],
+    ['129 gets', { success: Array(129).fill({ get: { key: 'a' } }) }],
     ['a comparison with nothing', { compares: [{ key: 'a' }] }],
     ['an unknown relation', { compares: [{ key: 'a', relation: 9, version: 1 }] }],
     ['an empty key', { success: [{ set: { key: '' } }] }],

@@ -1,0 +1,25 @@
+import { type Mutant, one } from './mutant.ts';
+
+const kv = 'src/node/kv';
+
+export const pastMutants: readonly Mutant[] = [
+  one('the past: a change gets the author of the one before it', `${kv}/stamp.ts`, {
+    ' && last.user === user': '',
+  }),
+  one('the past: changes have authors before all nodes know them', `${kv}/store.ts`, {
+    'this.clusterVersion >= clusterVersions.authors': 'true',
+  }),
+  one('the past: a snapshot loses the kept versions', `${kv}/snapshot/snapshot-reader.ts`, {
+    'retention: this.#retention,': 'retention: new Retention(this.#retention.rules),',
+  }),
+  one('the past: a restore loses the authors', `${kv}/staged-restore.ts`, {
+    '{ value, stamp, ': '{ value, ',
+  }),
+  one(
+    'the past: a snapshot forgets the answer to an increment',
+    `${kv}/snapshot/snapshot-outcome.ts`,
+    {
+      'outcome.counter ?? null': 'null',
+    },
+  ),
+];

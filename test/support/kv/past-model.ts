@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import type { Command, LoggedCommand, LoggedOf } from '../../../src/node/kv/commands/command.ts';
+import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
+import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
+import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
+import { contains, type KeyRange, rangeOfName } from '../../../src/node/kv/key-range.ts';
+import { keptViewAt } from '../../../src/node/kv/retention/kept-past.ts';
+import { isGap } from '../../../src/node/kv/retention/kept-record.ts';
+import { encodeKeys } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
+import { authorOf } from '../../../src/node/kv/stamp.ts';
+import { type AppliedEntry, Store } from '../../../src/node/kv/store.ts';
+import { emptyState, type StoreView } from '../../../src/node/kv/store-state.ts';
+import type { Item } from '../../../src/node/kv/tree/items.ts';
+import { BackupReader } from '../../../src/node/server/administration/backup-reader.ts';
+import { type ByteString, byteStringOfText } from '../../../src/shared/byte-string.ts';
+import { clusterVersions } from '../../../src/shared/cluster-identity.ts';
+
+type Asked = Exclude<LoggedCommand, { type: 'rejected' }>;
+type Moment = Pick<Store, 'timeMs' | 'clusterVersion'>;
+
+const allKeys = rangeOfName({});
+
+/** Remembers every change in plain lists, and so knows what a store must keep. Its checks throw an AssertionError. */
+export class PastModel {
+  readonly #changes = new Map<ByteString, { revision: number; item: Item | undefined }[]>();
+  readonly #rules = new Map<ByteString, LoggedOf<'setRetention'>>();
+  /** The revisions of the earlier versions that each key must have, until they may age out. */
+  readonly #owed = new Map<ByteString, { revisions: number[]; untilMs: number }>();
+
+  /** Checks the authors and the counters of an entry. Its users and notes must be ASCII. */
+  applied(commands: readonly LoggedCommand[], { outcomes, changes }: AppliedEntry, at: Moment) {
+    let next = 0;
+    for (const [position, command] of commands.entries()) {
+      const [outcome, change] = [outcomes[position], changes[next]];
+      if (command.type === 'rejected' || !outcome || !('revision' in outcome)) continue;
+      this.#forget(command, at.timeMs);
+      if (outcome.revision !== change?.revision) continue;
+      this.#changed(command, change, at);
+      next += 1;
+    }
+  }
+
+  /** The keys of a range that had no lease at a revision. */
+  at(range: KeyRange, revision: number): (readonly [ByteString, Item])[] {
+    const keys = [...this.#changes.keys()].filter((key) => contains(range, key)).sort();
+    return keys.flatMap((key) => {
+      const item = this.#itemAt(key, revision);
+      return item?.leaseId === 0 ? [[key, item] as const] : [];
+    });
+  }
+
+  /** Every kept version is what its key had, for as long as it says. The view may be an earlier one. */
+  checkTrue({ retention }: StoreView) {
+    for (const version of retention.kept.in(allKeys)) {
+      const { key, item, endRevision, end } = version;
+      if (!isGap(version)) assert.deepEqual(item, this.#itemAt(key, endRevision - 1));
+      const after = this.#changes.get(key)?.find(({ revision }) => revision === endRevision);
+      assert.equal(after && after.item !== undefined, end === 'replaced', `the end of ${key}`);
+    }
+  }
+
+  /** The present store keeps all that the rules ask for, and nothing without a rule. */
+  checkComplete({ retention }: StoreView) {
+    const kept = Map.groupBy(retention.kept.in(allKeys), ({ key }) => key);
+    for (const key of kept.keys()) assert(this.#ruleOf(key), `${key} has no rule`);
+    for (const [key, { revisions }] of this.#owed) {
+      const found = (kept.get(key) ?? []).map((one) => isGap(one) || one.item.modRevision);
+      assert(
+        revisions.every((one) => found.includes(one)),
+        `${key} keeps ${found}, not ${revisions}`,
+      );
+    }
+  }
+
+  /** A read of the past is right, or refused. Returns whether it was answered. */
+  checkRead(present: StoreView, range: KeyRange, revision: number): boolean {
+    const view = resultOf(keptViewAt(present, range, revision, () => true));
+    if ('forgotten' in view) return false;
+    const found = [...view.entries(range.start, range.end)].filter(([, item]) => !item.leaseId);
+    assert.deepEqual(found, this.at(range, revision));
+    return true;
+  }
+
+  #changed(command: Asked, { revision, events }: RevisionChange, at: Moment) {
+    const { user = '', note } = command;
+    const hasAuthors = at.clusterVersion >= clusterVersions.authors && events.length > 0;
+    const author = hasAuthors ? { user, timeMs: at.timeMs, ...(note && { note }) } : undefined;
+    assert.deepEqual(events.stamp && authorOf(events.stamp), author);
+    for (const event of events) {
+      const { key, item } = event;
+      if (item) assert.equal(item.stamp, events.stamp);
+      if ('increment' in command) {
+        const before = BigInt(`${this.#itemAt(key, revision)?.value ?? 0}`);
+        assert.equal(item?.value, `${before + command.increment}`);
+      }
+      const changes = this.#changes.get(key) ?? [];
+      changes.push({ revision, item });
+      this.#changes.set(key, changes);
+      this.#owe(event, at.timeMs);
+    }
+  }
+
+  #owe({ key, item, previous }: KeyEvent, timeMs: number) {
+    const rule = this.#ruleOf(key);
+    const [was, is] = [previous?.leaseId === 0, item?.leaseId === 0];
+    if (!rule || !(was || is)) return;
+    const revisions = this.#owed.get(key)?.revisions ?? [];
+    if (previous && was) revisions.push(previous.modRevision);
+    while (revisions.length + Number(is) > rule.versions) revisions.shift();
+    this.#owed.set(key, {
+      revisions,
+      untilMs: is ? Number.POSITIVE_INFINITY : timeMs + rule.deletedMs,
+    });
+  }
+
+  #forget(command: Asked, timeMs: number) {
+    if (command.type === 'setRetention') {
+      if (command.versions > 0) this.#rules.set(command.prefix, command);
+      else this.#rules.delete(command.prefix);
+    } else if (command.type !== 'purge' && command.type !== 'expire') return;
+    for (const [key, { untilMs }] of this.#owed) {
+      const isPurged = command.type === 'purge' && contains(command, key);
+      if (isPurged || untilMs <= timeMs || !this.#ruleOf(key)) this.#owed.delete(key);
+    }
+  }
+
+  #ruleOf(key: ByteString) {
+    const rules = [...this.#rules.values()].filter(({ prefix }) => key.startsWith(prefix));
+    return rules.sort((a, b) => b.prefix.length - a.prefix.length)[0];
+  }
+
+  #itemAt(key: ByteString, revision: number): Item | undefined {
+    return this.#changes.get(key)?.findLast((one) => one.revision <= revision)?.item;
+  }
+}
+
+export function resultOf<Result>(steps: Iterator<void, Result>): Result {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
+
+export function newStore(version: number = clusterVersions.current): Store {
+  return new Store({ ...emptyState(), cluster: { id: '0'.repeat(16), version } });
+}
+
+/** The commands that restore a backup of this view. */
+export function restoreOf(view: StoreView): readonly [stage: Command, finish: Command] {
+  const [reader, restoreId] = [new BackupReader(), byteStringOfText('r')];
+  const backup = Buffer.concat([...encodeKeys(view)]);
+  reader.push(backup);
+  const { keys, kept, revision } = reader.finish(createHash('sha256').update(backup).digest());
+  return [
+    { type: 'stageRestore', restoreId, ...reader.takeBatch() },
+    { type: 'finishRestore', restoreId, keys, kept, revision },
+  ];
+}
+
+/** A restored backup has the values, authors, rules and kept versions of its store. */
+export function checkBackup(view: StoreView): StoreView {
+  const store = newStore();
+  store.apply({ index: 1, data: encodeBatch(1, restoreOf(view)) });
+  const lasting = ({ entries, retention }: StoreView) => [
+    Array.from(entries(), ([key, { value, stamp }]) => [key, value, stamp]),
+    retention.rules.map(({ prefix, versions, deletedMs }) => [prefix, versions, deletedMs]),
+    [...retention.kept.in(allKeys)],
+  ];
+  assert.deepEqual(lasting(store.view()), lasting(view));
+  return store.view();
+}
