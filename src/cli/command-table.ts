@@ -68,6 +68,12 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./keys/read/count.ts'),
   },
   {
+    name: 'incr',
+    summary: 'Add to the number in a key',
+    group: 'Keys',
+    load: () => import('./keys/write/incr.ts'),
+  },
+  {
     name: 'ttl',
     summary: 'Show and change how long a key stays',
     group: 'Keys',
@@ -258,6 +264,13 @@ export const commandTable: readonly CommandEntry[] = [
     group: 'Cluster',
     readOnly: true,
     load: () => import('./cluster/hash.ts'),
+  },
+  {
+    name: 'retention',
+    summary: 'Keep the last versions of keys, or forget them',
+    group: 'Cluster',
+    readOnly: ['list', 'ls'],
+    load: () => import('./cluster/retention.ts'),
   },
   {
     name: 'snapshot',

@@ -1,6 +1,3 @@
-/** The longest counter: a sign and 19 digits. */
-export const counterBytesMax = 20;
-
 /** The signed number of 64 bits that a text has in decimal digits; undefined for any other text. */
 export function counterOf(text: string): bigint | undefined {
   if (!/^-?\d{1,19}$/.test(text)) return undefined;

@@ -5,6 +5,7 @@ import type { KvClient } from '../../src/client/kv-client.ts';
 import { MokvError } from '../../src/shared/errors.ts';
 import { until } from '../support/poll.ts';
 import { isOneState, KeyCluster } from '../support/processes/key-cluster.ts';
+import { RawClient } from '../support/raw-client.ts';
 
 let cluster: KeyCluster;
 let client: KvClient;
@@ -44,6 +45,37 @@ describe('a snapshot that is restored', () => {
     expect(isOneState(await cluster.states())).toBe(true);
     const next = await client.set(`${prefix}c`, text('x'));
     expect(next.revision).toBe(answer.revision + 1);
+  });
+
+  it('brings back authors, counters and kept versions, which also outlast a crash of all nodes', async () => {
+    const prefix = ownPrefix();
+    const key = `${prefix}n`;
+    await client.retention.set(prefix, { versions: 100 });
+    // A follower passes this write on.
+    const unaware = new RawClient((await cluster.follower()).endpoint, cluster.home);
+    await unaware.set(key, '10');
+    unaware.close();
+    const first = await client.get(key);
+    expect(first.author?.user).toBe('root');
+    const count = async () => {
+      for (let times = 0; times < 10; times += 1) await client.increment(key, 1, { note: 'why' });
+    };
+    await Promise.all([count(), count(), cluster.changeLeader()]);
+    const { author } = await client.get(key);
+    const saved = await save();
+    await client.retention.remove(prefix);
+    await client.cluster.restoreSnapshot({ read: () => Readable.from(saved) });
+    await cluster.compact(await cluster.follower());
+    await cluster.restartAll();
+    expect(await client.get(key)).toMatchObject({
+      value: text('30'),
+      author: { ...author, note: 'why' },
+    });
+    expect(await client.get(key, { revision: first.modRevision, kept: true })).toMatchObject({
+      value: first.value,
+      author: first.author,
+    });
+    expect(isOneState(await cluster.states())).toBe(true);
   });
 
   it.each(['the leader', 'all nodes'])(

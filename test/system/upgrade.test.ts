@@ -95,6 +95,12 @@ function upgradesFrom(commit: string): void {
       const follower = await cluster.follower();
       expect(await follower.run(['set', 'late', '3'], ofRelease)).toMatchObject({ code: 0 });
       expect(await follower.run(['get', 'late'], ofRelease)).toMatchObject({ stdout: '3' });
+      expect((await client.get('kept/once')).author).toBeUndefined();
+      expect((await client.get('late')).author?.user).toBe('root');
+      await client.retention.set('late', { versions: 2 });
+      expect((await client.increment('late')).counter).toBe(4n);
+      const save = ['snapshot', 'save', join(cluster.home, 'of-release.snap')];
+      expect(await follower.run(save, ofRelease)).toMatchObject({ code: 0 });
     },
     timeoutMs,
   );
@@ -107,6 +113,11 @@ function upgradesFrom(commit: string): void {
       await restart(node, presentProgram);
       await cluster.makeLeader(node);
       await untilChanges(200);
+      await client.set('n', '1', { note: 'lost' });
+      expect((await client.get('n')).author).toBeUndefined();
+      expect(await node.run(['incr', 'n'])).toMatchObject({
+        stderr: expect.stringContaining('not every member'),
+      });
       await cluster.compact(node);
       await restart(node, released.path);
       await restart(other, presentProgram);

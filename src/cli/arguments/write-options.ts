@@ -1,5 +1,8 @@
 import { InvalidArgumentError } from 'commander';
 import type { Compare, Condition, RequestId } from '../../client/kv-api.ts';
+import { counterOf } from '../../shared/counter.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { quoted } from '../../shared/quoted.ts';
 import { limits } from '../../shared/size-limits.ts';
 import { flag, parseWholeNumber } from './flags.ts';
 
@@ -54,4 +57,12 @@ export function parseRequestId(text: string): RequestId {
   throw new InvalidArgumentError(
     `It must be CLIENT/NUMBER or a name, with at most ${clientBytesMax} bytes.`,
   );
+}
+
+/** What an increment adds. Throws USAGE. */
+export function incrementOf(text = '1'): bigint {
+  const by = counterOf(text.replace(/^\+(?=\d)/, ''));
+  if (by === undefined)
+    throw new MokvError('USAGE', `${quoted(text)} is no whole number of 64 bits`);
+  return by;
 }

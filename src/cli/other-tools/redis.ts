@@ -1,6 +1,7 @@
 import { MokvError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { joinCommands } from '../../terminal/shell-words.ts';
+import { incrementOf } from '../arguments/write-options.ts';
 import {
   command,
   deleteAllUnder,
@@ -41,6 +42,9 @@ export const redisCommands: ForeignCommands = {
   setex: setWithTtl('s'),
   psetex: setWithTtl('ms'),
   mset: { usage: '<key> <value> [key value...]', translate: setTogether },
+  incrby: renamed('incr', '<key> <number>'),
+  decr: { usage: '<key>', translate: decrement },
+  decrby: { usage: '<key> <number>', translate: decrement },
   expire: expire('s'),
   pexpire: expire('ms'),
   persist: renamed('ttl', '<key>', ['--clear']),
@@ -80,8 +84,8 @@ export const redisCommands: ForeignCommands = {
   bgsave: save,
 
   ...missing(
-    'incr, incrby, decr, decrby, append',
-    'servers do not compute with values',
+    'append, incrbyfloat',
+    'servers only add whole numbers',
     "read with 'get KEY --meta -j', then write with 'set KEY VALUE --if-rev N'",
   ),
   ...missing(
@@ -111,6 +115,10 @@ function scan(operands: readonly string[]): Translation {
     words: ['list', ...flagWith('--match', after('match')), ...flagWith('--limit', after('count'))],
     caveat: 'there are no cursors: list prints every key, or goes on with --after KEY',
   };
+}
+
+function decrement([key = '', by]: readonly string[]): Translation {
+  return command('incr', [key, `${-incrementOf(by)}`]);
 }
 
 function setWithTtl(unit: Unit): ForeignCommand {

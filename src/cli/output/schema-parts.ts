@@ -88,7 +88,7 @@ const changeSchema = z.object({
 
 /** The result of an operation of a transaction or a batch. */
 const operationResultShape = {
-  op: z.enum(['get', 'set', 'delete', 'delete_range', 'touch']).optional(),
+  op: z.enum(['get', 'set', 'delete', 'delete_range', 'touch', 'incr']).optional(),
   key: keySchema.optional(),
   ...valueShape,
   ...metaShape,

@@ -1,4 +1,4 @@
-import type { Operation, OperationResult } from '../../client/kv-api.ts';
+import type { AnyOperation, OperationResult } from '../../client/kv-api.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { limits as sharedLimits } from '../../shared/size-limits.ts';
@@ -7,8 +7,9 @@ import { parseTtl } from '../arguments/flags.ts';
 import { checkKey } from '../arguments/key-argument.ts';
 import { readValue } from '../arguments/read-input.ts';
 import { sortArguments } from '../arguments/sort-arguments.ts';
+import { incrementOf } from '../arguments/write-options.ts';
 import { type CommandContext, findCommand, withOptions } from '../command-context.ts';
-import { lineOfResult, outcomeFields } from '../keys/operations/operation-output.ts';
+import { lineOfResult, recordOfResult } from '../keys/operations/operation-output.ts';
 import { messageLines, printJson, write } from '../output/output.ts';
 import { printValue, valueFields } from '../output/value-output.ts';
 
@@ -92,7 +93,7 @@ function incomplete(): MokvError {
   );
 }
 
-type KeyOperation = Extract<Operation, { readonly key: string }>;
+type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
 
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
   set: ['--ttl=', '--keep-ttl'],
@@ -111,16 +112,21 @@ async function operationsOf(
   if ((name === 'get' || name === 'delete') && operands.length > 0) {
     return operands.map((one) => ({ type: name, key: checkKey(one) }));
   }
+  if (name === 'incr' && operands.length <= 2)
+    return [{ type: 'increment', key: checkKey(key), by: incrementOf(argument) }];
   const ttlMs = ttlOf(flags.get('--ttl') ?? flags.get('--set'));
   if (name === 'ttl' && operands.length === 1 && flags.size === 1) {
     return [{ type: 'touch', key: checkKey(key), ttlMs: ttlMs ?? 0 }];
   }
   const isLiteral = rest.includes('--');
-  if (name !== 'set' || operands.length !== 2 || (argument === '-' && !isLiteral)) {
-    throw noOperation(words);
-  }
+  if (name !== 'set' || !hasValue(operands, isLiteral)) throw noOperation(words);
   const value = await readValue(context, { argument, isLiteral, isBase64: false });
   return [{ type: 'set', key: checkKey(key), value, ttlMs, keepTtl: flags.has('--keep-ttl') }];
+}
+
+/** The stdin of a shell is that of all its commands. */
+function hasValue(operands: readonly string[], isLiteral: boolean): boolean {
+  return operands.length === 2 && (operands[1] !== '-' || isLiteral);
 }
 
 function ttlOf(text: string | undefined): number | undefined {
@@ -140,7 +146,7 @@ function noTtl(text: string, cause: unknown): MokvError {
 
 function noOperation(words: readonly string[]): MokvError {
   return new MokvError('USAGE', `${quoted(words.join(' '))} cannot stand in a transaction`, {
-    hint: 'get, set, delete and ttl --set can; conditions need txn',
+    hint: 'get, set, delete, incr and ttl --set can; conditions need txn',
   });
 }
 
@@ -171,13 +177,14 @@ async function print(
       ? printValue(result.value, {}, stdout)
       : write(stdout, lineOfResult(result, stdout));
   }
-  await write(stdout, 'OK\n');
+  await write(stdout, operation.type === 'increment' ? lineOfResult(result, stdout) : 'OK\n');
   if (result.type === 'delete' && !result.deleted) {
     await write(stderr, messageLines(`key ${quoted(operation.key)} did not exist`));
   }
 }
 
-function recordOf({ type: op, key }: KeyOperation, result: OperationResult): object {
-  if (result.type === 'failure') return { op, key, ...outcomeFields(result) };
+function recordOf(operation: KeyOperation, result: OperationResult): object {
+  const { type: op, key } = operation;
+  if (result.type === 'failure' || op === 'increment') return recordOfResult(operation, result);
   return { op, key, ...(result.type === 'get' && valueFields(result.value)) };
 }

@@ -8,7 +8,7 @@ import { withClient } from '../../arguments/connection-options.ts';
 import { argument } from '../../arguments/flags.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
 import { type InputLine, readLines } from '../../arguments/read-input.ts';
-import { noteFlag } from '../../arguments/write-options.ts';
+import { incrementOf, noteFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { malformed } from '../../errors.ts';
 import { exitCodeOf, ReportedExit } from '../../exit-codes.ts';
@@ -25,10 +25,11 @@ export const command: Declaration = {
     'mokv batch - -o ndjson < operations.ndjson',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 7],
-  notes: `A line is  set KEY VALUE,  get KEY,  delete KEY  (quotes as in a shell), or JSON:
+  notes: `A line is  set KEY VALUE,  get KEY,  delete KEY,  incr KEY [N]  (quotes as in a shell),
+or JSON:
   {"op":"set","key":"a","value":"1","ttl":"30s","if_rev":7,"request_id":"job-1/7"}
   {"op":"set","key":"a","value_b64":"AP8=","if_absent":true}
-  {"op":"delete","key":"a","if_value":"1"}
+  {"op":"delete","key":"a","if_value":"1"}    {"op":"incr","key":"n","by":5}
   {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
 Each line has one line of output, in the same order. What is about one key is done in order.
 One that fails does not stop the others; the exit code is that of the first that failed.
@@ -99,11 +100,13 @@ function operationOfWords(text: string): SingleOperation {
   if (isOne && name === 'set' && value !== undefined) {
     return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
   }
+  if (isOne && name === 'incr')
+    return { type: 'increment', key: checkKey(key), by: incrementOf(value) };
   if (isOne && (name === 'get' || name === 'delete') && value === undefined) {
     return { type: name, key: checkKey(key) };
   }
   throw new MokvError('USAGE', `${quoted(text)} is no operation`, {
-    hint: 'set KEY VALUE, get KEY and delete KEY are, and JSON',
+    hint: 'set KEY VALUE, get KEY, delete KEY and incr KEY are, and JSON',
   });
 }
 
@@ -127,6 +130,10 @@ async function callClient(
     case 'delete': {
       const { type, key, ...options } = operation;
       return { type, ...(await client.delete(key, { ...options, ...call })) };
+    }
+    case 'increment': {
+      const { key, by, requestId } = operation;
+      return { type: 'set', ...(await client.increment(key, by, { ...call, requestId })) };
     }
     case 'touch': {
       const { type, key, ttlMs } = operation;

@@ -1,4 +1,4 @@
-import type { Item, Operation, OperationResult } from '../../../client/kv-api.ts';
+import type { AnyOperation, Item, OperationResult } from '../../../client/kv-api.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { doneText } from '../../arguments/write-options.ts';
@@ -6,7 +6,7 @@ import type { OutputStream } from '../../command-context.ts';
 import { metaFields, renderValue, valueFields, valueLine } from '../../output/value-output.ts';
 
 /** The JSON record of an operation and its result. */
-export function recordOfResult(operation: Operation, result: OperationResult): object {
+export function recordOfResult(operation: AnyOperation, result: OperationResult): object {
   return { ...subjectOf(operation), ...outcomeFields(result) };
 }
 
@@ -16,7 +16,12 @@ export function outcomeFields(result: OperationResult): object {
     case 'get':
       return { ...valueFields(result.value), ...metaFields(result) };
     case 'set':
-      return { rev: result.revision, created: result.created, ...previousField(result.previous) };
+      return {
+        rev: result.revision,
+        created: result.created,
+        value: result.counter?.toString(),
+        ...previousField(result.previous),
+      };
     case 'delete':
     case 'deleteRange':
       return { rev: result.revision, deleted: Number(result.deleted) };
@@ -29,7 +34,7 @@ export function outcomeFields(result: OperationResult): object {
   }
 }
 
-/** Formats a result as a line: the value of a get, OK, or ERR with the code. */
+/** Formats a result as a line: the value of a get or an increment, OK, or ERR with the code. */
 export function lineOfResult(result: OperationResult, stdout: OutputStream): Uint8Array {
   const shown =
     result.type === 'get' ? renderValue(result.value, {}, stdout) : textOfResult(result);
@@ -37,13 +42,14 @@ export function lineOfResult(result: OperationResult, stdout: OutputStream): Uin
 }
 
 export function textOfResult(result: Exclude<OperationResult, { type: 'get' }>): string {
+  if (result.type === 'set' && result.counter !== undefined) return `${result.counter}`;
   if (result.type !== 'failure') return doneText(result.revision);
   return `ERR ${result.error.code} ${escapeLine(result.error.message)}`;
 }
 
 /** The note for a delete that found no key. A server of mökv answers with revision 0, and does not tell. */
 export function absenceNote(
-  operation: Operation | undefined,
+  operation: AnyOperation | undefined,
   result: OperationResult,
 ): string | undefined {
   if (operation?.type !== 'delete' || result.type !== 'delete') return undefined;
@@ -52,9 +58,9 @@ export function absenceNote(
     : `key ${quoted(operation.key)} did not exist`;
 }
 
-function subjectOf(operation: Operation): object {
+function subjectOf(operation: AnyOperation): object {
   if (operation.type === 'deleteRange') return { op: 'delete_range' };
-  return { op: operation.type, key: operation.key };
+  return { op: operation.type === 'increment' ? 'incr' : operation.type, key: operation.key };
 }
 
 function previousField(previous: Item | undefined): object {

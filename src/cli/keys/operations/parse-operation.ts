@@ -1,17 +1,18 @@
 import { InvalidArgumentError } from 'commander';
 import * as z from 'zod';
 import type {
+  AnyOperation,
+  AnyTransaction,
   Compare,
   Condition,
-  Operation,
-  Transaction,
+  Increment,
   WriteOptions,
 } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { parseTtl } from '../../arguments/flags.ts';
-import { parseRequestId } from '../../arguments/write-options.ts';
+import { incrementOf, parseRequestId } from '../../arguments/write-options.ts';
 
 /** YAML documents are parsed with every value as a string; JSON has real numbers. */
 const number = z.preprocess(
@@ -46,6 +47,13 @@ const set = z.strictObject({
 const del = z.strictObject({ op: z.literal('delete'), key });
 const get = z.strictObject({ op: z.literal('get'), key });
 const touch = z.strictObject({ op: z.literal('touch'), key, ttl: ttl.optional() });
+const incr = z.strictObject({
+  op: z.literal('incr'),
+  key,
+  by: z
+    .union([z.int(), z.string()], { error: 'expected a whole number; a long one in quotes' })
+    .optional(),
+});
 const range = {
   prefix: z.string().optional(),
   from: z.string().optional(),
@@ -64,11 +72,12 @@ const conditionShape = {
   request_id: requestId.optional(),
 };
 
-const inTransaction = z.discriminatedUnion('op', [get, set, del, touch, deleteRange]);
+const inTransaction = z.discriminatedUnion('op', [get, set, del, touch, incr, deleteRange]);
 const alone = z.discriminatedUnion('op', [
   get,
   set.extend(conditionShape),
   del.extend(conditionShape),
+  incr.extend({ request_id: conditionShape.request_id }),
   touch,
 ]);
 
@@ -90,13 +99,14 @@ const transaction = z.strictObject({
 });
 
 /** An operation outside of a transaction. */
-export type SingleOperation = Exclude<Operation, { readonly type: 'deleteRange' }>;
+export type SingleOperation = Exclude<AnyOperation, { readonly type: 'deleteRange' }>;
 
 /** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
 export function parseOperation(document: unknown): SingleOperation {
   const fields = parsed(alone, document);
   if (fields.op === 'get' || fields.op === 'touch') return simpleOf(fields);
   const conditions = conditionFields(fields);
+  if (fields.op === 'incr') return { ...incrOf(fields), requestId: fields.request_id };
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
   // What only creates a key cannot empty one.
   const isCreation = fields.if_absent === true || fields.if_rev === 0;
@@ -104,7 +114,7 @@ export function parseOperation(document: unknown): SingleOperation {
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
-export function parseTransaction(document: unknown): Transaction {
+export function parseTransaction(document: unknown): AnyTransaction {
   const fields = parsed(transaction, document);
   const compares = fields.compares.map(compareOf);
   const isAbsent = (name: string) =>
@@ -141,7 +151,7 @@ function read<Read>(parse: (text: string) => Read, text: string, context: z.Refi
 function operationOf(
   fields: z.output<typeof inTransaction>,
   isAbsent: (key: string) => boolean,
-): Operation {
+): AnyOperation {
   switch (fields.op) {
     case 'set':
       return setOf(fields, isAbsent(fields.key));
@@ -157,6 +167,8 @@ function operationOf(
       };
       return { type: 'deleteRange', range };
     }
+    case 'incr':
+      return incrOf(fields);
     case 'get':
     case 'touch':
       return simpleOf(fields);
@@ -169,10 +181,14 @@ function simpleOf(fields: z.output<typeof get> | z.output<typeof touch>): Single
     : { type: 'touch', key: fields.key, ttlMs: fields.ttl ?? 0 };
 }
 
+function incrOf(fields: z.output<typeof incr>): Increment {
+  return { type: 'increment', key: fields.key, by: incrementOf(fields.by?.toString()) };
+}
+
 function setOf(
   fields: z.output<typeof set>,
   isCreation: boolean,
-): Extract<Operation, { readonly type: 'set' }> {
+): Extract<AnyOperation, { readonly type: 'set' }> {
   const value = bytesOf(fields);
   if (value === undefined && !isCreation) {
     throw new MokvError('USAGE', `there is no value for the key ${quoted(fields.key)}`, {

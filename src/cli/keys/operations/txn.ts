@@ -1,4 +1,4 @@
-import type { Transaction, TxnResult } from '../../../client/kv-api.ts';
+import type { AnyTransaction, TxnResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
@@ -31,6 +31,7 @@ export const command: Declaration = {
     - {op: delete, key: cfg/b}
     - {op: delete_range, prefix: tmp/}
     - {op: touch, key: cfg/c, ttl: 1h}
+    - {op: incr, key: cfg/generation, by: 1}
   else:                              # done when one does not; then the exit code is 4
     - {op: get, key: cfg/a}
 A value of bytes stands under value_b64.`,
@@ -59,7 +60,7 @@ async function txn(run: Run<RequestIdOptions>, file: string | undefined): Promis
   });
 }
 
-async function transactionOf(run: Run, file: string | undefined): Promise<Transaction> {
+async function transactionOf(run: Run, file: string | undefined): Promise<AnyTransaction> {
   const text = await readDocument(run, file);
   const [{ parseYaml }, { parseTransaction }] = await Promise.all([
     import('../../arguments/parse-yaml.ts'),
@@ -75,7 +76,7 @@ async function transactionOf(run: Run, file: string | undefined): Promise<Transa
 }
 
 /** A server would refuse a far too large request by the limit of all its messages, which misleads. */
-function checkSize({ success, failure }: Transaction): void {
+function checkSize({ success, failure }: AnyTransaction): void {
   const sizes = [...success, ...failure].map((one) => (one.type === 'set' ? one.value.length : 0));
   const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizeBytes <= limits.txnBytesMax) return;
@@ -90,7 +91,7 @@ function checkSize({ success, failure }: Transaction): void {
 
 async function print(
   run: Run,
-  { success, failure }: Transaction,
+  { success, failure }: AnyTransaction,
   { succeeded, revision, results }: TxnResult,
 ): Promise<void> {
   const { stdout, options } = run;

@@ -158,7 +158,7 @@ function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined
   if (keys <= keptDeletionsMax) return undefined;
   const message = `${keys} of these keys keep their versions, and at most ${keptDeletionsMax} such keys are deleted at once`;
   return new MokvError('INVALID_ARGUMENT', message, {
-    hint: "nothing was deleted; delete them in parts, or end that with 'mokv retention remove'",
+    hint: "nothing was deleted; 'mokv delete --match PATTERN' deletes them in parts",
   });
 }
 
