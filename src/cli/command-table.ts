@@ -111,10 +111,16 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'history',
-    summary: 'Print the changes of a key that a server remembers',
+    summary: 'Print who changed a key, when, and to what',
     group: 'Keys',
     readOnly: true,
     load: () => import('./keys/changes/history.ts'),
+  },
+  {
+    name: 'revert',
+    summary: 'Put keys back as they were',
+    group: 'Keys',
+    load: () => import('./keys/changes/revert.ts'),
   },
   {
     name: 'txn',

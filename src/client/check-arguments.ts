@@ -197,6 +197,10 @@ const methods = {
   rangeAll: optionsOf(ofRange),
   count: optionsOf(ofRange),
   watch: optionsOf(ofWatch, ofPatterns),
+  history: optionsOf(
+    { ...ofCall, ...ofContact, fromRevision: isWholeNumber, previous: isBoolean },
+    ofPatterns,
+  ),
   follow: optionsOf({ ...ofContact, timeoutMs: isTime, signal: isSignal }, ofPatterns),
   set: optionsOf({ ...ofSet, ...ofCall }, restraints),
   delete: optionsOf({ ...ofDelete, ...ofCall }, restraints),

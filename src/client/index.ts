@@ -3,6 +3,7 @@
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export type { HostPort } from '../shared/host-port.ts';
 export { escapePattern } from '../shared/key-pattern.ts';
+export type { PastTime } from '../shared/past-time.ts';
 export type { AccessClient } from './administration/access-client.ts';
 export type { ClusterClient, MembersView } from './administration/cluster-client.ts';
 export type { GossipClient } from './administration/gossip-client.ts';

@@ -310,8 +310,26 @@ export type WatchEvent =
       readonly author?: Author;
     };
 
-/** A time in Unix milliseconds, or so long before the present time of the cluster. */
-export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
+/** The limits of time are for the calls before the first message. */
+export interface HistoryOptions extends CallOptions, ContactListeners {
+  /** The first revision whose changes are wanted; by default 1. */
+  readonly fromRevision?: number | undefined;
+  /** Whether each event has the item that it replaced, if that is known. */
+  readonly previous?: boolean | undefined;
+}
+
+/** `start` comes first, and says where the history is cut short. */
+export type HistoryMessage =
+  | {
+      readonly type: 'start';
+      /** The changes end at this revision of the store. */
+      readonly revision: number;
+      /** From this revision on no change is missing, but for those of `cutKeys` and older ones of leased keys. */
+      readonly completeFrom: number;
+      /** The keys that had more versions than are kept. */
+      readonly cutKeys: readonly string[];
+    }
+  | Extract<WatchMessage, { type: 'changes' }>;
 
 export interface LeaseInfo {
   readonly id: number;

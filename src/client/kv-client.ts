@@ -2,6 +2,7 @@ import { keysService, kvService } from '../api/services.ts';
 import { isMilliseconds, isWholeNumber, knownFields } from '../shared/check-fields.ts';
 import { MokvError } from '../shared/errors.ts';
 import type { HostPort } from '../shared/host-port.ts';
+import type { PastTime } from '../shared/past-time.ts';
 import { serialQueue } from '../shared/serial-queue.ts';
 import { AccessClient } from './administration/access-client.ts';
 import { ClusterClient } from './administration/cluster-client.ts';
@@ -27,6 +28,7 @@ import {
   sessionOf,
 } from './keys/kv-messages.ts';
 import { KvView } from './keys/kv-view.ts';
+import { readHistory } from './keys/read-history.ts';
 import { RetentionClient } from './keys/retention-client.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { jsonCodec, textCodec } from './keys/value-codec.ts';
@@ -36,10 +38,11 @@ import type {
   CallOptions,
   DeleteRangeResult,
   GrantedLease,
+  HistoryMessage,
+  HistoryOptions,
   KeyRange,
   LeaseInfo,
   Outcome,
-  PastTime,
   RangeOptions,
   RequestId,
   RequestOptions,
@@ -121,6 +124,18 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return stoppable(call.signal, (signal) => this.#watches.watch(bounds, { ...call, signal }));
   }
 
+  /** Yields the past changes of a range, the oldest first: the kept versions, and then what the history has. */
+  history(
+    range: KeyRange,
+    options: HistoryOptions = {},
+  ): AsyncGenerator<HistoryMessage, void, void> {
+    const bounds = checkedRange(range);
+    const call = checkedOptions('history', options);
+    return stoppable(call.signal, (signal) =>
+      readHistory(this.#calls, this.#watches, bounds, { ...call, signal }),
+    );
+  }
+
   /**
    * Finds a revision at which a range was as it was at a time. Read it with `kept`, and use it for this range alone.
    * Rejects with COMPACTED if that time is forgotten.
@@ -136,7 +151,9 @@ export class KvClient extends KeyClient implements AsyncDisposable {
       }
       const request = { range: rangeField(checkedRange(range)), ...given };
       const answer = await this.#calls.unary(keysService.revisionAt, request, callKinds.read, call);
-      return answer.revision;
+      // A read would take revision 0 for the present.
+      if (answer.revision > 0) return answer.revision;
+      throw new MokvError('NOT_FOUND', 'nothing had been written by that time');
     });
   }
 

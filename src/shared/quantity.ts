@@ -122,3 +122,9 @@ export function bytesOfSize(text: string): number {
 export function formatDate(time: number | Date): string {
   return new Date(time).toISOString().slice(0, 10);
 }
+
+/** The local day and time, for example "2026-01-31 12:03:39". */
+export function formatTime(unixMs: number): string {
+  const offsetMs = new Date(unixMs).getTimezoneOffset() * 60_000;
+  return `${formatDate(unixMs - offsetMs)} ${formatTimeOfDay(unixMs)}`;
+}

@@ -26,6 +26,11 @@ export const recordFlags = [
   flag('-0, --null', 'end each record with a NUL byte in place of a line end'),
 ].map((one) => one.helpGroup('Output:'));
 
+/** Whether a person reads stdout and has asked for no format, so that it may have more than a program expects. */
+export function isForPerson({ stdout, options }: LocalRun<RecordOptions>): boolean {
+  return stdout.isTTY === true && options.output === undefined && !options.null;
+}
+
 /** A key, and what a command prints about it. */
 export interface KeyRecord extends StoredKey {
   /** The fields before the key, each with its tab. */

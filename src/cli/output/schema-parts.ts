@@ -55,6 +55,9 @@ const metaShape = {
   expires_at_ms: unixMs.optional(),
   lease_id: z.string().optional().describe('the lease that it ends with'),
   ttl_ms: z.number().optional().describe('how long it had left to live when it was read'),
+  user: z.string().optional().describe('who changed it, if that is known; empty for an expiry'),
+  time_ms: unixMs.optional(),
+  note: z.string().optional().describe('why it was changed'),
 };
 
 const rawKeyShape = {

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Item } from '../../client/kv-api.ts';
+import type { Author, Item } from '../../client/kv-api.ts';
 import { formatContact } from '../../shared/quantity.ts';
 import { escapeBytes } from '../../terminal/escape-control.ts';
 import { plain, textOf } from '../../terminal/styled-text.ts';
@@ -41,7 +41,7 @@ export async function printValue(
 export function renderValue(
   value: Uint8Array,
   options: ValueOutputOptions,
-  { isTTY }: OutputStream,
+  { isTTY }: Pick<OutputStream, 'isTTY'>,
 ): string | Uint8Array {
   if (options.base64) return bufferOf(value).toString('base64');
   if (options.hex) return bufferOf(value).toString('hex');
@@ -75,7 +75,12 @@ export function metaFields(meta: ItemMeta): object {
     expires_at_ms: meta.expiresAtMs,
     lease_id: meta.leaseId === 0 ? undefined : `${meta.leaseId}`,
     ttl_ms: meta.remainingMs,
+    ...authorFields(meta.author),
   };
+}
+
+export function authorFields(author: Author | undefined): object {
+  return { user: author?.user, time_ms: author?.timeMs, note: author?.note || undefined };
 }
 
 /** Formats when a key expires: "never", "in 59.2s" or "with lease 12". */

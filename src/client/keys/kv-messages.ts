@@ -24,6 +24,7 @@ import type {
   SetResult,
   TouchResult,
   TxnResult,
+  WatchEvent,
   WatchOptions,
 } from '../kv-api.ts';
 
@@ -216,7 +217,7 @@ export function itemOf(item: api.IItem): Item {
   };
 }
 
-export function authorOf({ user, timeMs, note }: api.IAuthor): Author {
+function authorOf({ user, timeMs, note }: api.IAuthor): Author {
   return { user: user ?? '', timeMs: timeMs ?? 0, note: note ?? '' };
 }
 
@@ -354,4 +355,21 @@ function withFields(
   if (operation.touch) return { touch: { ...operation.touch, ...fields } };
   if (operation.increment) return { increment: { ...operation.increment, ...fields } };
   return operation;
+}
+
+export function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
+  const before = previous ? itemOf(previous) : undefined;
+  const { key = '', modRevision = 0 } = item ?? {};
+  if (type === mokv.v1.WatchEvent.Type.DELETE) {
+    return {
+      type: 'delete',
+      key: key ?? '',
+      ...(item?.rawKey && { rawKey: item.rawKey }),
+      revision: modRevision ?? 0,
+      previous: before,
+      expired: expired ?? false,
+      ...(item?.author && { author: authorOf(item.author) }),
+    };
+  }
+  return { type: 'set', item: itemOf(item ?? {}), previous: before };
 }

@@ -5,7 +5,7 @@ import type { Item, KeyRange, WatchEvent, WatchMessage, WatchOptions } from '../
 import { canResume } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { authorOf, itemOf, watchRequest } from './kv-messages.ts';
+import { eventOf, itemOf, watchRequest } from './kv-messages.ts';
 import { readAll } from './read-range.ts';
 import { WatchSearch, WatchTurns } from './watch-search.ts';
 
@@ -222,21 +222,4 @@ async function* restOfInitial(
   }
   if (items.length > 0) yield position.takeInitial(revision, items);
   yield position.endInitial(revision);
-}
-
-function eventOf({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
-  const before = previous ? itemOf(previous) : undefined;
-  const { key = '', modRevision = 0 } = item ?? {};
-  if (type === mokv.v1.WatchEvent.Type.DELETE) {
-    return {
-      type: 'delete',
-      key: key ?? '',
-      ...(item?.rawKey && { rawKey: item.rawKey }),
-      revision: modRevision ?? 0,
-      previous: before,
-      expired: expired ?? false,
-      ...(item?.author && { author: authorOf(item.author) }),
-    };
-  }
-  return { type: 'set', item: itemOf(item ?? {}), previous: before };
 }

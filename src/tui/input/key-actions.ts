@@ -1,7 +1,8 @@
-import { detailLines } from '../screen/detail-pane.tsx';
+import { detailLines, linesOfVersion } from '../screen/detail-pane.tsx';
 import { helpLines } from '../screen/help-pane.tsx';
-import { bandsOf, isTiny } from '../screen/layout.ts';
+import { bandsOf, detailArea, inside, isTiny } from '../screen/layout.ts';
 import { noticed } from '../state/actions.ts';
+import { listedVersions } from '../state/selectors.ts';
 import type { Confirmation, DashboardState, Dialog } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { isCharacter, type KeyPress, movementOf } from './key-press.ts';
@@ -26,7 +27,7 @@ export function keyActions(state: DashboardState, key: KeyPress): readonly KeyAc
     return [effect({ type: console.activity === 'idle' ? 'quit' : 'stopCommand' })];
   if (key === 'escape') return [{ type: 'dismissed' }];
   if (dialog !== undefined) return dialogActions(state, dialog, key);
-  const scrolled = scrollAction(state, key);
+  const scrolled = versionAction(state, key) ?? scrollAction(state, key);
   return scrolled === undefined ? listActions(state, key) : [scrolled];
 }
 
@@ -60,6 +61,25 @@ function confirmActions(
   return [
     { type: 'answerTyped', text: key === 'backspace' ? typed.replace(/.$/u, '') : typed + key },
   ];
+}
+
+/** Up and Down go through the versions of a key, once the pane has scrolled to them. */
+function versionAction(state: DashboardState, key: KeyPress): KeyAction | undefined {
+  const { detail } = state.ui;
+  const to = movementOf(key);
+  if (detail?.type !== 'key' || (to !== 'up' && to !== 'down')) return undefined;
+  const versions = listedVersions(state);
+  const { length } = detailLines(state, detail);
+  const lineOf = (index: number): number => length - (versions.length - index) * linesOfVersion;
+  const { height } = inside(detailArea(state));
+  const at = versions.findIndex(({ revision }) => revision === detail.selected);
+  const firstShown = versions.findIndex((_, index) => lineOf(index) >= detail.scroll);
+  if (at < 0 && (to === 'up' || lineOf(firstShown) > detail.scroll + height)) return undefined;
+  const next = at < 0 ? firstShown : Math.min(at + (to === 'up' ? -1 : 1), versions.length - 1);
+  const selected = versions[next]?.revision;
+  if (selected === undefined) return undefined;
+  const scroll = Math.min(Math.max(detail.scroll, lineOf(next + 1) - height), lineOf(next));
+  return { type: 'versionSelected', selected, scroll };
 }
 
 /** Undefined when the key moves the selection instead. */

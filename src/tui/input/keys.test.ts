@@ -238,6 +238,29 @@ describe('keys', () => {
     await rm(directory, { recursive: true });
   });
 
+  it('revert a key to the selected version, below the end of the pane', async () => {
+    const at = await onGreeting();
+    await at.press(enter);
+    const history = Array.from(
+      { length: 20 },
+      (_, age) => ({ revision: 30 - age, change: { type: 'deleted' } }) as const,
+    );
+    const value = { key: 'greeting', item: undefined, history };
+    at.store.dispatch({
+      type: 'received',
+      nowMs: exampleNowMs,
+      updates: [{ type: 'keyDetail', value }],
+    });
+    await at.press('u');
+    await at.shows('select an earlier version');
+    await at.press('j'.repeat(15), 'k');
+    await at.shows('> rev 17');
+    await at.press('u');
+    await at.shows('Revert greeting to revision 17?');
+    await at.press(confirm);
+    await expect.poll(() => at.asked).toContain('run revert -y --to 17 --if-rev 30 greeting');
+  });
+
   async function onGreeting(
     change: Parameters<typeof start>[0] = {},
     options: Partial<ScreenOptions> = {},

@@ -29,7 +29,7 @@ export function listActions(state: DashboardState, key: KeyPress): readonly KeyA
 }
 
 /** These send the selected name to the cluster, where it must be exact. */
-const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTd']);
+const namingKeys = new Set(['enter', 'right', 'ctrl-d', 'delete', ...'wyeiCRTdu']);
 
 const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>([
   ['q', effect({ type: 'quit' })],

@@ -4,11 +4,12 @@ import {
   deleteFolder,
   deleteKey,
   editKey,
+  revertKey,
   revokeLease,
   transferLeadership,
 } from '../state/changes.ts';
 import { selectedEntry, selectedIdOf, shownEntries } from '../state/lists.ts';
-import { keysQuery, refusalOfChanges } from '../state/selectors.ts';
+import { keysQuery, listedVersions, refusalOfChanges, showsValues } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { effect, type KeyAction, propose } from './key-action.ts';
 import { selectedKey, selectedNode, selectFirst } from './selection.ts';
@@ -29,6 +30,7 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
   ['C', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'copy', key }, text: key }))],
   ['R', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'rename', key }, text: key }))],
   ['T', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'ttl', key }, text: '' }))],
+  ['u', revertAction],
   ['d', deleteAction],
   ['ctrl-d', deleteAction],
   ['delete', deleteAction],
@@ -48,6 +50,18 @@ function onKey(actionOf: (key: string) => KeyAction): ActionOf {
     const key = selectedKey(state);
     return key === undefined ? selectFirst('a key') : actionOf(key);
   };
+}
+
+function revertAction(state: DashboardState): KeyAction {
+  const { detail } = state.ui;
+  if (detail?.type !== 'key')
+    return noticed('info', 'u reverts to a version: Enter on a key lists them');
+  const [last] = listedVersions(state);
+  const { key, selected } = detail;
+  if (last === undefined) return noticed('info', 'no earlier version is known');
+  if (selected === undefined || selected === last.revision)
+    return selectFirst('an earlier version with Down');
+  return propose(revertKey(key, selected, last.revision, showsValues(state)));
 }
 
 function deleteAction(state: DashboardState): KeyAction {

@@ -1,21 +1,15 @@
 import type { ReactNode } from 'react';
 import type { mokv } from '../../api/gen/messages.js';
-import {
-  formatBytes,
-  formatDays,
-  formatMicros,
-  formatSize,
-  formatTimeOfDay,
-} from '../../shared/quantity.ts';
+import { formatBytes, formatDays, formatMicros, formatSize } from '../../shared/quantity.ts';
 import { buildText } from '../../shared/version.ts';
+import { authorLine } from '../../terminal/author-line.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { valueLines, wrapSpans } from '../../terminal/value-lines.ts';
 import { previewText, type ValueFormat, type ValuePreview } from '../../terminal/value-preview.ts';
 import { failureText } from '../header.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { KeyVersion } from '../state/model.ts';
-import { timeOfRevisions } from '../state/moments.ts';
-import { hasViewFocus, shownCluster, showsValues } from '../state/selectors.ts';
+import { hasViewFocus, listedVersions, shownCluster, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Detail } from '../state/state.ts';
 import { detailArea, inside } from './layout.ts';
 import { type PaneProps, TextPane } from './pane.tsx';
@@ -41,10 +35,7 @@ export function DetailPane({
 
 export function detailLines(state: DashboardState, detail: Detail): readonly Line[] {
   const failure = failureText(detail.type === 'node' ? state.nodeDetail : state.keyDetail, state);
-  const lines =
-    detail.type === 'node'
-      ? nodeLines(state, detail.id)
-      : keyLines(state, detail.key, detail.format);
+  const lines = detail.type === 'node' ? nodeLines(state, detail.id) : keyLines(state, detail);
   return failure === undefined ? lines : [plain(failure, 'bad'), ...lines];
 }
 
@@ -88,13 +79,17 @@ function processFields(detail: mokv.v1.NodeInfoResponse, nowMs: number): readonl
   ];
 }
 
-function keyLines(state: DashboardState, key: string, format: ValueFormat): readonly Line[] {
+function keyLines(
+  state: DashboardState,
+  { key, format, selected }: Extract<Detail, { type: 'key' }>,
+): readonly Line[] {
   const detail = state.keyDetail.latest?.value;
   if (detail?.key !== key) return [plain('waiting for an answer', 'dim')];
   const { item, history } = detail;
-  const timeOf = timeOfRevisions(state);
-  const versions = history.map((one) => versionLine(state, one, timeOf(one.revision)));
-  const past = versions.length > 1 ? [[], plain('Last versions', 'strong'), ...versions] : [];
+  const versions = listedVersions(state).flatMap((one) =>
+    versionLines(state, one, one.revision === selected),
+  );
+  const past = versions.length > 0 ? [[], plain('Last versions', 'strong'), ...versions] : [];
   if (item === undefined) return [plain('the key does not exist', 'warning'), ...past];
   const room = { width: inside(detailArea(state)).width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), room);
@@ -103,6 +98,7 @@ function keyLines(state: DashboardState, key: string, format: ValueFormat): read
     // The title has cut a long name off.
     ...(name.length > 1 ? name : []),
     plain(`${facts}  version ${item.version}  created at ${item.createRevision}`, 'dim'),
+    ...wrapSpans(authorLine(history[0]?.author), room),
     ...(showsValues(state) ? shownValue(state, item.value, format) : hiddenValue),
     ...past,
   ];
@@ -125,11 +121,19 @@ function shownValue(
   return lines;
 }
 
-function versionLine(state: DashboardState, { revision, change }: KeyVersion, atMs?: number): Line {
-  const when = `${(atMs === undefined ? '-' : formatTimeOfDay(atMs)).padEnd(10)}rev ${revision}`;
-  if (change.type !== 'set') return field(when, `(${change.type})`);
-  const { value } = change;
-  return field(when, showsValues(state) ? previewText(value) : formatBytes(value.sizeBytes));
+/** The versions are the last lines of the pane, and each has so many. */
+export const linesOfVersion = 2;
+
+function versionLines(
+  state: DashboardState,
+  { revision, author, change }: KeyVersion,
+  isSelected: boolean,
+): readonly [Line, Line] {
+  const shown = (value: ValuePreview): string =>
+    showsValues(state) ? previewText(value) : formatBytes(value.sizeBytes);
+  const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'leader' : 'dim');
+  const text = change.type === 'set' ? shown(change.value) : `(${change.type})`;
+  return [[...name, ...authorLine(author)], plain(`    ${text}`, isSelected ? 'strong' : 'normal')];
 }
 
 function field(name: string, value = '-'): Line {

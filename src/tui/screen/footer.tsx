@@ -125,7 +125,12 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
 function paneHints({ ui: { view, detail, writes } }: DashboardState): Hints {
   if (detail?.type === 'node') return ['Esc back', 'x actions'];
   if (detail !== undefined)
-    return ['Esc back', 'f format', ...(writes === 'on' ? keyWrites : []), 'y yank'];
+    return [
+      'Esc back',
+      'f format',
+      ...(writes === 'on' ? ['u revert', ...keyWrites] : []),
+      'y yank',
+    ];
   return view === 'keys' && writes === 'on'
     ? ['n new', ...keyWrites, ...viewHints.keys]
     : viewHints[view];

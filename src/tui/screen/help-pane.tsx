@@ -34,6 +34,7 @@ const sections = {
     n: 'a new key',
     'e i': 'edit the value in $EDITOR, in the last line',
     'C R T': 'copy the key, rename it, set its time to live',
+    u: 'in an open key: revert to the selected version',
     'd Ctrl-D': 'delete the key or folder; revoke the lease or lock',
     't x': 'a node: make it leader; promote, demote, remove, drain',
   },

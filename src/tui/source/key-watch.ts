@@ -1,13 +1,10 @@
-import type { Item, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
+import type { Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { afterFailure, expiryOf, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   historyMax: 50,
-  /** Versions from before the key was opened; each is a call. */
-  earlierMax: 10,
   /** The maximum of bytes that are kept of the current value, and of each older version. */
   valueBytes: 64 * 1024,
   versionBytes: 4 * 1024,
@@ -50,7 +47,7 @@ export class KeyWatch {
       for await (const message of messages) {
         this.#failures = 0;
         this.#onMessage(message);
-        if (message.type === 'initialEnd') await this.#readEarlier(signal);
+        if (message.type === 'initialEnd') await this.#readEarlier(range, message.revision, signal);
       }
       return this.#context.intervalMs();
     } catch (error) {
@@ -63,7 +60,7 @@ export class KeyWatch {
   #onMessage(message: WatchMessage): void {
     switch (message.type) {
       case 'initial':
-        for (const item of message.items) this.#onInitialItem(item);
+        for (const item of message.items) this.#onEvent({ type: 'set', item, previous: undefined });
         return;
       case 'changes':
         for (const event of message.events) this.#onEvent(event);
@@ -81,43 +78,20 @@ export class KeyWatch {
     }
   }
 
-  /** Goes back from version to version, as far as the server remembers. */
-  async #readEarlier(signal: AbortSignal): Promise<void> {
-    try {
-      for (;;) {
-        const oldest = this.#history.at(-1);
-        const isFirst =
-          oldest === undefined ||
-          oldest.revision <= (this.#item?.createRevision ?? oldest.revision);
-        if (isFirst || this.#history.length > limits.earlierMax) break;
-        const item = await this.#context.client.get(this.#key, {
-          revision: oldest.revision - 1,
-          signal,
-        });
-        const change = { type: 'set', value: versionOf(item) } as const;
-        this.#history = [...this.#history, { revision: item.modRevision, change }];
-      }
-    } catch (error) {
-      if (!(error instanceof MokvError) || !['COMPACTED', 'NOT_FOUND'].includes(error.code))
-        throw error;
+  /** The watch waits meanwhile, and goes on after `until`. */
+  async #readEarlier(range: KeyRange, until: number, signal: AbortSignal): Promise<void> {
+    for await (const message of this.#context.client.history(range, { signal })) {
+      if (message.type === 'start') continue;
+      if (message.revision > until) break;
+      for (const event of message.events) this.#remember(event);
     }
     this.#publish('soon');
   }
 
-  #onInitialItem(item: Item): void {
-    this.#setItem(item);
-    if (this.#history[0]?.revision === item.modRevision) return;
-    this.#remember(item.modRevision, { type: 'set', value: versionOf(item) });
-  }
-
   #onEvent(event: WatchEvent): void {
-    if (event.type === 'set') {
-      this.#setItem(event.item);
-      this.#remember(event.item.modRevision, { type: 'set', value: versionOf(event.item) });
-      return;
-    }
-    this.#item = undefined;
-    this.#remember(event.revision, { type: event.expired ? 'expired' : 'deleted' });
+    if (event.type === 'set') this.#setItem(event.item);
+    else this.#item = undefined;
+    this.#remember(event);
   }
 
   #setItem(item: Item): void {
@@ -132,9 +106,12 @@ export class KeyWatch {
     };
   }
 
-  #remember(revision: number, change: KeyVersion['change']): void {
-    const version: KeyVersion = { revision, change };
-    this.#history = [version, ...this.#history].slice(0, limits.historyMax);
+  #remember(event: WatchEvent): void {
+    const version = versionOf(event);
+    const others = this.#history.filter(({ revision }) => revision !== version.revision);
+    this.#history = [version, ...others]
+      .sort((a, b) => b.revision - a.revision)
+      .slice(0, limits.historyMax);
   }
 
   #publish(when: 'now' | 'soon'): void {
@@ -145,6 +122,15 @@ export class KeyWatch {
   }
 }
 
-function versionOf({ value }: Item) {
-  return previewOf(value, limits.versionBytes);
+function versionOf(event: WatchEvent): KeyVersion {
+  if (event.type === 'delete') {
+    const { revision, author, expired } = event;
+    return { revision, author, change: { type: expired ? 'expired' : 'deleted' } };
+  }
+  const { modRevision: revision, author, value } = event.item;
+  return {
+    revision,
+    author,
+    change: { type: 'set', value: previewOf(value, limits.versionBytes) },
+  };
 }

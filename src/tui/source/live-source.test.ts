@@ -379,8 +379,9 @@ describe('the locks', () => {
 });
 
 describe('details', () => {
-  it('of a key hold its changes since they were opened', async () => {
-    const item = { ...client.put('a', 'one', 5), createRevision: 5 };
+  it('of a key hold its past and its changes, each once', async () => {
+    const item = { ...client.put('a', 'one', 5), createRevision: 3 };
+    client.past.push({ ...item, modRevision: 3 }, item);
     const detail = { type: 'key', key: 'a', format: 'auto', scroll: 0 } as const;
     store.dispatch({ type: 'detailOpened', detail });
     client.watched.push(
@@ -396,10 +397,8 @@ describe('details', () => {
     const seen = await shows('the end', ({ keyDetail: { latest } }) =>
       latest?.value.item === undefined ? latest?.value : undefined,
     );
-    expect(seen.history.map(({ revision, change }) => [revision, change.type])).toEqual([
-      [6, 'expired'],
-      [5, 'set'],
-    ]);
+    const versions = seen.history.map(({ revision, change }) => `${revision} ${change.type}`);
+    expect(versions).toEqual(['6 expired', '5 set', '3 set']);
   });
 
   it('of a node and the end of the log of the leader are asked while they are shown', async () => {

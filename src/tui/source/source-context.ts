@@ -21,7 +21,7 @@ export interface SourceContext {
 /** The part of the client that the dashboard uses. */
 export type SourceClient = Pick<
   KvClient,
-  'range' | 'count' | 'watch' | 'get' | 'leases' | 'sessions'
+  'range' | 'count' | 'watch' | 'history' | 'get' | 'leases' | 'sessions'
 > & {
   readonly cluster: Pick<
     ClusterClient,

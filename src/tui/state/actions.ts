@@ -66,6 +66,7 @@ export type UiAction =
   | { readonly type: 'watchEnded' }
   | { readonly type: 'changesShown'; readonly prefix: string; readonly since: Moment }
   | { readonly type: 'detailOpened'; readonly detail: Detail }
+  | { readonly type: 'versionSelected'; readonly selected: number; readonly scroll: number }
   | { readonly type: 'formatStepped' }
   /** `lines` is the length of the pane, `page` the number of its visible lines. */
   | {

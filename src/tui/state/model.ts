@@ -1,5 +1,5 @@
 import type { mokv } from '../../api/gen/messages.js';
-import type { SessionsResult } from '../../client/kv-api.ts';
+import type { Author, SessionsResult } from '../../client/kv-api.ts';
 import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { EventRow } from '../lists/events.ts';
 import type { KeyEntry, KeysPage } from '../lists/keys.ts';
@@ -132,6 +132,7 @@ export interface KeyDetail {
 
 export interface KeyVersion {
   readonly revision: number;
+  readonly author?: Author | undefined;
   readonly change:
     | { readonly type: 'set'; readonly value: ValuePreview }
     | { readonly type: 'deleted' | 'expired' };

@@ -1,8 +1,9 @@
-import { formatTimeOfDay, millisecondsOf } from '../../shared/quantity.ts';
+import { pastTimeOf } from '../../shared/past-time.ts';
+import { formatTimeOfDay } from '../../shared/quantity.ts';
 import type { DashboardState } from './state.ts';
 
 /**
- * The store remembers changes by revision, without their time. The nodes say which revision they
+ * Older nodes remember changes by revision, without their time. The nodes say which revision they
  * had in each second of the last 15 minutes, and that turns the one into the other.
  */
 
@@ -23,15 +24,10 @@ export const ttlHint = '30s, 10m, 1h, 30d, or never';
 /** Reads a duration such as `5m`, a time of day such as `14:30`, or a revision. */
 export function parseMoment(text: string, nowMs: number): Moment | undefined {
   if (/^\d{1,15}$/.test(text)) return { type: 'revision', revision: Number(text) };
-  const time = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text);
-  if (time === null) {
-    const ms = millisecondsOf(text);
-    return ms > 0 ? { type: 'ago', ms } : undefined;
-  }
-  const then = new Date(nowMs);
-  then.setHours(Number(time[1]), Number(time[2]), Number(time[3] ?? 0), 0);
-  if (then.getTime() > nowMs) then.setDate(then.getDate() - 1);
-  return { type: 'ago', ms: nowMs - then.getTime() };
+  const time = pastTimeOf(text, nowMs);
+  if (time === undefined) return undefined;
+  const ms = 'agoMs' in time ? time.agoMs : nowMs - time.timeMs;
+  return ms >= 0 ? { type: 'ago', ms } : undefined;
 }
 
 /**

@@ -45,6 +45,12 @@ export const paneReducers = {
   loadNodeStepped: (state) => withUi(state, { loadNodeId: nextLoadNode(state) }),
   wideToggled: (state) => withUi(state, { wide: !state.ui.wide }),
   detailOpened: (state, action) => openedDetail(state, action.detail),
+  versionSelected: (state, { selected, scroll }) => {
+    const { detail } = state.ui;
+    return detail?.type === 'key'
+      ? withUi(state, { detail: { ...detail, selected, scroll } })
+      : state;
+  },
   formatStepped: (state) => withNextFormat(state),
   scrolled: (state, action) => scrolled(state, action),
   watchPinned: (state, action) => withPinnedWatch(state, action.prefix),
@@ -154,6 +160,8 @@ function scrolled(state: DashboardState, scrolling: Scrolling): DashboardState {
       return withUi(state, { console: { ...console, scroll: follows ? undefined : scroll } });
     }
     case 'detail':
+      if (detail?.type === 'key')
+        return withUi(state, { detail: { ...detail, scroll, selected: undefined } });
       return withUi(state, { detail: detail && { ...detail, scroll } });
   }
 }

@@ -1,7 +1,7 @@
 import type { EventRow } from '../lists/events.ts';
 import type { KeysQuery } from '../lists/keys.ts';
 import { type Happening, storyOf } from '../lists/story.ts';
-import type { ClusterState } from './model.ts';
+import type { ClusterState, KeyVersion } from './model.ts';
 import type { DashboardState } from './state.ts';
 
 const limits = { rowsMin: 10, rowsMax: 200 } as const;
@@ -98,4 +98,11 @@ export function keysQuery({ ui: { keys, lists, size } }: DashboardState): KeysQu
   const scope = search === '' ? keys : ({ prefix: '', layout: 'flat' } as const);
   const { anchor, values } = keys;
   return { prefix: scope.prefix, layout: scope.layout, search, anchor, rows, values };
+}
+
+/** The versions that the open key lists, the newest first. The present one alone makes no list. */
+export function listedVersions({ ui, keyDetail }: DashboardState): readonly KeyVersion[] {
+  const known = keyDetail.latest?.value;
+  const isOpen = ui.detail?.type === 'key' && known?.key === ui.detail.key;
+  return isOpen && known.history.length > 1 ? known.history : [];
 }

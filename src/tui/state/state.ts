@@ -116,6 +116,8 @@ export type Detail =
       readonly key: string;
       readonly format: ValueFormat;
       readonly scroll: number;
+      /** The revision of the version that the cursor is on. */
+      readonly selected?: number | undefined;
     };
 
 export type Dialog =

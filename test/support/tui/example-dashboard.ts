@@ -342,6 +342,7 @@ export const exampleDetails: readonly Update[] = [
       history: [
         {
           revision: 48_001,
+          author: { user: 'alice', timeMs: exampleNowMs - 60_000, note: 'take over' },
           change: { type: 'set', value: previewOf('{"owner":"n1","of":[1,2]}') },
         },
         {

@@ -1,6 +1,7 @@
 import { mokv } from '../../../src/api/gen/messages.js';
 import type {
   ContactListeners,
+  HistoryMessage,
   Item,
   LeaseInfo,
   RangeEntry,
@@ -63,6 +64,7 @@ export class FakeSourceClient implements SourceClient {
   /** Of every watch that was begun. */
   readonly contacts: ContactListeners[] = [];
   readonly keys = new Map<string, Item>();
+  readonly past: Item[] = [];
   readonly granted: LeaseInfo[] = [];
   pool: mokv.v1.IMembersResponse;
   /** Each call, with its argument. */
@@ -176,6 +178,13 @@ export class FakeSourceClient implements SourceClient {
     this.contacts.push(call);
     const from = call.fromRevision === undefined ? '' : ` from ${call.fromRevision}`;
     return this.#stream('watch', `${prefix ?? start ?? ''}${from}`, this.watched, call.signal);
+  }
+
+  async *history(): AsyncGenerator<HistoryMessage, void, void> {
+    for (const item of this.past) {
+      const event = { type: 'set', item, previous: undefined } as const;
+      yield { type: 'changes', revision: item.modRevision, events: [event] };
+    }
   }
 
   async get(key: string, call: Call = {}) {

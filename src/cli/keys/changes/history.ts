@@ -1,47 +1,55 @@
-import type { ContactListeners, KeyRange } from '../../../client/kv-api.ts';
+import type { RetentionRule } from '../../../client/keys/retention-client.ts';
+import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { quoted } from '../../../shared/quoted.ts';
+import { wordToPaste } from '../../../shared/shell-word.ts';
+import { limits } from '../../../shared/size-limits.ts';
 import { withClient } from '../../arguments/connection-options.ts';
-import { argument } from '../../arguments/flags.ts';
+import { argument, flag } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
+import { orFailure } from '../../errors.ts';
 import { printNote } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
 import {
   keyTest,
   patternHint,
   type SelectionOptions,
+  samplesText,
   selectionFlags,
   selectionInsteadOf,
   selectionText,
   watchedRange,
 } from '../key-selection.ts';
-import { peek } from '../read-keys.ts';
-import {
-  type RecordOptions,
-  RecordPrinter,
-  recordFlags,
-  recordFormats,
-} from '../record-printer.ts';
-import { changesOf, type KeyChange, recordOfChange } from './change-output.ts';
+import { recordFlags, recordFormats } from '../record-printer.ts';
+import { changesOf } from './change-output.ts';
+import { type ChangeOptions, ChangePrinter } from './change-printer.ts';
 
-const limits = {
-  /** The shortest interval of progress messages that a server accepts. */
-  progressMs: 100,
-} as const;
-
-interface HistoryOptions extends SelectionOptions, RecordOptions {}
+interface HistoryOptions extends SelectionOptions, ChangeOptions {}
 
 export const command: Declaration = {
-  sentence:
-    'Print the changes of a key that a server remembers, the oldest first; not all since ever.',
-  examples: ['mokv history cfg/a', 'mokv history --prefix cfg/ -j', 'mokv get cfg/a --rev 48213'],
+  sentence: 'Print who changed a key, when, and to what, the oldest change first.',
+  examples: [
+    'mokv history cfg/a',
+    'mokv history cfg/a --diff',
+    'mokv history --prefix cfg/ -j',
+    'mokv get cfg/a --rev 48213',
+  ],
   exitCodes: [0, 2, 5, 6],
+  notes: `A pipe gets the authors only with -j or --diff. Servers remember the latest
+changes of the store, and the versions that 'mokv retention' keeps.`,
   arguments: [argument('[key]', 'key to look at')],
-  flags: [...selectionFlags('all keys that start with this'), ...recordFlags],
+  flags: [
+    ...selectionFlags('all keys that start with this'),
+    flag('--diff', 'print the lines that have changed').conflicts(['raw', 'base64', 'hex', 'null']),
+    ...recordFlags,
+  ],
   formats: recordFormats,
-  schema: ({ changeSchema }) => changeSchema,
+  schema: ({ z, changeSchema, valueShape }) =>
+    changeSchema.extend({
+      previous: z.object(valueShape).optional().describe('under --diff: what it replaced'),
+    }),
   action: history,
 };
 
@@ -49,54 +57,72 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
   const selection = selectionInsteadOf(key === undefined ? [] : [key], run.options);
   const range = selection ? watchedRange(selection) : onlyKey(key ?? '');
   const isSelected = selection ? keyTest(selection) : () => true;
-  const printer = new RecordPrinter(run);
-  const from = await withClient(run, async (client, call) => {
-    // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
-    const { revision } = await peek(client, range, call);
-    const bounds = { until: revision, signal: run.signal, ...contactNotes(run) };
-    const oldest = await oldestRevision(client, range, bounds);
-    for await (const change of changesFrom(client, range, { ...bounds, from: oldest })) {
-      if (isSelected(change.key)) await printer.add(recordOfChange(change));
+  const printer = new ChangePrinter(run);
+  const cuts: Cut[] = [];
+  await withClient(run, async (client, call) => {
+    const options = { ...call, ...contactNotes(run), previous: run.options.diff };
+    for await (const message of client.history(range, options)) {
+      if (message.type === 'start') {
+        const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };
+        cuts.push(...(await cutsOf(client, start, range.prefix ?? key ?? '', call)));
+        continue;
+      }
+      for (const change of changesOf(message).filter((one) => isSelected(one.key)))
+        await printer.addChange(change);
     }
-    return oldest;
   }).finally(() => printer.flush());
   if (printer.count === 0) {
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
-    const hint = patternHint('history', selection?.range.prefix ?? key ?? '');
+    const ofLast = cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
+const hint = patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
     await printNote(run, `no change of ${subject} is known`, hint);
   }
-  if (from > 1) await printNote(run, `changes before revision ${from} are forgotten`);
+  for (const { note, hint } of cuts) await printNote(run, note, hint);
   printer.leftOut.end();
 }
 
-interface Bounds extends ContactListeners {
-  /** The last revision to print. */
-  readonly until: number;
-  readonly signal: AbortSignal;
+interface Cut {
+  readonly note: string;
+  readonly hint: string | undefined;
 }
 
-/** Finds the oldest revision that the server still has: its error for revision 1 contains it. */
-async function oldestRevision(client: KvClient, range: KeyRange, bounds: Bounds): Promise<number> {
-  try {
-    for await (const _ of changesFrom(client, range, { ...bounds, from: 1 })) break;
-    return 1;
-  } catch (error) {
-    const oldest = error instanceof MokvError ? error.metadata.compacted_revision : undefined;
-    if (oldest === undefined) throw error;
-    return Number(oldest) + 1;
-  }
-}
-
-async function* changesFrom(
+/** Says where the history of a key or a prefix is cut short, and how to keep more. */
+async function cutsOf(
   client: KvClient,
-  range: KeyRange,
-  { from, until, ...options }: Bounds & { readonly from: number },
-): AsyncGenerator<KeyChange, void, void> {
-  if (from > until) return;
-  const watch = { fromRevision: from, progressIntervalMs: limits.progressMs, ...options };
-  for await (const message of client.watch(range, watch)) {
-    if (message.type === 'changes' && message.revision > until) return;
-    yield* changesOf(message);
-    if (message.type === 'progress' && message.revision >= until) return;
+  { completeFrom, cutKeys }: Extract<HistoryMessage, { type: 'start' }>,
+  name: string,
+  call: CallOptions,
+): Promise<Cut[]> {
+  const [cutKey] = cutKeys;
+  if (completeFrom === 1 && cutKey === undefined) return [];
+  const note = `changes before revision ${completeFrom} are forgotten`;
+  const rules = await orFailure(client.retention.list(call), ['UNIMPLEMENTED']);
+  if (rules instanceof MokvError) return [{ note, hint: undefined }];
+  const ruleOf = (key: string) => rules.findLast(({ prefix }) => key.startsWith(prefix));
+  const cuts: Cut[] = [];
+  if (completeFrom > 1) {
+    const keepsSome = ruleOf(name) ?? rules.find(({ prefix }) => prefix.startsWith(name));
+    const folder = name.replace(/(?<=\/)[^/]*$/, '') || 'PREFIX';
+    cuts.push({
+      note: keepsSome ? `changes before revision ${completeFrom} may be missing` : note,
+      hint: ruleOf(name) ? undefined : keepMoreHint({ prefix: folder, versions: 0 }),
+    });
   }
+  if (cutKey !== undefined) {
+    const rule = ruleOf(cutKey);
+    cuts.push({
+      note: `the oldest versions of ${samplesText(cutKeys, cutKeys.length)} are not kept`,
+      hint: rule && keepMoreHint(rule),
+    });
+  }
+  return cuts;
+}
+
+function keepMoreHint({
+  prefix,
+  versions,
+}: Pick<RetentionRule, 'prefix' | 'versions'>): string | undefined {
+  const more = Math.min(Math.max(2 * versions, 50), limits.versionsMax);
+  if (more === versions) return undefined;
+  return `to keep more: mokv retention set ${wordToPaste(prefix, 'PREFIX')} --versions ${more}`;
 }

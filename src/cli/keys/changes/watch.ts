@@ -25,13 +25,9 @@ import {
 } from '../key-selection.ts';
 import { whyNoArgument } from '../left-out-keys.ts';
 import { hasKey, peek } from '../read-keys.ts';
-import {
-  type RecordOptions,
-  RecordPrinter,
-  recordFlags,
-  recordFormats,
-} from '../record-printer.ts';
-import { changesOf, type KeyChange, recordOfChange } from './change-output.ts';
+import { type RecordOptions, recordFlags, recordFormats } from '../record-printer.ts';
+import { changesOf, type KeyChange } from './change-output.ts';
+import { ChangePrinter } from './change-printer.ts';
 import { IdleLimit } from './idle-limit.ts';
 
 export const command: Declaration = {
@@ -85,7 +81,7 @@ async function watchKeys(run: Run<WatchOptions>, argument: string | undefined): 
   const { options } = run;
   const selection = selectionOf(argument, options);
   const range = watchedRange(selection);
-  const printer = new RecordPrinter(run);
+  const printer = new ChangePrinter(run);
   await withClient(run, async (client, call) => {
     // A watch has no deadline. This read has one, and fails if the cluster does not answer.
     const isUsed = await hasKey(client, range, call);
@@ -118,7 +114,7 @@ async function checkPrefix(run: Run<WatchOptions>, argument = ''): Promise<void>
 interface Following {
   readonly selection: Selection;
   readonly idle: IdleLimit;
-  readonly printer: RecordPrinter;
+  readonly printer: ChangePrinter;
 }
 
 async function follow(
@@ -161,12 +157,11 @@ function hasItemsToCome({ type }: WatchMessage, { initial = false }: WatchOption
 async function handleChange(
   run: Run<WatchOptions>,
   change: KeyChange,
-  printer: RecordPrinter,
+  printer: ChangePrinter,
 ): Promise<void> {
   const { signal, options } = run;
   if (options.exec === undefined) {
-    // Columns cannot be aligned with changes that are still to come.
-    await printer.add({ ...recordOfChange(change), row: undefined });
+    await printer.addChange(change);
     return printer.flush();
   }
   const why = whyNoArgument(change);

@@ -1,5 +1,7 @@
 import { count } from '../../../shared/quantity.ts';
-import { type Line, plain } from '../../../terminal/styled-text.ts';
+import { authorLine } from '../../../terminal/author-line.ts';
+import { escapeLine } from '../../../terminal/escape-control.ts';
+import { type Line, plain, textOf } from '../../../terminal/styled-text.ts';
 import type { Run } from '../../command-context.ts';
 import {
   expiryText,
@@ -8,7 +10,12 @@ import {
   metaFields,
   valueFields,
 } from '../../output/value-output.ts';
-import { type KeyRecord, type RecordOptions, RecordPrinter } from '../record-printer.ts';
+import {
+  isForPerson,
+  type KeyRecord,
+  type RecordOptions,
+  RecordPrinter,
+} from '../record-printer.ts';
 import type { ListedEntry } from './list-entries.ts';
 
 export interface EntryOutputOptions extends RecordOptions {
@@ -25,7 +32,7 @@ export async function printEntries(
 ): Promise<number> {
   const printer = new RecordPrinter(run);
   try {
-    for await (const entry of entries) await printer.add(recordOf(entry, run.options));
+    for await (const entry of entries) await printer.add(recordOf(entry, run));
   } finally {
     await printer.flush();
   }
@@ -33,7 +40,8 @@ export async function printEntries(
   return printer.count;
 }
 
-function recordOf(entry: ListedEntry, options: EntryOutputOptions): KeyRecord {
+function recordOf(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
+  const { options } = run;
   if (entry.type === 'group') {
     const { prefix, keys } = entry;
     const row = () => [plain(prefix, 'strong'), count(keys, 'key')] as const;
@@ -49,14 +57,19 @@ function recordOf(entry: ListedEntry, options: EntryOutputOptions): KeyRecord {
     age_ms: entry.ageMs,
   });
   if (meta !== undefined) {
-    const after = [meta.modRevision, meta.version, expiryText(meta)].join('\t');
-    return { key, rawKey, after, json, row: () => metaRow(key, meta) };
+    const author =
+      meta.author && isForPerson(run) ? [escapeLine(textOf(authorLine(meta.author)))] : [];
+    const after = [meta.modRevision, meta.version, expiryText(meta), ...author].join('\t');
+    return { key, rawKey, after, json, row: () => metaRow(key, meta, author) };
   }
   if (!options.values) return { key, rawKey, json };
   return { key, rawKey, after: value, json, row: () => [plain(key, 'strong'), value] };
 }
 
-function metaRow(key: string, meta: ItemMeta): readonly [Line, string] {
+function metaRow(key: string, meta: ItemMeta, author: readonly string[]): readonly [Line, string] {
   const numbers = [...plain(`rev ${meta.modRevision}`), ...plain(`version ${meta.version}`)];
-  return [[...plain(key, 'strong'), ...numbers], `expires ${expiryText(meta)}`];
+  return [
+    [...plain(key, 'strong'), ...numbers],
+    [`expires ${expiryText(meta)}`, ...author].join('  '),
+  ];
 }

@@ -1,14 +1,21 @@
+import type { ItemRead, ReadOptions } from '../../../client/kv-api.ts';
+import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { formatBytes } from '../../../shared/quantity.ts';
+import { authorLine } from '../../../terminal/author-line.ts';
+import { textOf } from '../../../terminal/styled-text.ts';
 import {
   type ConsistencyOptions,
   consistencyFlags,
   withReadClient,
 } from '../../arguments/consistency-option.ts';
-import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
+import { argument, flag } from '../../arguments/flags.ts';
+import { onlyKey } from '../../arguments/key-argument.ts';
+import { type PastOptions, pastFlags, readAsOf } from '../../arguments/past-options.ts';
 import { type Declaration, type Run, withOptions } from '../../command-context.ts';
-import { isJson, write } from '../../output/output.ts';
-import { expiryText, type ItemMeta, printValue } from '../../output/value-output.ts';
+import { orFailure } from '../../errors.ts';
+import { isJson, writeLines } from '../../output/output.ts';
+import { expiryText, printValue } from '../../output/value-output.ts';
 import {
   keysNotFound,
   noneSelected,
@@ -16,15 +23,15 @@ import {
   type SelectionOptions,
   selectionFlags,
   selectionInsteadOf,
+  watchedRange,
 } from '../key-selection.ts';
 import { readKeys } from '../read-keys.ts';
-import { recordFlags, recordFormats } from '../record-printer.ts';
+import { isForPerson, recordFlags, recordFormats } from '../record-printer.ts';
 import { type Entries, type EntryOutputOptions, printEntries } from './entry-output.ts';
 import { listEntries } from './list-entries.ts';
 
-interface GetOptions extends ConsistencyOptions, SelectionOptions, EntryOutputOptions {
+interface GetOptions extends ConsistencyOptions, SelectionOptions, EntryOutputOptions, PastOptions {
   readonly default?: string;
-  readonly rev?: number;
 }
 
 export const command: Declaration = {
@@ -36,6 +43,7 @@ export const command: Declaration = {
     'mokv get cfg/a -o json --meta',
     'mokv get cfg/a --default none',
     'mokv get cfg/a --rev 48213',
+    'mokv get --prefix cfg/ --at 10m',
     'mokv -e 10.0.0.2:8400 get cfg/a --max-lag 500ms',
   ],
   exitCodes: [0, 2, 3, 5, 6],
@@ -45,11 +53,7 @@ When some are absent, the others are printed and the exit code is 3.`,
   flags: [
     ...selectionFlags('all keys that start with this'),
     flag('--default <value>', 'print this, and succeed, when the key is absent'),
-    flag(
-      '--rev <n>',
-      'the value as it was at this revision, while a server knows it',
-      parseWholeNumber,
-    ),
+    ...pastFlags,
     flag('--meta', 'print what is known about the key; with -j beside the value'),
     ...consistencyFlags,
     ...recordFlags,
@@ -68,19 +72,21 @@ async function getSelected(run: Run<GetOptions>, selection: Selection): Promise<
     throw new MokvError('USAGE', '--default is for keys that are named');
   }
   const keysOnly = Boolean(options.meta) && !isJson(options.output);
-  const printed = await withReadClient(run, (client, read) =>
-    printWithValues(
-      run,
-      listEntries(client, selection, { ...read, revision: options.rev, keysOnly }),
-    ),
-  );
+  const printed = await withReadClient(run, async (client, present) => {
+    const past = options.rev ?? options.at;
+    // Kept versions are read by prefix, and a pattern may name it.
+    const range = past ? watchedRange(selection) : selection.range;
+    const read = await readAsOf(client, range, past, present);
+    const request = { ...read, keysOnly, meta: options.meta ?? false };
+    return printWithValues(run, listEntries(client, { ...selection, range }, request));
+  });
   if (printed === 0) throw noneSelected('get', selection);
 }
 
 async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<void> {
   const { stdout, options } = run;
   const items = await withReadClient(run, (client, read) =>
-    readKeys(client, keys, { ...read, revision: options.rev }),
+    readAsAsked(client, keys, options, read),
   );
   const whenAbsent = options.default === undefined ? undefined : Buffer.from(options.default);
   const found = keys.flatMap((key, index) => {
@@ -90,22 +96,39 @@ async function getNamed(run: Run<GetOptions>, keys: readonly string[]): Promise<
   });
   const alone = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
   if (alone === undefined) await printWithValues(run, found);
-  else if (options.meta && alone.meta) await write(stdout, metaText(alone.meta, alone.value));
+  else if (options.meta && alone.meta) await writeLines(stdout, metaLines(run, alone.meta));
   else await printValue(alone.value, options, stdout);
   const absent = keys.filter((_, index) => items[index] === undefined);
   if (found.length < keys.length) throw keysNotFound('get', absent);
+}
+
+async function readAsAsked(
+  client: KvClient,
+  keys: readonly string[],
+  { rev, at }: PastOptions,
+  read: ReadOptions,
+): Promise<(ItemRead | undefined)[]> {
+  const ofAll = await orFailure(readAsOf(client, {}, rev ?? at, read), ['COMPACTED']);
+  if (!(ofAll instanceof MokvError)) return readKeys(client, keys, ofAll);
+  // Beyond the history, each key has its own revision for a time.
+  const items: (ItemRead | undefined)[] = [];
+  for (const key of keys) {
+    items.push(await client.find(key, await readAsOf(client, onlyKey(key), at, read)));
+  }
+  return items;
 }
 
 function printWithValues(run: Run<GetOptions>, entries: Entries): Promise<number> {
   return printEntries(withOptions(run, { ...run.options, values: true }), entries);
 }
 
-function metaText(meta: ItemMeta, { length }: Uint8Array): string {
+function metaLines(run: Run<GetOptions>, meta: ItemRead): string[] {
   return [
     `rev:      ${meta.modRevision}`,
     `created:  rev ${meta.createRevision}`,
     `version:  ${meta.version}`,
     `expires:  ${expiryText(meta)}`,
-    `size:     ${formatBytes(length)}\n`,
-  ].join('\n');
+    `size:     ${formatBytes(meta.value.length)}`,
+    ...(isForPerson(run) ? [`changed:  ${textOf(authorLine(meta.author))}`] : []),
+  ];
 }

@@ -47,10 +47,10 @@ export async function* listEntries(
   { range: { prefix = '' }, matching }: Selection,
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
-  const { limit, reverse, delimiter, keysOnly, revision } = request;
+  const { limit, reverse, delimiter, keysOnly, revision, kept, meta: authors } = request;
   const { consistency, maxLagMs, deadline, signal } = request;
-  const read = { consistency, maxLagMs, deadline, signal, revision };
-  const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly };
+  const read = { consistency, maxLagMs, deadline, signal, revision, kept };
+  const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);
     for await (const entry of client.rangeAll(rangeOf(prefix, request), options)) {

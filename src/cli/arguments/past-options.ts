@@ -1,0 +1,52 @@
+import { InvalidArgumentError } from 'commander';
+import type { KeyRange, ReadOptions } from '../../client/kv-api.ts';
+import type { KvClient } from '../../client/kv-client.ts';
+import { type PastTime, pastTimeOf } from '../../shared/past-time.ts';
+import { flag, parseWholeNumber } from './flags.ts';
+
+/** A revision or a time. */
+export type Past = number | PastTime;
+
+export interface PastOptions {
+  readonly rev?: number;
+  readonly at?: PastTime;
+}
+
+const times = "10m, 14:30 or '2026-01-31 14:30'";
+
+export const pastFlags = [
+  flag(
+    '--rev <n>',
+    'the value as it was at this revision, while a server knows it',
+    parseWholeNumber,
+  ),
+  flag('--at <time>', `the same at a time: ${times}`, (text) =>
+    parseTime(text, 'a time'),
+  ).conflicts('rev'),
+];
+
+export function parsePast(text: string): Past {
+  return /^\d+$/.test(text) ? parseWholeNumber(text) : parseTime(text, 'a revision, or a time');
+}
+
+function parseTime(text: string, what: string): PastTime {
+  const nowMs = Date.now();
+  const time = pastTimeOf(text, nowMs);
+  if (time === undefined) throw new InvalidArgumentError(`It must be ${what} such as ${times}.`);
+  if ('agoMs' in time) return time;
+  if (time.timeMs > nowMs) throw new InvalidArgumentError('It must not be in the future.');
+  // A time that is copied from `mokv history` has whole seconds, and includes the change that it stood beside.
+  return text.includes('.') ? time : { timeMs: Math.min(time.timeMs + 999, nowMs) };
+}
+
+/** The options that read a range as it was. */
+export async function readAsOf(
+  client: KvClient,
+  range: KeyRange,
+  past: Past | undefined,
+  read: ReadOptions,
+): Promise<ReadOptions> {
+  if (past === undefined) return read;
+  const revision = typeof past === 'number' ? past : await client.revisionAt(range, past, read);
+  return { ...read, revision, kept: true };
+}

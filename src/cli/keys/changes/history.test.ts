@@ -1,0 +1,103 @@
+import { expect, it } from 'vitest';
+import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+
+const node = nodeForEachTest();
+
+async function atTerminal(line: string): Promise<string> {
+  const { stdout } = await node.run(line, { isTerminal: true });
+  return stdout.replaceAll(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, 'TIME');
+}
+
+async function records(line: string): Promise<Record<string, unknown>[]> {
+  const { stdout } = await node.run(`${line} -j`);
+  return stdout
+    .trimEnd()
+    .split('\n')
+    .map((record) => JSON.parse(record));
+}
+
+it('shows authors to a person and in JSON, and keeps plain lines as they are', async () => {
+  await node.run(['set', 'a', '1\n2', '-m', 'why\n\x1b[2J']);
+  const author = 'TIME  root  "why\\n\\u001b[2J"';
+  const shown = `rev 1  ${author}\n  set  a\t1\n\t2\n`;
+  expect(await atTerminal('history a')).toBe(shown);
+  expect(await atTerminal('watch a --initial --count 1')).toBe(shown);
+  expect((await node.run('history a')).stdout).toBe('1\tset\ta\t1\n2\n');
+  for (const line of ['history a', 'get a --meta', 'get --prefix a --meta']) {
+    expect(await atTerminal(line)).toContain(author);
+    expect((await node.run(line)).stdout).not.toContain('root');
+    expect(await records(line)).toMatchObject([
+      { user: 'root', time_ms: expect.any(Number), note: 'why\n\x1b[2J' },
+    ]);
+  }
+});
+
+it('tells an expiry from a revoked lease', async () => {
+  const { id } = await node.kv.grantLease(60_000);
+  await node.kv.set('a', '', { leaseId: id });
+  await node.kv.revokeLease(id);
+  await node.kv.set('a', '', { ttlMs: 1 });
+  await node.run('watch a --from-rev 1 --count 4');
+  expect(await atTerminal('history a')).toMatch(
+    /root\n {2}delete {2}a\tits lease was revoked\n.*\(expiry\)\n {2}delete {2}a\texpired\n$/s,
+  );
+});
+
+it('has the note of every writing command', async () => {
+  await node.kv.set('a', '1');
+  const lines = {
+    'import -': (await node.run('get a --meta -j')).stdout,
+    batch: 'set a 2\n',
+    txn: '{"success":[{"op":"set","key":"a","value":"3"}]}',
+    'apply -': 'a: 4\n',
+    'copy a b': '',
+    'rename b c': '',
+    'ttl a --set 1h': '',
+    'delete a': '',
+    'delete --prefix c -y': '',
+  };
+  for (const [line, stdin] of Object.entries(lines)) {
+    const { stderr } = await node.run([...line.split(' '), '-m', line], { stdin });
+    expect((await records('history --match *')).at(-1)?.note, stderr).toBe(line);
+  }
+});
+
+it('joins kept versions and the history, and says where they are cut short', async () => {
+  await node.kv.retention.set('c/', { versions: 3 });
+  await node.kv.set('d/a', '');
+  for (const value of '123') await node.kv.set('c/a', value);
+  await node.kv.set('c/b', 'b');
+  await node.forgetHistory();
+  await node.kv.set('c/a', '4');
+  expect(await records('history --prefix c/ --diff')).toMatchObject([
+    { value: '2' },
+    { value: '3', previous: { value: '2' } },
+    { value: 'b' },
+    { value: '4', previous: { value: '3' } },
+  ]);
+  expect(await atTerminal('history c/a --diff')).toMatch(
+    /set {2}c\/a\t2\n.*\n~ c\/a\t"2" -> "3"\n/,
+  );
+  expect((await node.run('history c/a')).stderr).toBe(
+    'mokv: the oldest versions of "c/a" are not kept\nhint: to keep more: mokv retention set c/ --versions 50\n',
+  );
+  expect((await node.run('history c/b')).stderr).toBe('');
+  expect((await node.run('history d/a')).stderr).toMatch(/are forgotten\n.*retention set d\/ /);
+});
+
+it('reads keys as they were at a time, also when the history is gone', async () => {
+  await node.kv.retention.set('c/', { versions: 3 });
+  for (const key of ['c/a', 'c/b']) await node.kv.set(key, 'old');
+  const timeMs = (await node.kv.get('c/b')).author?.timeMs ?? 0;
+  await expect.poll(Date.now).toBeGreaterThan(timeMs + 20);
+  await node.kv.deleteRange({ prefix: 'c/' });
+  for (const _ of ['history', 'kept versions']) {
+    for (const keys of ['c/a c/b', '--prefix c/', '--match c/*']) {
+      const { stdout, stderr } = await node.run(
+        `get ${keys} --at ${new Date(timeMs).toISOString()}`,
+      );
+      expect(stdout, stderr).toBe('c/a\told\nc/b\told\n');
+    }
+    await node.forgetHistory();
+  }
+});

@@ -1,0 +1,133 @@
+import { keysService } from '../../api/services.ts';
+import { MokvError } from '../../shared/errors.ts';
+import type { HistoryMessage, HistoryOptions, Item, KeyRange, WatchEvent } from '../kv-api.ts';
+import { callKinds } from '../routing/call-kinds.ts';
+import type { RoutedCalls } from '../routing/routed-calls.ts';
+import { eventOf, rangeField } from './kv-messages.ts';
+import { readRange } from './read-range.ts';
+import { RetentionClient, type RetentionRule } from './retention-client.ts';
+import type { Watches } from './watch-range.ts';
+
+const limits = {
+  /** The shortest interval of progress messages that a server accepts. */
+  progressMs: 100,
+} as const;
+
+type Options = HistoryOptions & { readonly signal: AbortSignal };
+type Changes = Extract<HistoryMessage, { type: 'changes' }>;
+
+/** The changes that the history has, by a watch from the past, and before them the kept versions. */
+export async function* readHistory(
+  calls: RoutedCalls,
+  watches: Watches,
+  range: KeyRange,
+  options: Options,
+): AsyncGenerator<HistoryMessage, void, void> {
+  // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
+  const { revision } = await readRange(calls, range, { ...options, limit: 1, keysOnly: true });
+  const from = options.fromRevision || 1;
+  for (let oldest = from; ; ) {
+    const recent = replay(watches, range, { ...options, fromRevision: oldest }, revision);
+    try {
+      const first = await recent.next().catch(oldestRevisionOf);
+      if (typeof first === 'number') {
+        oldest = first;
+        continue;
+      }
+      const kept = oldest > from ? await readKept(calls, range, options) : undefined;
+      const completeFrom = Math.max(Math.min(oldest, kept?.completeFrom ?? oldest), from);
+      yield { type: 'start', revision, completeFrom, cutKeys: kept?.cutKeys ?? [] };
+      yield* byRevision(kept?.events ?? [], from, Math.min(oldest - 1, revision));
+      if (!first.done) yield first.value;
+      return yield* recent;
+    } finally {
+      await recent.return();
+    }
+  }
+}
+
+async function* replay(
+  watches: Watches,
+  range: KeyRange,
+  options: Options & { readonly fromRevision: number },
+  until: number,
+): AsyncGenerator<Changes, void, void> {
+  if (options.fromRevision > until) return;
+  const watch = { ...options, progressIntervalMs: limits.progressMs };
+  for await (const message of watches.watch(range, watch)) {
+    if (message.type === 'changes' && message.revision <= until) yield message;
+    if (message.revision >= until) return;
+  }
+}
+
+/** A server that refuses a revision says which ones it has. */
+function oldestRevisionOf(error: unknown): number {
+  const compacted = error instanceof MokvError ? error.metadata.compacted_revision : undefined;
+  if (compacted === undefined) throw error;
+  return Number(compacted) + 1;
+}
+
+/** Undefined on older servers. */
+async function readKept(calls: RoutedCalls, range: KeyRange, options: Options) {
+  const events: WatchEvent[] = [];
+  const cut = new Set<string>();
+  const request = { range: rangeField(range) };
+  try {
+    for await (const message of calls.stream(
+      keysService.versions,
+      request,
+      callKinds.read,
+      options,
+    )) {
+      for (const event of message.events) events.push(eventOf(event));
+      for (const key of message.cutKeys) cut.add(key);
+    }
+  } catch (error) {
+    if (error instanceof MokvError && error.code === 'UNIMPLEMENTED') return undefined;
+    throw error;
+  }
+  return {
+    events: options.previous ? withPrevious(events) : events,
+    cutKeys: [...cut],
+    completeFrom: keptFrom(await new RetentionClient(calls).list(options), range),
+  };
+}
+
+/** A version in between is missing if it had a lease. The previous item is not known then. */
+function withPrevious(events: readonly WatchEvent[]): WatchEvent[] {
+  const last = new Map<string, Item | undefined>();
+  return events.map((event) => {
+    const item = event.type === 'set' ? event.item : undefined;
+    const { key, rawKey } = event.type === 'set' ? event.item : event;
+    const name = Buffer.from(rawKey ?? key).toString('latin1');
+    const previous = last.get(name);
+    last.set(name, item);
+    return item && previous?.version !== item.version - 1 ? event : { ...event, previous };
+  });
+}
+
+/** The first revision from which the whole range keeps its versions; undefined unless one rule covers it. */
+function keptFrom(
+  rules: readonly RetentionRule[],
+  { prefix = '', start = '', end = '' }: KeyRange,
+): number | undefined {
+  const around = rules.findLast(
+    (rule) =>
+      prefix.startsWith(rule.prefix) ||
+      (start.startsWith(rule.prefix) && end.startsWith(rule.prefix)),
+  );
+  const inside = rules.filter(
+    (rule) => rule.prefix.startsWith(prefix) && rule.prefix >= start && (!end || rule.prefix < end),
+  );
+  return around && Math.max(...[around, ...inside].map((rule) => rule.sinceRevision)) + 1;
+}
+
+function byRevision(all: readonly WatchEvent[], from: number, until: number): Changes[] {
+  const groups = Map.groupBy(all, (event) =>
+    event.type === 'set' ? event.item.modRevision : event.revision,
+  );
+  return [...groups]
+    .filter(([revision]) => revision >= from && revision <= until)
+    .sort(([a], [b]) => a - b)
+    .map(([revision, events]) => ({ type: 'changes', revision, events }));
+}

@@ -1,0 +1,22 @@
+import { formatTime } from '../shared/quantity.ts';
+import { jsonText } from '../shared/quoted.ts';
+import { type Line, plain } from './styled-text.ts';
+
+const noAuthor = 'no author: written by an older release, or copied from etcd';
+
+/** When a change was made, by whom and why. The name of the user is not escaped yet. */
+export function authorLine(author: Author | undefined): Line {
+  if (author === undefined) return plain(noAuthor, 'dim');
+  const { user, timeMs, note } = author;
+  return [
+    ...plain(`${formatTime(timeMs)}  `, 'dim'),
+    ...(user ? plain(user, 'name') : plain('(expiry)', 'dim')),
+    ...(note ? plain(`  ${jsonText(note)}`) : []),
+  ];
+}
+
+interface Author {
+  readonly user: string;
+  readonly timeMs: number;
+  readonly note: string;
+}
