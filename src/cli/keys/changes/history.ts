@@ -73,8 +73,9 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
   }).finally(() => printer.flush());
   if (printer.count === 0) {
     const subject = selection ? `a key ${selectionText(selection)}` : quoted(key ?? '');
-    const ofLast = cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
-const hint = patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
+    const ofLast =
+      cuts.length > 0 ? "'mokv get KEY --meta' shows who changed a key last" : undefined;
+    const hint = patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
     await printNote(run, `no change of ${subject} is known`, hint);
   }
   for (const { note, hint } of cuts) await printNote(run, note, hint);

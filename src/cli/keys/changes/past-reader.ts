@@ -163,9 +163,10 @@ function previousOf({ key, revision, item, previous }: KeyChange): Item | undefi
 function allowsToReadAll(lines: readonly string[], prefix: string): boolean {
   let isAllowed = false;
   for (const line of lines) {
-    const [, field, denies] = /^p, (?:(?:"[^"]*")+|[^,]*), (.*), consume(, deny)?$/s.exec(line) ?? [];
-if (field === undefined) continue;
-const object = field.replace(/^"|"$/g, '').replaceAll('""', '"');
+    const [, field, denies] =
+      /^p, (?:(?:"[^"]*")+|[^,]*), (.*), consume(, deny)?$/s.exec(line) ?? [];
+    if (field === undefined) continue;
+    const object = field.replace(/^"|"$/g, '').replaceAll('""', '"');
     const covers = object.endsWith('*') && prefix.startsWith(object.slice(0, -1));
     if (denies && (covers || object.startsWith(prefix))) return false;
     isAllowed ||= covers;

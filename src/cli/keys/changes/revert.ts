@@ -6,7 +6,7 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../arguments/flags.ts';
 import { checkKey, onlyKey } from '../../arguments/key-argument.ts';
 import { type Past, parsePast } from '../../arguments/past-options.ts';
-import { ifRevFlag, noteFlag } from '../../arguments/write-options.ts';
+import { ifRevFlag } from '../../arguments/write-options.ts';
 import { type Declaration, type Run, withOptions } from '../../command-context.ts';
 import { messageLines, printNote, write } from '../../output/output.ts';
 import { type ApplyOptions, applyFlags, applyPlan } from '../files/apply-plan.ts';
@@ -31,7 +31,7 @@ export const command: Declaration = {
     'mokv revert --prefix cfg/ --to 10m --dry-run',
     'mokv revert --undo 48214',
   ],
-  exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: `Without --to and --undo it undoes the last change of the key, or under the prefix.
 It leaves out locks, and keys with a lease or a time to live.`,
   arguments: [argument('[key]', 'key to put back')],
@@ -41,7 +41,6 @@ It leaves out locks, and keys with a lease or a time to live.`,
     flag('--undo <n>', 'undo what revision n has changed', parseWholeNumber).conflicts('to'),
     flag('--force', 'with --undo: discard later changes of these keys'),
     ifRevFlag,
-    noteFlag,
     ...applyFlags,
   ],
   connection: 'transfer',

@@ -7,8 +7,12 @@ const behind = new MokvError('UNAVAILABLE', 'n1 is behind', { metadata: { reason
 
 it('a terminal gets no control characters, a pipe the exact bytes', async () => {
   cluster.setKeys({ 'w/a\x1b': '\x1b[2J' });
-  const shown = await cluster.run('watch w/ --from-rev 1 --count 1 -q --color never', { isTerminal: true });
-  expect(shown.stdout).toBe('rev 1  no author: written by an older release, or copied from etcd\n  set  w/a\\x1b\t\\x1b[2J\n');
+  const shown = await cluster.run('watch w/ --from-rev 1 --count 1 -q --color never', {
+    isTerminal: true,
+  });
+  expect(shown.stdout).toBe(
+    'rev 1  no author: written by an older release, or copied from etcd\n  set  w/a\\x1b\t\\x1b[2J\n',
+  );
   const exact = await cluster.run('watch w/ --from-rev 1 --count 1 -q -0');
   expect(exact.stdout).toBe('1\tset\tw/a\x1b\t\x1b[2J\0');
 });

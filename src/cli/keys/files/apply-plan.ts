@@ -6,6 +6,7 @@ import { limits as sharedLimits } from '../../../shared/size-limits.ts';
 import { type ConfirmOptions, confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
+import { noteFlag } from '../../arguments/write-options.ts';
 import type { Run } from '../../command-context.ts';
 import { orFailure, reworded } from '../../errors.ts';
 import { printWarning } from '../../output/output.ts';
@@ -24,7 +25,7 @@ export interface ApplyOptions extends ConfirmOptions {
   readonly dryRun?: boolean;
 }
 
-export const applyFlags = [flag('--dry-run', 'only print the plan'), ...confirmFlags];
+export const applyFlags = [noteFlag, flag('--dry-run', 'only print the plan'), ...confirmFlags];
 
 type Changes = readonly PlannedChange[];
 

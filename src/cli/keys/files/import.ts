@@ -4,6 +4,7 @@ import { withTransferClient } from '../../arguments/connection-options.ts';
 import { argument, flag } from '../../arguments/flags.ts';
 import { readJsonRecords } from '../../arguments/json-records.ts';
 import { checkKey } from '../../arguments/key-argument.ts';
+import { noteFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { printResult, printWarning } from '../../output/output.ts';
 import { createProgress } from '../../output/progress.ts';
@@ -32,6 +33,7 @@ keys of leases, the flags of Consul, and keys that are not UTF-8, for which the 
     flag('--prefix <prefix>', 'put this before every key'),
     flag('--if-absent', 'leave keys that exist as they are'),
     flag('--dry-run', 'check the file and say what would be written'),
+    noteFlag,
   ],
   connection: 'transfer',
   schema: ({ z, revisionSchema }) =>
