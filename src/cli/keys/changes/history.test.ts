@@ -48,7 +48,7 @@ it('has the note of every writing command', async () => {
   const lines = {
     'import -': (await node.run('get a --meta -j')).stdout,
     batch: 'set a 2\n',
-    txn: '{"success":[{"op":"set","key":"a","value":"3"}]}',
+    txn: '{"then":[{"op":"set","key":"a","value":"3"}]}',
     'apply -': 'a: 4\n',
     'copy a b': '',
     'rename b c': '',

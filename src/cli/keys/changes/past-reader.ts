@@ -8,6 +8,7 @@ import { rangeText } from '../../arguments/key-argument.ts';
 import { type Past, readAsOf } from '../../arguments/past-options.ts';
 import { hasCode, reworded } from '../../errors.ts';
 import { readItems } from '../files/read-items.ts';
+import { readsAll } from '../files/read-tree.ts';
 import { changesOf, type KeyChange } from './change-output.ts';
 import { type StepBack, whyLeftOut } from './revert-plan.ts';
 
@@ -63,7 +64,7 @@ export class PastReader {
   async #checkReadsAll(): Promise<void> {
     const { range } = this.#scope;
     const { user, rules } = await this.#client.access.whoAmI(this.#call);
-    if (allowsToReadAll(rules, range.prefix ?? '')) return;
+    if (readsAll(rules, range.prefix ?? '')) return;
     const message = `user ${quoted(user)} may not read every key ${rangeText(range)}, and might revert only a part`;
     throw new MokvError('PERMISSION_DENIED', message, {
       hint: 'name a key, or with --prefix a part that you may read whole',
@@ -157,19 +158,4 @@ function previousOf({ key, revision, item, previous }: KeyChange): Item | undefi
   throw new MokvError('COMPACTED', message, {
     hint: "'mokv history KEY' shows what is known, and how to keep more",
   });
-}
-
-/** Whether one line of a user's policy allows to read all keys with a prefix, and no line denies any of them. */
-function allowsToReadAll(lines: readonly string[], prefix: string): boolean {
-  let isAllowed = false;
-  for (const line of lines) {
-    const [, field, denies] =
-      /^p, (?:(?:"[^"]*")+|[^,]*), (.*), consume(, deny)?$/s.exec(line) ?? [];
-    if (field === undefined) continue;
-    const object = field.replace(/^"|"$/g, '').replaceAll('""', '"');
-    const covers = object.endsWith('*') && prefix.startsWith(object.slice(0, -1));
-    if (denies && (covers || object.startsWith(prefix))) return false;
-    isAllowed ||= covers;
-  }
-  return isAllowed;
 }
