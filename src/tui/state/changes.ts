@@ -49,8 +49,8 @@ export function deleteKey(key: string, revision: number | undefined): Change {
 
 /** `last` is the revision of the last change that the user has seen. The plan has values, so -q hides it with them. */
 export function revertKey(key: string, to: number, last: number, showsValues: boolean): Change {
-const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;
-return withDryRun(`Revert ${key} to revision ${to}`, start, key);
+  const start = `revert -y${showsValues ? '' : ' -q'} --to ${to} --if-rev ${last}`;
+  return withDryRun(`Revert ${key} to revision ${to}`, start, key);
 }
 
 export function deleteFolder(prefix: string): Change {

@@ -10,7 +10,7 @@ import { argument, flag } from '../../arguments/flags.ts';
 import { onlyKey } from '../../arguments/key-argument.ts';
 import type { Declaration, Run } from '../../command-context.ts';
 import { orFailure } from '../../errors.ts';
-import { printNote } from '../../output/output.ts';
+import { printNote, printWarning } from '../../output/output.ts';
 import { contactNotes } from '../contact-notes.ts';
 import {
   keyTest,
@@ -78,7 +78,7 @@ async function history(run: Run<HistoryOptions>, key: string | undefined): Promi
     const hint = patternHint('history', selection?.range.prefix ?? key ?? '') ?? ofLast;
     await printNote(run, `no change of ${subject} is known`, hint);
   }
-  for (const { note, hint } of cuts) await printNote(run, note, hint);
+  for (const { note, hint } of cuts) await printWarning(run, note, hint);
   printer.leftOut.end();
 }
 
