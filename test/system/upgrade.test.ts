@@ -122,13 +122,17 @@ function upgradesFrom(commit: string): void {
       await restart(node, released.path);
       await restart(other, presentProgram);
       await cluster.makeLeader(node);
+      await untilChanges(200);
+      await expectHealthyLoad();
       const stdin = JSON.stringify({ applied: Array.from({ length: 129 }, () => 'v') });
       expect(await other.run(['apply', '-'], { stdin })).toMatchObject({
         code: 0,
         stderr: expect.stringContaining('this takes 2 revisions'),
       });
-      await untilChanges(200);
-      await expectHealthyLoad();
+      // The older nodes must come to the same keys, however many of them a new leader takes at once.
+      await cluster.makeLeader(other);
+      const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
+      expect(await other.run(['apply', '-'], { stdin: long })).toMatchObject({ code: 0 });
       await expectEqualHashes();
     },
     timeoutMs,

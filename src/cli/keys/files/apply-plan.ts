@@ -17,7 +17,7 @@ import { printOutcome, printPlan } from './plan-output.ts';
 import { readItems } from './read-items.ts';
 
 const limits = {
-  /** The keys of one transaction on older servers, and in a cluster that still has one. */
+  /** The keys of one transaction on older servers. */
   olderKeysMax: 128,
 } as const;
 
