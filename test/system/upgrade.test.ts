@@ -113,11 +113,6 @@ function upgradesFrom(commit: string): void {
       await restart(node, presentProgram);
       await cluster.makeLeader(node);
       await untilChanges(200);
-      await client.set('n', '1', { note: 'lost' });
-      expect((await client.get('n')).author).toBeUndefined();
-      expect(await node.run(['incr', 'n'])).toMatchObject({
-        stderr: expect.stringContaining('not every member'),
-      });
       await cluster.compact(node);
       await restart(node, released.path);
       await restart(other, presentProgram);
@@ -131,6 +126,11 @@ function upgradesFrom(commit: string): void {
       });
       // The older nodes must come to the same keys, however many of them a new leader takes at once.
       await cluster.makeLeader(other);
+      await client.set('n', '1', { note: 'lost' });
+      expect((await client.get('n')).author).toBeUndefined();
+      expect(await other.run(['incr', 'n'])).toMatchObject({
+        stderr: expect.stringContaining('not every member'),
+      });
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       expect(await other.run(['apply', '-'], { stdin: long })).toMatchObject({ code: 0 });
       await expectEqualHashes();

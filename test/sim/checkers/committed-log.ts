@@ -227,7 +227,7 @@ function checkPast(work: () => void): void {
     work();
   } catch (error) {
     if (!(error instanceof AssertionError)) throw error;
-    check(false, 'I31', () => error.message);
+    check(false, 'I31', () => error.message.replaceAll(/\s+/g, ' ').slice(0, 300));
   }
 }
 

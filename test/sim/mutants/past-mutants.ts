@@ -15,11 +15,7 @@ export const pastMutants: readonly Mutant[] = [
   one('the past: a restore loses the authors', `${kv}/staged-restore.ts`, {
     '{ value, stamp, ': '{ value, ',
   }),
-  one(
-    'the past: a snapshot forgets the answer to an increment',
-    `${kv}/snapshot/snapshot-outcome.ts`,
-    {
-      'outcome.counter ?? null': 'null',
-    },
-  ),
+  one('the past: a counter does not go down', `${kv}/commands/increment.ts`, {
+    'before + by': 'before + (by < 0n ? 0n : by)',
+  }),
 ];

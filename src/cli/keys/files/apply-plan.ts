@@ -2,7 +2,7 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { count, formatBytes } from '../../../shared/quantity.ts';
-import { limits as sharedLimits } from '../../../shared/size-limits.ts';
+import { limits } from '../../../shared/size-limits.ts';
 import { type ConfirmOptions, confirm, confirmFlags } from '../../arguments/confirm.ts';
 import { withTransferClient } from '../../arguments/connection-options.ts';
 import { flag } from '../../arguments/flags.ts';
@@ -15,11 +15,6 @@ import { samplesText } from '../key-selection.ts';
 import { type Plan, type PlannedChange, partsOf, plannedRevision, transactionOf } from './plan.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
 import { readItems } from './read-items.ts';
-
-const limits = {
-  /** The keys of one transaction on older servers. */
-  olderKeysMax: 128,
-} as const;
 
 export interface ApplyOptions extends ConfirmOptions {
   readonly dryRun?: boolean;
@@ -76,8 +71,8 @@ async function planRevisions(run: Run, steps: readonly Step[]): Promise<CutStep[
     const parts = partsOf(step.changes, keysMax);
     cut.push({ ...step, parts });
     if (parts.length === 1) continue;
-    const until = keysMax < sharedLimits.txnListMax ? ' until all nodes are upgraded' : '';
-    why = `one revision holds ${formatBytes(sharedLimits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`;
+    const until = keysMax < limits.txnListMax ? ' until all nodes are upgraded' : '';
+    why = `one revision holds ${formatBytes(limits.txnBytesMax)}, and ${count(keysMax, 'key')}${until}`;
   }
   const { length } = cut.flatMap(({ parts }) => parts);
   if (length > 1)
@@ -103,13 +98,13 @@ async function carryOut(steps: readonly CutStep[], total: number): Promise<numbe
 
 /** Asks with a long transaction that only compares. Unlike the status, that needs no right beyond those to the keys. */
 async function keysMaxOf(run: Run, changes: Changes): Promise<number> {
-  if (changes.length <= limits.olderKeysMax) return sharedLimits.txnListMax;
-  const { compares } = transactionOf(changes.slice(0, limits.olderKeysMax + 1));
+  if (changes.length <= limits.shortTxnListMax) return limits.txnListMax;
+  const { compares } = transactionOf(changes.slice(0, limits.shortTxnListMax + 1));
   const answer = await withTransferClient(run, (client, call) =>
     orFailure(client.txn({ compares }, call)),
   );
-  if (!(answer instanceof MokvError)) return sharedLimits.txnListMax;
-  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(answer.code)) return limits.olderKeysMax;
+  if (!(answer instanceof MokvError)) return limits.txnListMax;
+  if (['INVALID_ARGUMENT', 'UNIMPLEMENTED'].includes(answer.code)) return limits.shortTxnListMax;
   throw answer;
 }
 

@@ -148,6 +148,29 @@ describe('whatever is written, kept versions', () => {
   });
 });
 
+it('a snapshot remembers the answers to increments, and the authors in answers', () => {
+  const add = (name: string, increment: bigint) => ({ ...set(name, ''), increment });
+  const commands = [
+    add('n', 2n ** 62n),
+    add('n', 2n ** 62n),
+    { ...set('n', 'x'), returnPrevious: true },
+    add('n', 1n),
+  ].map((one, at) => ({
+    ...one,
+    user: text('ann'),
+    request: { client: text('ann\0c'), sequence: at + 1, firstOpen: 0 },
+  }));
+  const store = newStore();
+  const { outcomes } = apply(store, ...commands);
+  expect(outcomes).toMatchObject([
+    { counter: `${2n ** 62n}` },
+    { overflows: true },
+    { previous: { stamp: expect.stringContaining('ann') } },
+    { overflows: false },
+  ]);
+  expect(apply(reopened(store), ...commands).outcomes).toEqual(outcomes);
+});
+
 describe('retention', () => {
   it('keeps the last values by the longest prefix, and counts them in the size of the store', () => {
     const store = newStore();
