@@ -68,11 +68,19 @@ describe('set and get', () => {
       key: 'c/a',
       rev: rev + 2,
       created: false,
-      previous: { value: '2', rev: rev + 1, create_rev: rev, version: 2 },
+      previous: {
+        user: 'root',
+        time_ms: expect.any(Number),
+        value: '2',
+        rev: rev + 1,
+        create_rev: rev,
+        version: 2,
+      },
     });
     await expectRun(`get c/a --rev ${rev}`, [0, '1']);
     expect((await json('get c/a --meta -j')).document).toEqual({
       ...{ key: 'c/a', value: '3', rev: rev + 2, create_rev: rev, version: 3 },
+      ...{ user: 'root', time_ms: expect.any(Number) },
     });
     expect((await run('get c/a --meta')).stdout).toMatch(
       /^rev: {6}\d+\ncreated: .*\nsize: {5}1 B\n$/s,

@@ -57,9 +57,10 @@ describe('watch and history', () => {
       ...{ code: 0, stderr: '' },
       stdout: `${rev}\tset\tw/a\t1\n${rev + 1}\tset\tw/a\t2\n${rev + 2}\tdelete\tw/a\n`,
     });
-    expect((await run(`watch w/ --from-rev ${rev + 1} --count 2 -j -q`)).stdout).toBe(
-      `{"type":"set","key":"w/a","value":"2","rev":${rev + 1},"create_rev":${rev},"version":2}\n` +
-        `{"type":"delete","key":"w/a","rev":${rev + 2}}\n`,
+    const { stdout } = await run(`watch w/ --from-rev ${rev + 1} --count 2 -j -q`);
+    expect(stdout.replaceAll(/,"time_ms":\d+/g, '')).toBe(
+      `{"type":"set","key":"w/a","value":"2","rev":${rev + 1},"create_rev":${rev},"version":2,"user":"root"}\n` +
+        `{"type":"delete","key":"w/a","rev":${rev + 2},"user":"root"}\n`,
     );
     await run('set w/b 1 --ttl 1ms');
     const expired = await run(`watch w/b --from-rev ${rev} --count 2 -q -j`);

@@ -99,7 +99,7 @@ describe.skipIf(!hasTmux)('the dashboard of three nodes at a terminal', () => {
     await at.type('e\r');
     expect(await at.shows(' edited ')).not.toContain('FROZEN');
     await at.type('\r');
-    expect(await at.shows('Last versions')).toMatch(/rev \d+ +edited.*rev \d+ +first/s);
+    expect(await at.shows('Last versions')).toMatch(/versions.*root\W+edited.*root\W+first/s);
     await at.type(`R2\r${confirm}`);
     expect(await at.shows('▸a2')).toContain('59m');
     await at.type(':get wor');
