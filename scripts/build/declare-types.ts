@@ -18,7 +18,7 @@ export async function declareTypes(): Promise<void> {
     const code = readFileSync(file, 'utf8');
     writeFileSync(
       file,
-      code.replaceAll(/^ {4}constructor\([\s\S]*?\);$/gm, '    private constructor();'),
+      code.replaceAll(/^ {4}constructor\([\s\S]*?\);$/gm, '    protected constructor();'),
     );
   }
   for (const [name, source] of Object.entries(entries)) {

@@ -275,7 +275,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'retention',
     summary: 'Keep the last versions of keys, or forget them',
     group: 'Cluster',
-    readOnly: ['list', 'ls'],
+    readOnly: ['list'],
     load: () => import('./cluster/retention.ts'),
   },
   {

@@ -33,7 +33,7 @@ describe('a recovered data directory', () => {
     expect(after.servers).toEqual(servers.slice(0, 1));
     expect(after.cluster).toMatchObject({
       id: expect.stringMatching(/^[0-9a-f]{16}$/),
-      version: 6,
+      version: 7,
     });
     expect(after.durable.hardState).toEqual({
       term: 8,

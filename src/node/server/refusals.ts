@@ -2,7 +2,7 @@ import { textOf } from '../../shared/byte-string.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { outvotedNode } from '../../shared/leader-errors.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { isOneKey, type KeyRange } from '../kv/key-range.ts';
+import { isOneKey, type KeyRange, rangeOfPrefix } from '../kv/key-range.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** @throws UNAVAILABLE if nothing may be answered from the store of this node. */
@@ -33,11 +33,16 @@ export function compacted(node: LocalNode, revision: number): MokvError {
 
 /** Neither the history nor the kept versions tell what a range had at a moment, which is a revision or a date. */
 export function notKept(node: LocalNode, range: KeyRange, moment: string): MokvError {
-  const name = quoted(textOf(range.start));
-  const keys = range.start === '' ? 'the store' : `the keys from ${name} on`;
-  const message = `it is not known what ${isOneKey(range) ? name : keys} had at ${moment}`;
+  const message = `it is not known what ${keysText(range)} had at ${moment}`;
   const { metadata } = compacted(node, 0);
   return new MokvError('COMPACTED', message, { hint: hintOfNotKept(node, range), metadata });
+}
+
+function keysText(range: KeyRange): string {
+  const name = quoted(textOf(range.start));
+  if (isOneKey(range)) return name;
+  if (range.end !== rangeOfPrefix(range.start).end) return 'these keys';
+  return range.start === '' ? 'the store' : `the keys under ${name}`;
 }
 
 function hintOfNotKept({ retention, history }: LocalNode, range: KeyRange): string {

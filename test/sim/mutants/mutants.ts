@@ -295,9 +295,8 @@ export const mutants: readonly Mutant[] = [
     patches: [
       {
         file: `${kv}/keyspace.ts`,
-        find: 'NotFound | ConditionFailed {\n    const { key, condition } = write;',
-        replace:
-          'NotFound | ConditionFailed {\n    const { key } = write;\n    const condition = undefined;',
+        find: 'NoCounter {\n    const { key, condition } = write;',
+        replace: 'NoCounter {\n    const { key } = write;\n    const condition = undefined;',
       },
       {
         file: `${replica}/replica.ts`,

@@ -3,6 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Command, SetWrite } from '../../../src/node/kv/commands/command.ts';
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
+import type { Signature } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import { budgetOf } from '../../../src/node/memory/budget.ts';
 import { keepHeapSteady } from '../../../src/node/memory/steady-heap.ts';
@@ -19,6 +20,7 @@ interface Shape {
 
 const mebibyte = 2 ** 20;
 const values = Buffer.alloc(1.5 * mebibyte, 'v');
+const user = byteStringOfText('root');
 const random = seededRandom(1);
 const between = (least: number, most: number) => Math.floor(least + random() * (most - least));
 
@@ -30,9 +32,16 @@ function keyAt(at: number, bytes = 20) {
   );
 }
 
-function set(at: number, bytes: number, more?: Partial<SetWrite>): Command[] {
-  return [{ type: 'set', key: keyAt(at), value: values.subarray(0, bytes), ...more }];
+function set(at: number, bytes: number, more?: Partial<SetWrite & Signature>): Command[] {
+  return [{ type: 'set', key: keyAt(at), value: values.subarray(0, bytes), user, ...more }];
 }
+
+const keepAll: Command = {
+  type: 'setRetention',
+  prefix: byteStringOfText(''),
+  versions: 5,
+  deletedMs: 0,
+};
 
 function grant(at: number): Command {
   const owner = byteStringOfText('kube-apiserver');
@@ -74,6 +83,8 @@ export const shapes: Readonly<Record<string, Shape>> = {
   '3 KiB': { fill: (at) => set(at, 3072) },
   '100 KiB': overwritten(50_000, 150_000),
   'up to 1.5 MiB': overwritten(100_000, values.length),
+  '100 B, with a note': { fill: (at) => set(at, 100, { note: keyAt(at, 256) }) },
+  '100 B, kept versions': { fill: (at) => [...(at === 0 ? [keepAll] : []), ...set(at >> 3, 100)] },
   leases: { fill: (at) => [grant(at)] },
   'a lease for each key': {
     fill: (at) => [grant(at), ...set(at, 100, { leaseId: at + 1 })],

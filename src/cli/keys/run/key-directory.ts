@@ -3,11 +3,9 @@ import {
   mkdir,
   mkdtemp,
   readdir,
-  readFile,
   readlink,
   rename,
   rm,
-  stat,
   symlink,
   writeFile,
 } from 'node:fs/promises';
@@ -15,6 +13,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { MokvError } from '../../../shared/errors.ts';
 import { fileErrorOf } from '../../../shared/file-error.ts';
 import { privateMode, syncPath } from '../../../shared/replace-files.ts';
+import { readSmallFile } from '../../../shared/small-file.ts';
 import { reworded } from '../../errors.ts';
 import { type Entry, refusedKey } from './followed-keys.ts';
 
@@ -108,9 +107,11 @@ export class KeyDirectory {
     const names = await readdir(this.#at(current), { recursive: true });
     if (names.length !== entries.length + folders.size) return false;
     for (const { name, value } of entries) {
-      const path = this.#at(current, name);
-      if (((await stat(path)).mode & 0o777) !== this.#mode || !value.equals(await readFile(path)))
-        return false;
+      const { bytes, stats } = await readSmallFile(this.#at(current, name), {
+        bytesMax: value.length,
+        isRegular: true,
+      });
+      if ((stats.mode & 0o777) !== this.#mode || !value.equals(bytes)) return false;
     }
     return true;
   }

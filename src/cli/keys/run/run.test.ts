@@ -258,7 +258,7 @@ it('starts from its own, private copy, and only if the cluster is away', async (
 
 it('keeps a key while the check succeeds, whatever becomes of it or its lease', async () => {
   const told = start(
-    "--register s/a --ttl 1s --check 'cat ~/up || { echo ill; false; }' -- sleep 100",
+    "--register s/a --ttl 1s --check 'test -e ~/up || { echo ill; false; }' -- sleep 100",
   );
   await told('exit code 1: ill');
   expect(cluster.store.items.has('s/a')).toBe(false);

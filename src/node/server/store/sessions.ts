@@ -18,13 +18,19 @@ export interface RequestId {
   readonly firstOpen?: number | null;
 }
 
-/** The command with the request that it answers, if the user has named one. */
+/**
+ * Makes a new change the command of a user, with the request that it answers if the user has named one. A copy would
+ * cost a pipelined set some percent of its CPU.
+ */
 export function commandFor<Change extends Command>(
   user: string,
   requestId: RequestId | null | undefined,
   change: Change,
 ): Change {
-  return requestId ? { ...change, request: requestKeyOf(user, requestId) } : change;
+  const command: { user?: ByteString | undefined; request?: RequestKey } = change;
+  command.user = byteStringOfText(user);
+  if (requestId) command.request = requestKeyOf(user, requestId);
+  return change;
 }
 
 /** The key under which the state machine remembers a request. */

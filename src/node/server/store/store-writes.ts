@@ -82,7 +82,8 @@ export class StoreWrites {
       if (this.#decisions.length === 0) queueMicrotask(() => this.#tellDecisions());
       this.#decisions.push({ user, wait, error, outcome });
     };
-    this.#node.submit({ ...command, user: byteStringOfText(user) }, decided, sequence);
+    const signed = command.user ? command : { user: byteStringOfText(user), ...command };
+    this.#node.submit(signed, decided, sequence);
   }
 
   /** To be called when the node has answered every write. */
