@@ -26,12 +26,15 @@ export async function* readHistory(
   // This call has a deadline, which a watch has not: it fails if the cluster does not answer.
   const { revision } = await readRange(calls, range, { ...options, limit: 1, keysOnly: true });
   const from = options.fromRevision || 1;
+  let oldestAtFirst: number | undefined;
   for (let oldest = from; ; ) {
     const recent = replay(watches, range, { ...options, fromRevision: oldest }, revision);
     try {
       const first = await recent.next().catch(oldestRevisionOf);
       if (typeof first === 'number') {
-        oldest = first;
+        // A busy store forgets more during each round trip, so the next attempt begins ahead of that.
+        oldestAtFirst ??= first;
+        oldest = Math.min(first + 2 * (first - oldestAtFirst), revision + 1);
         continue;
       }
       const kept = oldest > from ? await readKept(calls, range, options) : undefined;

@@ -1,0 +1,24 @@
+import { expect, it, vi } from 'vitest';
+import { MokvError } from '../../shared/errors.ts';
+import { readHistory } from './read-history.ts';
+
+vi.mock('./read-range.ts', () => ({ readRange: async () => ({ revision: 100_000 }) }));
+
+it('gets ahead of a history that forgets some revisions during each round trip', async () => {
+  let compacted = 1000;
+  const watches = {
+    async *watch(_: unknown, { fromRevision }: { fromRevision: number }) {
+      compacted += 50;
+      const metadata = { compacted_revision: `${compacted}` };
+      if (fromRevision <= compacted) throw new MokvError('COMPACTED', 'gone', { metadata });
+      yield { type: 'changes', revision: 100_000, events: [] };
+    },
+  };
+  const calls = { stream: () => [], unary: async () => ({ rules: [] }) };
+  const { signal } = new AbortController();
+  const messages = readHistory(calls as never, watches as never, {}, { signal });
+  expect(await Array.fromAsync(messages)).toMatchObject([
+    { completeFrom: 1201 },
+    { type: 'changes' },
+  ]);
+});
