@@ -82,7 +82,7 @@ export class CommandLine {
     // Up brings back a value that could not be set. The blank keeps it out of the file of the history.
     if (command.startsWith('set ')) await shell.history.add(` ${command}`);
     const exitCode = await this.#inTurn(() => this.#runInShell(command));
-    if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: the console says why'));
+    if (exitCode !== 0) store.dispatch(noticed('warning', 'it has failed: press : to see why'));
     else if (made !== undefined) store.dispatch({ type: 'keyShown', key: made });
   }
 

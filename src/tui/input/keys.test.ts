@@ -31,7 +31,7 @@ describe('keys', () => {
   });
 
   async function start(
-    change: { readonly writes?: 'on' | 'off'; readonly isProduction?: boolean } = {},
+    change: { readonly writes?: 'on' | 'off' | 'forbidden'; readonly isProduction?: boolean } = {},
     options: Partial<ScreenOptions> = {},
   ): Promise<ExampleScreen> {
     const { writes = 'off', isProduction = false } = change;
@@ -238,8 +238,8 @@ describe('keys', () => {
     await rm(directory, { recursive: true });
   });
 
-  it('revert a key to the selected version, below the end of the pane', async () => {
-    const at = await onGreeting();
+  async function onVersions(change: Parameters<typeof start>[0] = {}) {
+    const at = await onGreeting(change);
     await at.press(enter);
     const history = Array.from(
       { length: 20 },
@@ -251,6 +251,23 @@ describe('keys', () => {
       nowMs: exampleNowMs,
       updates: [{ type: 'keyDetail', value }],
     });
+    return at;
+  }
+
+  it.each([
+    [{}, ['u\r', 'undo\r', 'up yes\t\r', 'unset a 1\r'], 'cancelled'],
+    [{ writes: 'off' }, ['u', confirm], 'W allows changes'],
+    [{ writes: 'forbidden' }, ['W', 'u', confirm], '--read-only'],
+    [{ isProduction: true }, ['u', confirm], 'type the name of the cluster'],
+  ] as const)('revert nothing with %j and %j', async (change, keys, answer) => {
+    const at = await onVersions(change);
+    await at.press('jj', ...keys);
+    await at.shows(answer);
+    expect(at.asked.filter((one) => /^run(?!.*--dry-run)/.test(one))).toEqual([]);
+  });
+
+  it('revert a key to the selected version, below the end of the pane', async () => {
+    const at = await onVersions();
     await at.press('u');
     await at.shows('select an earlier version');
     await at.press('j'.repeat(15), 'k');

@@ -30,7 +30,7 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
   ['C', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'copy', key }, text: key }))],
   ['R', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'rename', key }, text: key }))],
   ['T', onKey((key) => ({ type: 'promptOpened', purpose: { type: 'ttl', key }, text: '' }))],
-  ['u', revertAction],
+  ['u', onKey(revertAction)],
   ['d', deleteAction],
   ['ctrl-d', deleteAction],
   ['delete', deleteAction],
@@ -40,24 +40,23 @@ const actionByKey: ReadonlyMap<string, ActionOf> = new Map<string, ActionOf>([
 /** The keys that change something. They refuse before the user types anything, not afterwards. */
 export function writeActions(state: DashboardState, key: string): readonly KeyAction[] {
   const actionOf = actionByKey.get(key);
-  if (actionOf === undefined) return [];
+  // Outside of an open key, u is one of the few letters by which typed text is recognised.
+  if (actionOf === undefined || (key === 'u' && state.ui.detail?.type !== 'key')) return [];
   const refusal = refusalOfChanges(state);
   return [refusal === undefined ? actionOf(state) : noticed('warning', refusal)];
 }
 
-function onKey(actionOf: (key: string) => KeyAction): ActionOf {
+function onKey(actionOf: (key: string, state: DashboardState) => KeyAction): ActionOf {
   return (state) => {
     const key = selectedKey(state);
-    return key === undefined ? selectFirst('a key') : actionOf(key);
+    return key === undefined ? selectFirst('a key') : actionOf(key, state);
   };
 }
 
-function revertAction(state: DashboardState): KeyAction {
+function revertAction(key: string, state: DashboardState): KeyAction {
   const { detail } = state.ui;
-  if (detail?.type !== 'key')
-    return noticed('info', 'u reverts to a version: Enter on a key lists them');
+  const selected = detail?.type === 'key' ? detail.selected : undefined;
   const [last] = listedVersions(state);
-  const { key, selected } = detail;
   if (last === undefined) return noticed('info', 'no earlier version is known');
   if (selected === undefined || selected === last.revision)
     return selectFirst('an earlier version with Down');
