@@ -1,10 +1,16 @@
 import type { Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { previewOf } from '../../terminal/value-preview.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { afterFailure, expiryOf, type SourceContext, showFailure } from './source-context.ts';
 
 const limits = {
   historyMax: 50,
+  /** A longer past is not replayed. Each change counts with its value and `eventBytes`. */
+  replayBytesMax: 2 * 1024 * 1024,
+  eventBytes: 256,
+  /** Versions that are read one by one instead. For each, the server undoes all changes since. */
+  stepsMax: 10,
   /** The maximum of bytes that are kept of the current value, and of each older version. */
   valueBytes: 64 * 1024,
   versionBytes: 4 * 1024,
@@ -53,6 +59,8 @@ export class KeyWatch {
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
+      // The key changes faster than it is read. The next watch begins in the present.
+      if (isCompacted(error)) return this.#context.intervalMs();
       return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);
     }
   }
@@ -80,12 +88,46 @@ export class KeyWatch {
 
   /** The watch waits meanwhile, and goes on after `until`. */
   async #readEarlier(range: KeyRange, until: number, signal: AbortSignal): Promise<void> {
+    const item = this.#item;
+    const bytes = item ? item.version * (item.value.sizeBytes + limits.eventBytes) : 0;
+    const isReplayed =
+      bytes <= limits.replayBytesMax &&
+      (await this.#replay(range, until, signal).catch(ignoreCompacted));
+    if (!isReplayed) await this.#stepBack(range, signal).catch(ignoreCompacted);
+    this.#publish('soon');
+  }
+
+  /** Finds deletions too. The oldest changes come first, so nothing is listed unless all have come. */
+  async #replay(range: KeyRange, until: number, signal: AbortSignal): Promise<boolean> {
+    const events: WatchEvent[] = [];
+    let bytes = 0;
     for await (const message of this.#context.client.history(range, { signal })) {
       if (message.type === 'start') continue;
       if (message.revision > until) break;
-      for (const event of message.events) this.#remember(event);
+      for (const event of message.events) {
+        events.push(event);
+        bytes += limits.eventBytes + (event.type === 'set' ? event.item.value.length : 0);
+      }
+      if (bytes > limits.replayBytesMax) return false;
     }
-    this.#publish('soon');
+    for (const event of events.slice(-limits.historyMax)) this.#remember(event);
+    return true;
+  }
+
+  /** Reads the start of each version before the present one, back to the creation of the key. */
+  async #stepBack(range: KeyRange, signal: AbortSignal): Promise<void> {
+    const options = { kept: true, authors: true, valueBytesMax: limits.versionBytes, signal };
+    let { revision = 0, createRevision = 0 } = this.#item ?? {};
+    for (let step = 0; step < limits.stepsMax && revision > createRevision; step += 1) {
+      const { entries } = await this.#context.client.range(range, {
+        ...options,
+        revision: revision - 1,
+      });
+      const [item] = entries;
+      if (item?.type !== 'item') return;
+      this.#remember({ type: 'set', item, previous: undefined });
+      revision = item.modRevision;
+    }
   }
 
   #onEvent(event: WatchEvent): void {
@@ -122,15 +164,23 @@ export class KeyWatch {
   }
 }
 
+function isCompacted(error: unknown): boolean {
+  return error instanceof MokvError && error.code === 'COMPACTED';
+}
+
+function ignoreCompacted(error: unknown): undefined {
+  if (!isCompacted(error)) throw error;
+}
+
 function versionOf(event: WatchEvent): KeyVersion {
   if (event.type === 'delete') {
     const { revision, author, expired } = event;
     return { revision, author, change: { type: expired ? 'expired' : 'deleted' } };
   }
-  const { modRevision: revision, author, value } = event.item;
+  const { modRevision: revision, author, value, valueBytes: sizeBytes = value.length } = event.item;
   return {
     revision,
     author,
-    change: { type: 'set', value: previewOf(value, limits.versionBytes) },
+    change: { type: 'set', value: { ...previewOf(value, limits.versionBytes), sizeBytes } },
   };
 }
