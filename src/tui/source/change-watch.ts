@@ -94,12 +94,13 @@ export class ChangeWatch {
   #rowOf(event: WatchEvent): ChangeRow {
     const before = this.#previewOf(event.previous);
     if (event.type === 'delete') {
-      const { revision, key, expired } = event;
-      return { revision, key, type: expired ? 'expired' : 'deleted', before, after: undefined };
+      const { revision, key, expired, author } = event;
+      const type = expired ? 'expired' : 'deleted';
+      return { revision, key, type, author, before, after: undefined };
     }
-    const { modRevision: revision, key, version } = event.item;
+    const { modRevision: revision, key, version, author } = event.item;
     const type = version === 1 ? 'created' : 'changed';
-    return { revision, key, type, before, after: this.#previewOf(event.item) };
+    return { revision, key, type, author, before, after: this.#previewOf(event.item) };
   }
 
   #previewOf(item: Item | undefined): ValuePreview | undefined {

@@ -329,7 +329,8 @@ describe('the changes', () => {
     const metadata = { compacted_revision: '40', revision: '50' };
     client.failures.set('watch a/ from 8', new MokvError('COMPACTED', 'forgotten', { metadata }));
     const previous = client.put('a/x', 'old', 3);
-    const item = { ...client.put('a/x', 'new', 41), version: 2 };
+    const author = { user: 'alice', timeMs: 1000, note: 'why' };
+    const item = { ...client.put('a/x', 'new', 41), version: 2, author };
     client.watched.push({
       type: 'changes',
       revision: 41,
@@ -347,7 +348,7 @@ describe('the changes', () => {
     );
     expect(client.asked).toContain('watch a/ from 41');
     expect(forgottenUntil).toBe(40);
-    expect(rows).toMatchObject([{ type: 'changed', key: 'a/x', before: { sizeBytes: 3 } }]);
+    expect(rows).toMatchObject([{ type: 'changed', key: 'a/x', author, before: { sizeBytes: 3 } }]);
   });
 });
 

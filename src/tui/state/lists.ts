@@ -73,7 +73,7 @@ export function listOf(state: DashboardState, view: ListView): List {
     case 'changes':
       return list(
         state.changes.latest?.value.rows,
-        changeColumns(timeOfRevisions(state), showsValues(state)),
+        changeColumns(timeOfRevisions(state), nowMs, showsValues(state)),
         changeId,
       );
     case 'leases':

@@ -16,7 +16,7 @@ export const exampleNowMs = Date.UTC(2026, 2, 14, 12, 4, 0);
 interface ExampleOptions {
   readonly size: { readonly columns: number; readonly rows: number };
   readonly setup?: Partial<Setup>;
-  readonly writes?: 'on' | 'off';
+  readonly writes?: 'on' | 'off' | 'forbidden';
 }
 
 /** What the dashboard knows of a cluster of three whose third node does not answer, and of a stranger. */
@@ -250,6 +250,11 @@ export const exampleDetails: readonly Update[] = [
           revision: 48_213,
           key: 'greeting',
           type: 'changed',
+          author: {
+            user: 'alice',
+            timeMs: exampleNowMs - 3000,
+            note: 'greet the guests of the sale',
+          },
           before: previewOf('hi'),
           after: previewOf('hello'),
         },
