@@ -28,6 +28,8 @@ export interface SnapshotContents {
   readonly keyBytes: number;
   readonly valueBytes: number;
   readonly expiringKeys: number;
+  /** The size of the rules of retention and the kept versions. */
+  readonly keptBytes: number;
   /** The SHA-256 of all data, as RestoreSnapshot takes it. */
   readonly digest: Uint8Array;
 }
@@ -122,8 +124,7 @@ export async function readSnapshotFile(
     records.push(piece);
   }
   await checkDigest(path, whole, fileBytes);
-  const { keyBytes, valueBytes, expiringKeys } = records.finish(origin.keys);
-  return { origin, fileBytes, keyBytes, valueBytes, expiringKeys, digest: ofData.digest() };
+  return { origin, fileBytes, ...records.finish(origin.keys), digest: ofData.digest() };
 }
 
 /** The data of a file that readSnapshotFile has checked. */
@@ -203,6 +204,7 @@ class RecordCounter {
   #keyBytes = 0;
   #valueBytes = 0;
   #expiringKeys = 0;
+  #keptBytes = 0;
 
   constructor(path: string) {
     this.#path = path;
@@ -216,7 +218,7 @@ class RecordCounter {
     }
   }
 
-  finish(keys: number): Pick<SnapshotContents, 'keyBytes' | 'valueBytes' | 'expiringKeys'> {
+  finish(keys: number): Omit<SnapshotContents, 'origin' | 'fileBytes' | 'digest'> {
     if (!this.#splitter.isBetweenRecords) throw damaged(this.#path, 'it ends within a record');
     if (this.#announcedKeys !== this.#keys || keys !== this.#keys) {
       throw damaged(
@@ -228,6 +230,7 @@ class RecordCounter {
       keyBytes: this.#keyBytes,
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
+      keptBytes: this.#keptBytes,
     };
   }
 
@@ -238,6 +241,7 @@ class RecordCounter {
       this.#announcedKeys = record.header.keys ?? 0;
       return;
     }
+    this.#keptBytes += record.kept?.length ?? 0;
     if (record.kept) return;
     this.#keys += 1;
     this.#keyBytes += record.key.length;

@@ -10511,6 +10511,9 @@ export namespace mokv {
 
             /** SnapshotHeader kept */
             kept?: (number|null);
+
+            /** SnapshotHeader restoredMs */
+            restoredMs?: (number|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -10575,6 +10578,9 @@ export namespace mokv {
 
             /** SnapshotHeader kept. */
             public kept: number;
+
+            /** SnapshotHeader restoredMs. */
+            public restoredMs: number;
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.

@@ -27840,6 +27840,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [compaction] SnapshotHeader compaction
              * @property {mokv.v1.IStateLimits|null} [limits] SnapshotHeader limits
              * @property {number|null} [kept] SnapshotHeader kept
+             * @property {number|null} [restoredMs] SnapshotHeader restoredMs
              */
 
             /**
@@ -28002,6 +28003,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.kept = 0;
 
             /**
+             * SnapshotHeader restoredMs.
+             * @member {number} restoredMs
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.restoredMs = 0;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -28065,6 +28074,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.StateLimits.encode(message.limits, writer.uint32(/* id 20, wireType 2 =*/162).fork(), q + 1).ldelim();
                 if (message.kept != null && Object.hasOwnProperty.call(message, "kept"))
                     writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.kept);
+                if (message.restoredMs != null && Object.hasOwnProperty.call(message, "restoredMs"))
+                    writer.uint32(/* id 22, wireType 0 =*/176).uint64(message.restoredMs);
                 return writer;
             };
 
@@ -28172,6 +28183,10 @@ export const mokv = $root.mokv = (() => {
                         }
                     case 21: {
                             message.kept = reader.uint64();
+                            break;
+                        }
+                    case 22: {
+                            message.restoredMs = reader.uint64();
                             break;
                         }
                     default:

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
-const cluster = commandsForEachTest();
+const node = nodeForEachTest();
 
 async function json(line: string) {
-  return JSON.parse((await cluster.run(`${line} -j`)).stdout);
+  return JSON.parse((await node.run(`${line} -j`)).stdout);
 }
 
 it('a rule is set, changed, listed and removed with what it has kept', async () => {
-  await cluster.run('retention set cfg/ --versions 9 --deleted-for 1h');
-  await cluster.run('retention set cfg/ --versions 3');
-  for (const value of '12') await cluster.run(`set cfg/a ${value}`);
+  await node.run('retention set cfg/ --versions 9 --deleted-for 1h');
+  await node.run('retention set cfg/ --versions 3');
+  for (const value of '12') await node.run(`set cfg/a ${value}`);
   const [rule] = (await json('retention list')).rules;
   expect(rule).toMatchObject({ prefix: 'cfg/', versions: 3, deleted_for_ms: 3_600_000 });
   expect(rule.bytes).toBeGreaterThan(0);
@@ -18,22 +18,22 @@ it('a rule is set, changed, listed and removed with what it has kept', async () 
     prefix: 'cfg/',
     freed_bytes: rule.bytes,
   });
-  expect((await cluster.run('retention remove cfg/ -y')).exit).toBe(3);
+  expect((await node.run('retention remove cfg/ -y')).exit).toBe(3);
 });
 
 it('purge forgets a secret, also without a rule, and says where copies remain', async () => {
-  await cluster.run('set a secret');
-  await cluster.run('set a fine');
-  expect(await cluster.run('retention purge a -y')).toEqual({
+  await node.run('set a secret');
+  await node.run('set a fine');
+  expect(await node.run('retention purge a -y')).toEqual({
     exit: 0,
     stdout: 'OK 0 B freed, history forgotten up to rev 2\n',
     stderr: expect.stringContaining('in backups'),
   });
-  expect((await cluster.run('get a --rev 1')).stdout).toBe('');
-  expect((await cluster.run('retention purge a -y')).stdout).toContain('no earlier value');
+  expect((await node.run('get a --rev 1')).stdout).toBe('');
+  expect((await node.run('retention purge a -y')).stdout).toContain('no earlier value');
 });
 
-it.each([
+const refused = [
   'set cfg/',
   'set cfg/ --versions 0',
   'set cfg/ --versions 1001',
@@ -41,6 +41,18 @@ it.each([
   'purge -y',
   'purge a --prefix b -y',
   'purge a',
-])('refuses retention %s', async (line) => {
-  expect(await cluster.run(`retention ${line}`)).toMatchObject({ exit: 2, stdout: '' });
+];
+
+it('refuses bad input', async () => {
+  for (const line of refused)
+    expect(await node.run(`retention ${line}`), line).toMatchObject({ exit: 2, stdout: '' });
 });
+
+it('more keys than one revision can keep are deleted in parts', async () => {
+  await node.run('retention set c/ --versions 2');
+  await node.kv.import(Array.from({ length: 20_001 }, (_, at) => ({ key: `c/${at}`, value: '' })));
+  expect(await node.run('delete --prefix c/ -y')).toMatchObject({
+    stdout: expect.stringContaining('20001 keys deleted'),
+    stderr: expect.stringContaining('several revisions'),
+  });
+}, 60_000);

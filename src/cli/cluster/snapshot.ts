@@ -116,6 +116,9 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
     revision: `${origin.revision}`,
     log: `entry ${origin.index} of term ${origin.term}`,
     keys: `${origin.keys}, ${expiringKeys} of them with an end`,
+    ...(contents.keptBytes > 0 && {
+      kept: `${formatBytes(contents.keptBytes)} of rules and earlier versions`,
+    }),
     size: `keys ${formatBytes(keyBytes)}, values ${formatBytes(valueBytes)}`,
     file: formatBytes(fileBytes),
   });
@@ -209,6 +212,7 @@ function contentsRecord(contents: SnapshotContents): object {
     key_bytes: keyBytes,
     value_bytes: valueBytes,
     expiring_keys: expiringKeys,
+    kept_bytes: contents.keptBytes || undefined,
   };
 }
 
@@ -217,6 +221,7 @@ function contentsSchema(parts: SchemaParts) {
   return snapshotOriginSchema(parts).extend({
     key_bytes: z.number(),
     value_bytes: z.number(),
+    kept_bytes: z.number().optional().describe('rules of retention and kept versions, if any'),
     expiring_keys: z.number(),
   });
 }

@@ -17,7 +17,7 @@ it('gets ahead of a history that forgets some revisions during each round trip',
   const calls = { stream: () => [], unary: async () => ({ rules: [] }) };
   const { signal } = new AbortController();
   const messages = readHistory(calls as never, watches as never, {}, { signal });
-  expect(await Array.fromAsync(messages)).toMatchObject([
+  expect([(await messages.next()).value, (await messages.next()).value]).toMatchObject([
     { completeFrom: 1201 },
     { type: 'changes' },
   ]);

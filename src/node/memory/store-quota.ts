@@ -57,13 +57,16 @@ export class StoreQuota {
     return this.#setting !== undefined;
   }
 
-  get remedy(): string {
+  get wayToShrink(): string {
     const keptBytes = this.#store().retention?.kept.bytes ?? 0;
     const purge = `, free the ${formatBytes(keptBytes)} of kept versions with 'mokv retention purge'`;
-    const free = `delete keys or leases${keptBytes > 0 ? purge : ''}`;
-    if (this.isSet) return `${free}, or raise store-bytes-max on every node`;
+    return `delete keys or leases${keptBytes > 0 ? purge : ''}`;
+  }
+
+  get remedy(): string {
+    if (this.isSet) return `${this.wayToShrink}, or raise store-bytes-max on every node`;
     const { member } = this.#smallestFor(this.#store());
-    return `${free}, or give ${member} more memory (memory-max); store-bytes-max overrides this limit`;
+    return `${this.wayToShrink}, or give ${member} more memory (memory-max); store-bytes-max overrides this limit`;
   }
 
   /** Why nothing may be added while writes of `underWayBytes` wait for their commit; undefined if it may. */

@@ -20,7 +20,7 @@ export function storeAlarms(
   };
   const ofMemory = {
     message: `${holds}, and the node's ${formatBytes(memory.bytes)} of memory are enough for ${formatBytes(ownBytesMax)}`,
-    remedy: `delete keys or leases, or ${wayToMoreMemory(memory)}`,
+    remedy: `${quota.wayToShrink}, or ${wayToMoreMemory(memory)}`,
   };
   if (isSet ? quota.isFull : bytes >= ownBytesMax) {
     const { message, remedy } = isSet ? ofSetting : ofMemory;

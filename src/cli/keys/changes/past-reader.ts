@@ -76,7 +76,12 @@ export class PastReader {
     const [wanted, now] = [await this.#items(read), await this.#items(this.#call)];
     const steps = [...new Map([...wanted, ...now])]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, { key }]) => ({ key, now: now.get(name), wanted: wanted.get(name) }));
+      .map(([name, { key }]) => ({
+        key,
+        now: now.get(name),
+        wanted: wanted.get(name),
+        to: read.revision,
+      }));
     if (steps.length > 0) return { steps, what: `revert to revision ${read.revision}` };
     throw new MokvError(
       'NOT_FOUND',
@@ -98,7 +103,8 @@ export class PastReader {
     const changes = await this.#changes(wanted);
     const [first] = changes;
     const revision = wanted ?? first?.revision;
-    if (revision && !(first && this.#scope.key)) await this.#checkKnown(revision);
+    // A key that a restore has brought looks like one that was created then.
+    if (revision && !(first?.previous && this.#scope.key)) await this.#checkKnown(revision);
     if (first === undefined) {
       const message = `no change of ${this.#subject} is known${wanted ? ` at revision ${wanted}` : ''}`;
       throw new MokvError('NOT_FOUND', message, { hint: "'mokv history' shows what is known" });

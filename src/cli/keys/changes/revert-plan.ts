@@ -6,6 +6,8 @@ export interface StepBack {
   readonly key: string;
   readonly now: Item | undefined;
   readonly wanted: Item | undefined;
+  /** Only when the keys go back to a revision: that one. */
+  readonly to?: number | undefined;
   /** Only when one revision is undone: what that had made of the key. */
   readonly undone?: { readonly item: Item | undefined };
 }
@@ -23,7 +25,7 @@ export function planReversal(steps: readonly StepBack[]): RevertPlan {
   const changedSince: string[] = [];
   for (const step of steps) {
     const { key, now, wanted, undone } = step;
-    const why = whyLeftOut(now, wanted);
+    const why = whyLeftOut(now, wanted) ?? whyNotKept(step);
     if (why === undefined ? haveOneValue(now, wanted) : isUntouched(step)) continue;
     if (why !== undefined) {
       leftOut.push({ key, why });
@@ -47,6 +49,11 @@ export function whyLeftOut(now: Item | undefined, wanted: Item | undefined): str
     if (item?.expiresAtMs) return `${has} a time to live`;
   }
   return undefined;
+}
+
+/** Kept versions lack a key that existed only if it had a lease. */
+function whyNotKept({ now, wanted, to = 0 }: StepBack): string | undefined {
+  return now && !wanted && now.createRevision <= to ? 'had a lease' : undefined;
 }
 
 function isUntouched({ now, wanted }: StepBack): boolean {

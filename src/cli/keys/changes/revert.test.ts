@@ -1,4 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
@@ -112,6 +114,32 @@ it('refuses a range with keys that the user may not read', async () => {
   await expectRefusal('revert -y --prefix c', 'may not read every key');
   await node.run(`revert -y --undo ${bad} --prefix c,d/`);
   expect(await values()).toEqual({});
+});
+
+it('does not delete a key that kept versions lack because it had a lease', async () => {
+  await node.kv.retention.set('c/', { versions: 5 });
+  const { id: leaseId } = await node.kv.grantLease(60_000);
+  const { revision } = await node.kv.set('c/a', 'leased', { leaseId });
+  await change({ 'c/a': 'lasting' });
+  await node.forgetHistory();
+  expect((await node.run(`revert -y --prefix c/ --to ${revision}`)).stderr).toContain(
+    'had a lease',
+  );
+  expect(await values()).toEqual({ 'c/a': 'lasting' });
+});
+
+it('goes back to the versions of a backup, and does not take its restore for a creation', async () => {
+  const directory = mkdtempSync(`${tmpdir()}/mokv-`);
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  await node.kv.retention.set('c/', { versions: 5 });
+  await change({ 'c/a': '1', 'c/b': '1' });
+  await change({ 'c/a': '2' });
+  await node.run(`snapshot save ${directory}/backup`);
+  expect((await node.run(`snapshot inspect ${directory}/backup`)).stdout).toContain('kept:');
+  await node.run(`snapshot restore ${directory}/backup -y`);
+  await expectRefusal('revert -y c/b', 'it is not known');
+  await node.run('revert -y c/a');
+  expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1' });
 });
 
 it('refuses bad input', async () => {

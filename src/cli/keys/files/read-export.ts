@@ -144,6 +144,9 @@ const ofMokv = z
     create_rev: history,
     version: history,
     age_ms: history,
+    user: history,
+    time_ms: history,
+    note: history,
   })
   .transform(({ key, value, value_b64, ttl_ms, lease_id }): Fields => {
     const isLeased = typeof lease_id === 'string';

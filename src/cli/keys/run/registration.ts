@@ -43,8 +43,22 @@ export class Registration {
     this.#notes = new Notes(run);
   }
 
-  /** Throws if the user may not write the key. A server checks the rights also for the branch that it does not take. */
-  async checkRight(): Promise<void> {
+  /** Throws if the user may not write the key, or if that would end a key which is meant to last. */
+  async check(): Promise<void> {
+    const { options, signal } = this.#run;
+    const found = orFailure(this.#client.find(this.#key, { timeoutMs: options.timeout, signal }));
+    await this.#checkRight();
+    const item = await found;
+    if (item instanceof MokvError || item?.leaseId !== 0 || item.expiresAtMs) return;
+    throw new MokvError(
+      'USAGE',
+      `the key ${quoted(this.#key)} exists, and would end with the program`,
+      { hint: 'give --register another key, or delete this one' },
+    );
+  }
+
+  /** A server checks the rights also for the branch that it does not take. */
+  async #checkRight(): Promise<void> {
     const { options, signal } = this.#run;
     const failure = [{ type: 'set', key: this.#key, value: '' }] as const;
     const tried = this.#client.txn(

@@ -272,3 +272,11 @@ it('keeps a key while the check succeeds, whatever becomes of it or its lease', 
   rmSync(at('up'));
   await isRegistered(false);
 });
+
+it('does not register in the place of a key that is meant to last', async () => {
+  await cluster.run('set s/a precious');
+  expect(await cluster.run('run --register s/a -- true')).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('would end with the program'),
+  });
+});

@@ -72,7 +72,7 @@ export class Supervisor {
     const { options, signal } = this.#run;
     const [read] = await Promise.all([
       options.prefix && orFailure(this.#keys.read(signal), unreachableCodes),
-      this.#registration?.checkRight(),
+      this.#registration?.check(),
     ]);
     if (read === undefined) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;

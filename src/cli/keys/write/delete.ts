@@ -13,7 +13,7 @@ import { argument, flag } from '../../arguments/flags.ts';
 import { checkKey, rangeText, underPrefix } from '../../arguments/key-argument.ts';
 import { ifRevFlag, noteFlag, requestIdFlag } from '../../arguments/write-options.ts';
 import type { Declaration, Run } from '../../command-context.ts';
-import { printNote } from '../../output/output.ts';
+import { printNote, printWarning } from '../../output/output.ts';
 import {
   matchFlags,
   noneSelected,
@@ -114,12 +114,24 @@ async function deleteSelected(run: Run<DeleteOptions>, selection: Selection): Pr
   const range = asRange(selection);
   const { deleted, revision } = await (range === undefined
     ? deleteMatching(run, selection)
-    : deleteRange(run, range));
+    : deleteRange(run, range).catch((error: unknown) => deleteInParts(run, selection, error)));
   const none = deleted === 0 ? noneSelected('delete', selection) : undefined;
   if (mustExist && none) throw none;
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
   if (none?.hint && !ifExists) await printNote(run, none.message, none.hint);
+}
+
+/** A server refuses to delete very many keys at once if they keep their versions. */
+async function deleteInParts(
+  run: Run<DeleteOptions>,
+  selection: Selection,
+  error: unknown,
+): Promise<DeleteRangeResult> {
+  const isTooLarge = error instanceof MokvError && error.metadata.reason === 'kept-versions';
+  if (!isTooLarge || run.options.requestId !== undefined) throw error;
+  await printWarning(run, `${error.message}, so this takes several revisions`);
+  return deleteMatching(run, selection);
 }
 
 /** A server deletes a range at one revision, and a pattern such as `tmp/*` is one. */

@@ -68,6 +68,7 @@ export function* keptRevisionAt(
   range: KeyRange,
   timeMs: number,
 ): Generator<void, number | undefined> {
+  if (timeMs < present.retention.restoredMs) return undefined;
   const since = present.retention.sinceOf(range);
   const areKeysKnown = since !== undefined && timeMs >= since.sinceMs;
   if (!areKeysKnown && !isOneKey(range)) return undefined;

@@ -64,12 +64,15 @@ export class KeptVersions {
     const places = placesOf(rangeOfKey(key));
     const excess = this.#tree.count(...places) - left;
     if (excess <= 0) return;
-    const oldest: ItemEntry[] = [];
-    for (const entry of this.#tree.entries(...places)) if (oldest.push(entry) === excess) break;
-    const { modRevision, stamp } = versionIn((oldest[0] as ItemEntry)[1]).item;
-    const last = versionIn((oldest.at(-1) as ItemEntry)[1]);
-    for (const [place] of oldest.slice(1)) this.#tree.write(place, undefined);
-    this.put({ ...last, item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
+    const [firstPlace, first] = entryAt(this.#tree.entries(...places), 0);
+    // After a rule was lowered, a step may drop hundreds of versions for each of thousands of keys.
+    const [lastPlace, last] =
+      excess <= left
+        ? entryAt(this.#tree.entries(...places), excess - 1)
+        : entryAt(this.#tree.entriesReversed(places[1]), left);
+    this.#tree.removeRange(`${firstPlace}\0` as ByteString, `${lastPlace}\0` as ByteString);
+    const { modRevision, stamp } = versionIn(first).item;
+    this.put({ ...versionIn(last), item: { ...noItem, modRevision, stamp: onlyTimeOf(stamp) } });
   }
 
   /** Leaves no gap. O(log n). */
@@ -111,4 +114,9 @@ function escaped(key: ByteString): ByteString {
 
 function versionIn({ value }: Item): KeptVersion {
   return decodeKept(bytesOf(value)) as KeptVersion;
+}
+
+function entryAt(entries: Iterator<ItemEntry, void>, position: number): ItemEntry {
+  for (let passed = 0; passed < position; passed += 1) entries.next();
+  return entries.next().value as ItemEntry;
 }

@@ -233,6 +233,17 @@ describe('retention', () => {
     ]);
   });
 
+  it('tells nothing of the time before a restore, in which a key may have had other values', () => {
+    const store = newStore();
+    apply(store, set('a', 'saved'));
+    const restore = restoreOf(store.view());
+    apply(store, set('a', 'lost'));
+    apply(store, ...restore);
+    const at = (timeMs: number) =>
+      resultOf(keptRevisionAt(reopened(store).view(), rangeOfKey(text('a')), timeMs));
+    expect([at(25), at(35)]).toEqual([undefined, 3]);
+  });
+
   it('has at most 64 rules', () => {
     const rules = Array.from({ length: 65 }, (_, at) => rule(`${at}`, 1));
     const { outcomes } = apply(newStore(), ...rules, rule('0', 2));

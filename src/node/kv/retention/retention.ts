@@ -17,12 +17,15 @@ const limits = {
 /** The prefixes whose keys keep their versions, and those versions (docs/internals/decisions.md, "Kept versions"). */
 export class Retention {
   readonly kept: KeptVersions;
+  /** When a restore last replaced the keys. They have their old times, but may have had other values in between. */
+  readonly restoredMs: number;
   /** In the order of their prefixes, so a rule comes before those inside it. Clones share the array. */
   #rules: readonly Rule[];
   /** The keys that have a rule; undefined after the rules have changed. */
   #ranges: readonly KeyRange[] | undefined;
 
-  constructor(rules: readonly Rule[] = [], kept = new KeptVersions()) {
+  constructor(rules: readonly Rule[] = [], kept = new KeptVersions(), restoredMs = 0) {
+    this.restoredMs = restoredMs;
     this.#rules = rules;
     this.kept = kept;
   }
@@ -104,7 +107,7 @@ export class Retention {
 
   /** Nothing is known of the time between a backup and its restore. The rules `beside` those of the backup stay. */
   restoredAt(now: Since, beside: readonly Rule[] = []): Retention {
-    const restored = new Retention([], this.kept.clone());
+    const restored = new Retention([], this.kept.clone(), now.sinceMs);
     for (const rule of [...beside, ...this.#rules]) restored.#put({ ...rule, ...now });
     return restored;
   }
@@ -123,7 +126,7 @@ export class Retention {
 
   /** O(1). */
   clone(): Retention {
-    return new Retention(this.#rules, this.kept.clone());
+    return new Retention(this.#rules, this.kept.clone(), this.restoredMs);
   }
 
   #keep(event: KeyEvent, revision: number, timeMs: number): void {

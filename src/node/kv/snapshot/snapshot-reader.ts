@@ -36,7 +36,7 @@ export class SnapshotReader {
   readonly #key = new KeyRecord();
   readonly #leases = noLeases();
   readonly #sessions = new ClientSessions();
-  readonly #retention = new Retention();
+  #retention = new Retention();
   #staged = new StagedRestore();
   readonly #events = new UndoReader(() => this.#keys.items);
   /** The client whose requests are being read; they can take several records. */
@@ -124,6 +124,7 @@ export class SnapshotReader {
       if (this.#records > 0)
         throw corrupt(`record ${this.#records} is a header, only the first may be one`);
       this.#header = decodedHeader(record.header);
+      this.#retention = new Retention([], undefined, record.header.restoredMs ?? 0);
       this.#staged = new StagedRestore(byteStringOf(record.header.restoreId ?? noBytes));
     } else if (this.#header) {
       this.#acceptOwn(record, this.#header);

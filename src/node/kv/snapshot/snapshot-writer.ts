@@ -250,7 +250,8 @@ function headerOf(state: StateView): mokv.v1.ISnapshotHeader {
 }
 
 /** The oldest format that holds the state, with the fields that only this one has. */
-function formatOf({ cluster, leaseClockMs, history, limits }: StateView): mokv.v1.ISnapshotHeader {
+function formatOf(state: StateView): mokv.v1.ISnapshotHeader {
+  const { cluster, leaseClockMs, history, limits, retention } = state;
   if (cluster === undefined) return { format: snapshotFormats.first };
   if (cluster.version < clusterVersions.etcd) return { format: snapshotFormats.withCluster };
   return {
@@ -260,6 +261,7 @@ function formatOf({ cluster, leaseClockMs, history, limits }: StateView): mokv.v
     events: history.events,
     compaction: history.compaction,
     limits: areSameLimits(limits, defaultStateLimits) ? null : limits,
+    restoredMs: retention.restoredMs || null,
   };
 }
 

@@ -159,7 +159,8 @@ function refusalToKeep(node: LocalNode, command: Command): MokvError | undefined
   if (keys <= keptDeletionsMax) return undefined;
   const message = `${keys} of these keys keep their versions, and at most ${keptDeletionsMax} such keys are deleted at once`;
   return new MokvError('INVALID_ARGUMENT', message, {
-    hint: "nothing was deleted; 'mokv delete --match PATTERN' deletes them in parts",
+    hint: "nothing was deleted; delete them in parts, as 'mokv delete' does",
+    metadata: { reason: 'kept-versions' },
   });
 }
 
