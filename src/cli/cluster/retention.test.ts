@@ -50,9 +50,9 @@ it('refuses bad input', async () => {
 
 it('more keys than one revision can keep are deleted in parts', async () => {
   await node.run('retention set c/ --versions 2');
-  await node.kv.import(Array.from({ length: 20_001 }, (_, at) => ({ key: `c/${at}`, value: '' })));
+  await node.kv.import(Array.from({ length: 10_001 }, (_, at) => ({ key: `c/${at}`, value: '' })));
   expect(await node.run('delete --prefix c/ -y')).toMatchObject({
-    stdout: expect.stringContaining('20001 keys deleted'),
+    stdout: expect.stringContaining('10001 keys deleted'),
     stderr: expect.stringContaining('several revisions'),
   });
 }, 60_000);

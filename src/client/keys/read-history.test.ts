@@ -1,8 +1,6 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { MokvError } from '../../shared/errors.ts';
 import { readHistory } from './read-history.ts';
-
-vi.mock('./read-range.ts', () => ({ readRange: async () => ({ revision: 100_000 }) }));
 
 it('gets ahead of a history that forgets some revisions during each round trip', async () => {
   let compacted = 1000;
@@ -14,7 +12,11 @@ it('gets ahead of a history that forgets some revisions during each round trip',
       yield { type: 'changes', revision: 100_000, events: [] };
     },
   };
-  const calls = { stream: () => [], unary: async () => ({ rules: [] }) };
+  const calls = {
+    run: async () => [{ revision: 100_000, items: [], groups: [], last: true }],
+    stream: () => [],
+    unary: async () => ({ rules: [] }),
+  };
   const { signal } = new AbortController();
   const messages = readHistory(calls as never, watches as never, {}, { signal });
   expect([(await messages.next()).value, (await messages.next()).value]).toMatchObject([

@@ -101,10 +101,10 @@ describe('kept versions', () => {
     expect((await call(root, kvService.set, request)).code).toBe('OK');
   });
 
-  it('are not made of more than 20,000 keys in one step', async () => {
-    server.node.putAll(Array.from({ length: 20_001 }, (_, at) => [`app/${at}`, '']));
+  it('are not made of more than 10,000 keys in one step', async () => {
+    server.node.putAll(Array.from({ length: 10_001 }, (_, at) => [`app/${at}`, '']));
     expect((await call(root, keysService.deleteRange, {})).code).toBe('INVALID_ARGUMENT');
-    expect(server.node.status().keys).toBe(20_001);
+    expect(server.node.status().keys).toBe(10_001);
   });
 
   it('are in a backup unless its client is too old to ask for them', async () => {

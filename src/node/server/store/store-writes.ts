@@ -14,7 +14,7 @@ import { type Wait, Waits } from './waits.ts';
 /** So many renewals may exceed `writes-per-user-max`, so that writes that wait cost their user no lease. */
 const renewalsBeyondMax = 1024;
 /** Every node keeps the last version of each key that a command deletes, in one step of the state machine. */
-const keptDeletionsMax = 20_000;
+const keptDeletionsMax = 10_000;
 
 /** Receives the fate of a write: exactly one call. */
 export interface WriteListener {
