@@ -40,7 +40,7 @@ it('warns, and then refuses writes that add, by the budget of its smallest membe
   await n1.logged('"historyBytes":8388608');
   await fill(27);
   await n3.logged('store-nearly-full');
-  expect((await n2.run(['get', 'k/0', '--rev', '2'])).stderr).toContain('no longer known');
+  expect((await n2.run(['get', '--prefix=k/', '--rev=2'])).stderr).toContain('not known');
   await expect(fill(33)).rejects.toThrow('the store holds');
   await n3.logged('"store-full"');
 

@@ -296,6 +296,10 @@ export class Store {
     return this.clusterVersion >= clusterVersions.etcd;
   }
 
+  get #hasAuthors(): boolean {
+    return this.clusterVersion >= clusterVersions.authors;
+  }
+
   readonly #sharedPast: Past = {
     since: (revision) => this.#history.since(revision),
     at: (revision) => {
@@ -342,8 +346,7 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
-        if (this.clusterVersion >= clusterVersions.authors)
-          this.#keys.stamp = this.#stamper.stampOf(this.timeMs, command);
+        if (this.#hasAuthors) this.#keys.stamp = this.#stamper.stampOf(this.timeMs, command);
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
@@ -405,7 +408,9 @@ export class Store {
       lastLeaseId: Math.max(before.leases.lastId, command.lastLeaseId ?? 0),
       revision,
     });
-    this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
+    if (this.#hasAuthors) {
+      this.#retention = this.#staged.retention.restoredAt(this.#now, this.#retention.rules);
+    }
     this.#staged = new StagedRestore();
     this.#history = new RecentChanges(noHistory(revision), this.#limits.historyBytes);
     this.#changes = [];
